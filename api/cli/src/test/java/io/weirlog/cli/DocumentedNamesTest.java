@@ -73,8 +73,7 @@ class DocumentedNamesTest {
         known.addAll(LenientConfigs.withoutEffect().keySet());
         known.addAll(KAFKA_BROKER_CONFIGS);
         known.add(ConsumerConfig.FETCH_MIN_BYTES_CONFIG);
-        // The table of differences names this config, which only Kafka has.
-        known.add("consumer.session.timeout.ms");
+
         GroupConfigs.keys().forEach(known::add);
         ConfigKeys.ALL.forEach(key -> known.add(key.name()));
         var texts = new ArrayList<>(pages());

@@ -68,7 +68,7 @@ class MixedGroupsTest {
     }
 
     @Test
-    void classicMembersKeepOthersOut() {
+    void classicMembersKeepGrpcMembersOut() {
         var group = SHARED.name("of-kafka");
         node.create(group, 1);
         try (var members = new Members(node, group, Map.of())) {
@@ -78,18 +78,13 @@ class MixedGroupsTest {
                 var refused = assertThrows(WeirlogException.class, () -> other.poll(Duration.ofSeconds(30)));
                 assertTrue(refused.toString().contains(group), refused::toString);
             }
-            try (var others = new Members(node, group, Map.of("group.protocol", "consumer"))) {
-                others.add(group, Map.of());
-                var refused = assertThrows(
-                        InconsistentGroupProtocolException.class, () -> others.until("it is refused", () -> false));
-                assertTrue(refused.toString().contains(group), refused::toString);
-            }
+
             members.untilShared(1);
         }
     }
 
     @Test
-    void othersKeepClassicMembersOut() {
+    void grpcMembersKeepClassicMembersOut() {
         var group = SHARED.name("of-grpc");
         node.create(group, 1);
         write(group, 0, 1);

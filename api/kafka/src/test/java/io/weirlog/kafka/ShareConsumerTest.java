@@ -167,7 +167,7 @@ class ShareConsumerTest {
                     "share.record.lock.duration.ms=soon",
                     "share.heartbeat.interval.ms=45000",
                     "errors.deadletterqueue.topic.name=__offsets",
-                    "consumer.session.timeout.ms=50000")) {
+                    "consumer.session.timeout.ms=500")) {
                 var message = Admins.refused(
                         InvalidConfigurationException.class, ShareClients.configure(admin, name, config));
                 assertTrue(message.startsWith(config.substring(0, config.indexOf('='))), message);

@@ -110,6 +110,8 @@ public enum Feature {
     REPLICAS_ON_ABSENT_BROKERS(4, "A topic that is created while a broker restarts gets all its replicas."),
     /// Topics take the config [TopicConfigs#MIGRATION], and a tiered one that has it is uploaded during its import.
     MIGRATION_PROOFS(4, "A topic from Kafka keeps the proof of its migration, and is tiered during the copy."),
+    /// Group coordinators store which members are Kafka's, and classic members beside those of the new protocol.
+    KAFKA_GROUPS(4, "Kafka's consumer groups have configs, and can change their protocol while they run."),
     /// Logs save recovery points (L11).
     RECOVERY_POINTS(4, "A start after a crash reads only the newest part of each log, not its whole last segment."),
 

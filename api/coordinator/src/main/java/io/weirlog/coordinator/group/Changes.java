@@ -12,13 +12,15 @@ final class Changes {
     private final GroupStore store;
     private final Moment now;
     private final Caller caller;
+    private final boolean storesMemberIds;
     private final List<List<GroupRecord>> parts = new ArrayList<>();
     private List<GroupRecord> part = new ArrayList<>();
     private int records;
     private final List<GroupResult.Answer> answers = new ArrayList<>();
     private final NavigableSet<MemberKey> touched = new TreeSet<>();
 
-    Changes(GroupStore store, Moment now, Caller caller) {
+    Changes(GroupStore store, Moment now, Caller caller, boolean storesMemberIds) {
+        this.storesMemberIds = storesMemberIds;
         this.caller = caller;
         this.store = store;
         this.now = now;
@@ -30,6 +32,11 @@ final class Changes {
 
     Caller caller() {
         return caller;
+    }
+
+    /// Whether the feature level lets a classic group store the ids of its members.
+    boolean storesMemberIds() {
+        return storesMemberIds;
     }
 
     void put(GroupRecord record) {

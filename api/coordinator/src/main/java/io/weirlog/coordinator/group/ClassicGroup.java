@@ -2,6 +2,7 @@ package io.weirlog.coordinator.group;
 
 import io.weirlog.coordinator.Moment;
 import io.weirlog.coordinator.RequestNumber;
+import io.weirlog.coordinator.assignment.MemberId;
 import io.weirlog.coordinator.group.ClassicReply.State;
 import java.util.Collection;
 import java.util.List;
@@ -9,6 +10,7 @@ import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.TreeMap;
 import java.util.TreeSet;
 
 /// A group of Kafka's classic protocol, in which one member, the leader, computes the assignment. Once all members have
@@ -27,7 +29,7 @@ import java.util.TreeSet;
 /// A rebalance starts when a member joins, leaves or changes its protocols, when the leader rejoins, or when a member
 /// does not request its assignment in time.
 ///
-/// Members are not persisted, so they need no feature level. The generation is persisted as the epoch of [GroupMeta],
+/// Of the members at most the ids are persisted. The generation is persisted as the epoch of [GroupMeta],
 /// so a later coordinator never reuses it (G3) and knows that the group had members. These return under their ids and
 /// keep their assignments until all are back ([JoinPhase]). Until the next generation begins, any client that names the
 /// last one counts as a member, so that it can still commit its progress.
@@ -66,7 +68,7 @@ final class ClassicGroup {
         generation = meta().epoch();
         state = State.PREPARING_REBALANCE;
         joinPhase.beginReturn(meta().classicMembers(), storedSessionMillis(), now);
-        rebalanceReason = "its coordinator has changed";
+        rebalanceReason = meta().isDowngrading() ? "only classic members are left" : "its coordinator has changed";
     }
 
     private GroupMeta meta() {
@@ -158,7 +160,9 @@ final class ClassicGroup {
 
     /// Records that a member of the previous coordinator has returned or left.
     void returned(MemberId member, Moment now) {
-        joinPhase.returned(member, now);
+        if (meta().hadMember(member)) {
+            joinPhase.returned(member, now);
+        }
     }
 
     /// Replaces a static member with its new process, and fences the old process.
@@ -171,7 +175,7 @@ final class ClassicGroup {
             leader = Optional.of(next.id());
         }
         if (meta().hasMembers()) {
-            changes.put(new GroupRecord.GroupChanged(id, meta().withReplaced(former.id())));
+            changes.put(new GroupRecord.GroupChanged(id, meta().withReplaced(former.id(), next.id())));
             changes.endPart();
         }
         storeSession(next.metadata(), changes);
@@ -207,7 +211,8 @@ final class ClassicGroup {
         if (replaced.isPresent()) {
             return replaced;
         }
-        var isOfGeneration = rules.isOfGeneration(ref.generation(), generation);
+        var isOfGeneration =
+                rules.isOfGeneration(ref.generation(), meta().generations().getOrDefault(ref.member(), generation));
         if (isReturning()
                 && isOfGeneration
                 && members.get(ref.member()).isEmpty()
@@ -362,7 +367,7 @@ final class ClassicGroup {
         if (joined.stream().noneMatch(member -> isLeader(member.id()))) {
             leader = Optional.of(joined.getFirst().id());
         }
-        members.all().forEach(member -> member.assign(OpaqueBytes.EMPTY));
+        members.all().forEach(ClassicMember::endGeneration);
         for (var member : joined) {
             toSync.add(member.id());
             member.beginGeneration(joined(member, false), changes);
@@ -375,7 +380,11 @@ final class ClassicGroup {
             return; // All members left before a generation with members was stored.
         }
         generation = rules.nextGroupEpoch(meta.epoch(), generation);
-        var next = meta.inGeneration(generation, emptySince, members.size(), members.sessionMillisMax());
+        var ids = new TreeMap<MemberId, Integer>();
+        if (changes.storesMemberIds()) {
+            members.all().forEach(member -> ids.put(member.id(), generation));
+        }
+        var next = meta.inGeneration(generation, emptySince, members.size(), members.sessionMillisMax(), ids);
         changes.put(new GroupRecord.GroupChanged(id, next));
         changes.endPart();
     }

@@ -34,12 +34,25 @@ final class ClassicGroups {
     void begin(Moment now) {
         store.groups().values().stream()
                 .filter(group -> group.members().isEmpty() && group.meta().hasMembers())
-                .forEach(group -> {
-                    var classic = new ClassicGroup(group.id(), group.meta().user(), store, config, rules);
-                    classic.awaitReturn(now);
-                    groups.put(group.id(), classic);
-                    schedule(classic);
-                });
+                .forEach(group -> awaitReturn(group, List.of(), now));
+    }
+
+    /// Starts waiting for the members that the group's record counts.
+    ///
+    /// @param present the members that are known to be there
+    void awaitReturn(Group group, List<ClassicRequest.Ref> present, Moment now) {
+        var classic = new ClassicGroup(group.id(), group.meta().user(), store, config, rules);
+        classic.awaitReturn(now);
+        present.forEach(member -> classic.stranger(member, now));
+        groups.put(group.id(), classic);
+        schedule(classic);
+    }
+
+    /// Forgets a group in which no request waits.
+    void forget(ClassicGroup group) {
+        groups.remove(group.id());
+        deadlines.remove(group.id());
+        memory.countClassic(group.id(), group.creator(), 0);
     }
 
     Optional<ClassicGroup> living(GroupId id) {
@@ -105,9 +118,7 @@ final class ClassicGroups {
     private void schedule(ClassicGroup group) {
         var id = group.id();
         if (group.state() == State.DEAD) {
-            groups.remove(id);
-            deadlines.remove(id);
-            memory.countClassic(id, group.creator(), 0);
+            forget(group);
             return;
         }
         memory.countClassic(
@@ -120,9 +131,7 @@ final class ClassicGroups {
     /// Handles JoinGroup. Returns empty if the reply is deferred.
     Optional<GroupReply> join(RequestNumber requestNumber, ClassicRequest.Join join, Changes changes) {
         var id = join.group();
-        if (hasOtherMembers(id)) {
-            return Optional.of(ClassicRefusals.otherKind(id));
-        }
+
         var known = Optional.ofNullable(groups.get(id));
         var group = known.orElseGet(() -> newGroup(id, changes));
         var former = group.members()
@@ -139,10 +148,6 @@ final class ClassicGroups {
         var answer = new ClassicJoin(group, requestNumber, join, rules, changes).answer();
         settle(group, changes);
         return answer;
-    }
-
-    private boolean hasOtherMembers(GroupId id) {
-        return store.group(id).filter(group -> !group.members().isEmpty()).isPresent();
     }
 
     private ClassicGroup newGroup(GroupId id, Changes changes) {

@@ -41,7 +41,7 @@ final class ClassicJoin {
     private Optional<GroupReply> withoutId() {
         var id = join.member();
         if (members.get(id).isPresent() || members.expects(id)) {
-            return Optional.of(RequestChecks.invalid("member id '%s' is in use: generate another".formatted(id)));
+            return Optional.of(ClassicRefusals.idInUse(id));
         }
         if (members.isFull()) {
             return Optional.of(ClassicRefusals.full(group.id()));

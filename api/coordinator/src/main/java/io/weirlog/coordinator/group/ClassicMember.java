@@ -2,6 +2,7 @@ package io.weirlog.coordinator.group;
 
 import io.weirlog.coordinator.Moment;
 import io.weirlog.coordinator.RequestNumber;
+import io.weirlog.coordinator.assignment.MemberId;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -18,6 +19,9 @@ final class ClassicMember {
     private Optional<Waiting> waiting = Optional.empty();
     /// Whether the member has ever been part of a generation. Until then, its client may have vanished unnoticed.
     private boolean isIntroduced;
+    /// Whether this is a static member that the current generation kept although it did not join.
+    private boolean isAbsent;
+
     private long heardAtMillis;
     private final SessionExpiry sessionExpiry;
 
@@ -85,6 +89,16 @@ final class ClassicMember {
 
     OpaqueBytes assignment() {
         return assignment;
+    }
+
+    /// Drops the assignment at the end of a join phase.
+    void endGeneration() {
+        assignment = OpaqueBytes.EMPTY;
+        isAbsent = !isJoining();
+    }
+
+    boolean isAbsent() {
+        return isAbsent;
     }
 
     void assign(OpaqueBytes own) {

@@ -2,6 +2,7 @@ package io.weirlog.coordinator.group;
 
 import io.weirlog.common.InvariantViolation;
 import io.weirlog.coordinator.Moment;
+import io.weirlog.coordinator.assignment.MemberId;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;

@@ -1,5 +1,7 @@
 package io.weirlog.coordinator.group;
 
+import io.weirlog.coordinator.assignment.MemberId;
+
 /// Builds the refusals for members of classic groups.
 final class ClassicRefusals {
     private ClassicRefusals() {}
@@ -48,6 +50,10 @@ final class ClassicRefusals {
                 GroupError.INCONSISTENT_PROTOCOL,
                 "group '%s' has members that speak another protocol: stop them first, or choose another group id"
                         .formatted(group));
+    }
+
+    static GroupReply.Refused idInUse(MemberId member) {
+        return RequestChecks.invalid("member id '%s' is in use: generate another".formatted(member));
     }
 
     static GroupReply.Refused full(GroupId group) {

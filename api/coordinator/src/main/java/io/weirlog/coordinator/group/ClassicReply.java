@@ -1,5 +1,6 @@
 package io.weirlog.coordinator.group;
 
+import io.weirlog.coordinator.assignment.MemberId;
 import java.util.List;
 import java.util.Optional;
 

@@ -35,6 +35,10 @@ public record CurrentAssignment(
         return new CurrentAssignment(newEpoch, newEpoch, since(assigned, newEpoch), since(revoking, newEpoch));
     }
 
+    CurrentAssignment inNextEpoch() {
+        return new CurrentAssignment(Math.incrementExact(epoch), joinEpoch, assigned, revoking);
+    }
+
     CurrentAssignment withRevoking(NavigableMap<TopicPartition, Integer> left) {
         return new CurrentAssignment(epoch, joinEpoch, assigned, left);
     }

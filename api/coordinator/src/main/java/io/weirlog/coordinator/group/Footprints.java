@@ -1,5 +1,7 @@
 package io.weirlog.coordinator.group;
 
+import io.weirlog.coordinator.assignment.MemberId;
+
 /// Estimates the heap that the parts of a group take, with the entries of the maps that hold them.
 ///
 /// Every record repeats its group's id. Each part therefore also counts the excess of a very long id, so that the
@@ -28,6 +30,9 @@ final class Footprints {
     static long group(GroupId id, GroupMeta meta) {
         long bytes = GROUP_BYTES + 2 * text(id.value()) + text(meta.user());
         bytes += meta.requests().size() * ITEM_BYTES;
+        for (var member : meta.generations().keySet()) {
+            bytes += ITEM_BYTES + text(member.value());
+        }
         for (var member : meta.replacedMembers()) {
             bytes += ITEM_BYTES + text(member.value());
         }
@@ -38,6 +43,9 @@ final class Footprints {
     static long member(GroupId group, MemberId id, MemberMetadata metadata) {
         long bytes = MEMBER_BYTES + MEMBER_ID_COPIES * (text(id.value()) + idExcess(group));
         bytes += text(metadata.clientId()) + text(metadata.rack());
+        bytes += metadata.kafka()
+                .map(kafka -> ITEM_BYTES + text(kafka.host()) + names(kafka.classicProtocols()))
+                .orElse(0L);
         bytes += metadata.instance().map(instance -> text(instance.value())).orElse(0L);
         bytes += metadata.subscription().pattern().map(Footprints::text).orElse(0L);
         return bytes + names(metadata.subscription().topics());

@@ -3,6 +3,7 @@ package io.weirlog.coordinator.group;
 import io.weirlog.common.Invariant;
 import io.weirlog.common.InvariantViolation;
 import io.weirlog.common.TopicPartition;
+import io.weirlog.coordinator.assignment.MemberId;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -140,6 +141,14 @@ final class Group {
     /// Whether the group has no members of either kind and no offsets. Only its epoch is left.
     boolean isUnused() {
         return meta.isPresent() && !meta().hasMembers() && members.isEmpty() && offsets.isEmpty() && pending.isEmpty();
+    }
+
+    boolean hasClassicMembers() {
+        return members.values().stream().anyMatch(MemberMetadata::isClassic);
+    }
+
+    boolean hasGrpcMembers() {
+        return members.values().stream().anyMatch(metadata -> metadata.kafka().isEmpty());
     }
 
     /// Whether every member owns exactly its target assignment.

@@ -58,6 +58,10 @@ public record GroupConfig(
     /// then, so no request of a former member may be in flight any more.
     static final long FORGETTABLE_IDLE_MILLIS = 300_000;
 
+    /// Limits the names that the members of a classic group bring along, because one batch stores them all when the
+    /// group converts.
+    static final long CONVERTED_CHARS_MAX = 4 << 20;
+
     static final int REASON_CHARS_MAX = 255;
 
     /// How long a new member's first JoinGroup may stay pending. The coordinator cannot detect meanwhile whether the

@@ -2,6 +2,7 @@ package io.weirlog.coordinator.group;
 
 import io.weirlog.common.TopicPartition;
 import io.weirlog.coordinator.Moment;
+import io.weirlog.coordinator.assignment.MemberId;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
@@ -90,7 +91,8 @@ final class GroupDescriptions {
                 isStable ? GroupReply.GroupState.STABLE : GroupReply.GroupState.RECONCILING,
                 members.size(),
                 group.generation(),
-                Optional.of(new ClassicReply.Summary(group.state(), members.protocolType(), group.protocol())));
+                Optional.of(new ClassicReply.Summary(group.state(), members.protocolType(), group.protocol())),
+                false);
     }
 
     private GroupReply.GroupSummary summary(Group group) {
@@ -101,7 +103,12 @@ final class GroupDescriptions {
                     : GroupReply.GroupState.RECONCILING;
         }
         return new GroupReply.GroupSummary(
-                group.id(), state, group.members().size(), group.meta().epoch(), Optional.empty());
+                group.id(),
+                state,
+                group.members().size(),
+                group.meta().epoch(),
+                Optional.empty(),
+                group.meta().isKafkaConsumer());
     }
 
     private static List<GroupDelay> delays(ClassicGroup group, Moment now) {

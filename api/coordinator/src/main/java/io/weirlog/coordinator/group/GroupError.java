@@ -8,6 +8,8 @@ public enum GroupError {
     STALE_MEMBER_EPOCH,
     /// Another process has joined under the instance id.
     FENCED_MEMBER,
+    /// A running member has the instance id.
+    UNRELEASED_INSTANCE,
     /// Members of the classic group have to join again.
     REBALANCING,
     /// The group has members of the other kind, or of another protocol type, or none of the protocols is known to all.

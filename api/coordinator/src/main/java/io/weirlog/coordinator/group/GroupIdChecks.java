@@ -25,7 +25,11 @@ final class GroupIdChecks {
     Optional<GroupReply.Refused> problem(GroupRequest request, Caller caller) {
         return use(request)
                 .flatMap(use -> problem(use, caller))
-                .map(problem -> RequestChecks.refused(GroupError.INVALID_GROUP, problem));
+                .map(problem -> RequestChecks.refused(GroupError.INVALID_GROUP, problem))
+                .or(() -> use(request)
+                        .map(Use::group)
+                        .filter(id -> !caller.mayCreate() && !exists.test(id))
+                        .map(Offsets::unknownGroup));
     }
 
     private Optional<String> problem(Use use, Caller caller) {

@@ -26,6 +26,7 @@ public final class GroupMachine {
     private final HeartbeatTracker heartbeats;
     private final Membership membership;
     private final ClassicGroups classic;
+    private final MixedGroups mixed;
     private final TransactionalOffsets transactional;
     private final Offsets offsets;
     private final OffsetDeletions deletions;
@@ -51,8 +52,10 @@ public final class GroupMachine {
         rebalance = new Rebalance(topics, toRegroup, rules);
         heartbeats = new HeartbeatTracker(config, store, rebalance, rules);
         classic = new ClassicGroups(config, store, memory, rules);
-        membership =
-                new Membership(new JoinLimits(config, topics, memory), store, heartbeats, rebalance, classic, rules);
+        var limits = new JoinLimits(config, topics, memory);
+        var conversion = new GroupConversion(config, store, memory, topics, classic, heartbeats);
+        membership = new Membership(limits, store, heartbeats, rebalance, classic, conversion, rules);
+        mixed = new MixedGroups(topics, limits, membership, heartbeats, rebalance, conversion);
         transactional = new TransactionalOffsets(store, topics, memory);
         offsets = new Offsets(memory, store, topics, heartbeats, classic, transactional, rules);
         deletions = new OffsetDeletions(store, topics, classic, offsets, transactional);
@@ -75,7 +78,7 @@ public final class GroupMachine {
         var caller = event instanceof GroupEvent.Requested(var _, var _, GroupRequest.From from)
                 ? from.caller()
                 : Caller.BROKER;
-        var changes = new Changes(store, event.now(), caller);
+        var changes = new Changes(store, event.now(), caller, topics.topics().hasKafkaGroups());
         nowMillis = event.now().monotonicMillis();
         switch (event) { // No default: a new event must not compile until it is handled.
             case GroupEvent.Loaded _ -> load(changes);
@@ -197,12 +200,38 @@ public final class GroupMachine {
     }
 
     private Optional<GroupReply> answer(RequestNumber requestNumber, ClassicRequest request, Changes changes) {
+        var assigning =
+                store.group(request.group()).filter(group -> !group.members().isEmpty());
+        if (assigning.isPresent()) {
+            return Optional.of(answerMixed(assigning.get(), request, changes));
+        }
         return switch (request) {
             case ClassicRequest.Join join -> classic.join(requestNumber, join, changes);
             case ClassicRequest.Sync sync -> classic.sync(requestNumber, sync, changes);
             case ClassicRequest.Heartbeat heartbeat -> Optional.of(classic.heartbeat(heartbeat, changes));
             case ClassicRequest.Leave leave -> Optional.of(membership.leave(leave, changes));
             case ClassicRequest.Commit commit -> Optional.of(offsets.commit(commit, changes));
+        };
+    }
+
+    /// Answers a request of the classic protocol to a group whose coordinator assigns.
+    private GroupReply answerMixed(Group group, ClassicRequest request, Changes changes) {
+        return switch (request) {
+            case ClassicRequest.Join join -> mixed.join(group, join, changes);
+            case ClassicRequest.Sync sync -> mixed.sync(group, sync, changes);
+            case ClassicRequest.Heartbeat heartbeat -> mixed.heartbeat(group, heartbeat.member(), changes);
+            case ClassicRequest.Leave leave -> membership.leave(leave, changes);
+            case ClassicRequest.Commit commit when commit.by().isEmpty() -> offsets.commit(commit, changes);
+            case ClassicRequest.Commit(var id, var by, var committed, var transaction) -> {
+                var ref = by.orElseThrow();
+                var refused = mixed.stranger(group, ref.member(), ref.instance());
+                var member = Optional.of(new GroupRequest.MemberRef(ref.member(), ref.generation()));
+                yield refused.isPresent()
+                        ? refused.get()
+                        : offsets.commit(
+                                new GroupRequest.CommitOffsets(id, member, committed, Optional.empty(), transaction),
+                                changes);
+            }
         };
     }
 }

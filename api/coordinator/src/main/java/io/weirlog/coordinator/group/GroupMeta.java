@@ -2,9 +2,15 @@ package io.weirlog.coordinator.group;
 
 import io.weirlog.common.Invariant;
 import io.weirlog.coordinator.MemoryShares;
+import io.weirlog.coordinator.assignment.AssignorKind;
+import io.weirlog.coordinator.assignment.MemberId;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.TreeMap;
 import java.util.UUID;
 
 /// A group, apart from its members and offsets.
@@ -18,6 +24,9 @@ import java.util.UUID;
 /// @param sessionMillisMax of a classic group: the longest session timeout of its members; 0 if not known
 /// @param replacedMembers of a classic group: the last static members whose place another process took, oldest first
 /// @param user is charged for the group's memory; empty text in records of older versions
+/// @param isKafkaConsumer whether the coordinator assigns for Kafka's members, or did until the group became empty
+/// @param generations of a classic group: its members, each with its generation. That is `epoch` unless the group
+///     has just become classic again. Empty below feature level 4
 public record GroupMeta(
         int epoch,
         OptionalLong emptySinceMillis,
@@ -27,20 +36,24 @@ public record GroupMeta(
         int classicMembers,
         int sessionMillisMax,
         List<MemberId> replacedMembers,
-        String user) {
+        String user,
+        boolean isKafkaConsumer,
+        Map<MemberId, Integer> generations) {
     public GroupMeta {
         Invariant.check(epoch >= 0, "negative group epoch %s", epoch);
         Invariant.check(classicMembers >= 0, "%s members", classicMembers);
         Invariant.check(sessionMillisMax >= 0, "negative session timeout %s", sessionMillisMax);
         requests = List.copyOf(requests);
         replacedMembers = List.copyOf(replacedMembers);
+        generations = Collections.unmodifiableMap(new TreeMap<>(generations));
     }
 
     static final GroupMeta NEW = of(MemoryShares.UNKNOWN_USER);
 
     /// Returns the initial state of a group that the user creates.
     static GroupMeta of(String user) {
-        return new GroupMeta(0, OptionalLong.empty(), AssignorKind.STICKY, 0, List.of(), 0, 0, List.of(), user);
+        return new GroupMeta(
+                0, OptionalLong.empty(), AssignorKind.STICKY, 0, List.of(), 0, 0, List.of(), user, false, Map.of());
     }
 
     GroupMeta withUser(String other) {
@@ -53,12 +66,26 @@ public record GroupMeta(
                 classicMembers,
                 sessionMillisMax,
                 replacedMembers,
-                other);
+                other,
+                isKafkaConsumer,
+                generations);
     }
 
     /// Returns a copy for a new target assignment.
-    GroupMeta inEpoch(int newEpoch, OptionalLong emptySince, AssignorKind newAssignor, long newMetadataIndex) {
-        return new GroupMeta(newEpoch, emptySince, newAssignor, newMetadataIndex, requests, 0, 0, List.of(), user);
+    GroupMeta inEpoch(
+            int newEpoch, OptionalLong emptySince, AssignorKind newAssignor, long newMetadataIndex, boolean isKafka) {
+        return new GroupMeta(
+                newEpoch,
+                emptySince,
+                newAssignor,
+                newMetadataIndex,
+                requests,
+                0,
+                0,
+                List.of(),
+                user,
+                isKafka,
+                Map.of());
     }
 
     GroupMeta after(UUID request) {
@@ -74,10 +101,14 @@ public record GroupMeta(
                 classicMembers,
                 sessionMillisMax,
                 replacedMembers,
-                user);
+                user,
+                isKafkaConsumer,
+                generations);
     }
 
-    GroupMeta withReplaced(MemberId member) {
+    GroupMeta withReplaced(MemberId member, MemberId successor) {
+        var members = new TreeMap<>(generations);
+        Optional.ofNullable(members.remove(member)).ifPresent(generation -> members.put(successor, generation));
         var all = new ArrayList<>(replacedMembers);
         all.add(member);
         var last = all.subList(Math.max(0, all.size() - GroupConfig.REPLACED_REMEMBERED_MAX), all.size());
@@ -90,7 +121,9 @@ public record GroupMeta(
                 classicMembers,
                 sessionMillisMax,
                 last,
-                user);
+                user,
+                isKafkaConsumer,
+                members);
     }
 
     GroupMeta withSessionMillisMax(int millis) {
@@ -103,21 +136,45 @@ public record GroupMeta(
                 classicMembers,
                 millis,
                 replacedMembers,
-                user);
+                user,
+                isKafkaConsumer,
+                generations);
     }
 
     /// Returns a copy for a new generation of a classic group.
     ///
     /// @param emptySince empty if the generation has members
     /// @param sessionMillis the longest session timeout of the members
-    GroupMeta inGeneration(int generation, OptionalLong emptySince, int members, int sessionMillis) {
+    /// @param ids the new value of `generations`
+    GroupMeta inGeneration(
+            int generation, OptionalLong emptySince, int members, int sessionMillis, Map<MemberId, Integer> ids) {
         List<MemberId> replaced = members == 0 ? List.of() : replacedMembers;
         return new GroupMeta(
-                generation, emptySince, assignor, metadataIndex, requests, members, sessionMillis, replaced, user);
+                generation,
+                emptySince,
+                assignor,
+                metadataIndex,
+                requests,
+                members,
+                sessionMillis,
+                replaced,
+                user,
+                false,
+                ids);
+    }
+
+    boolean isDowngrading() {
+        return !generations.isEmpty() && !generations.containsValue(epoch);
     }
 
     /// Whether the group had members when this record was written. Classic members have no records of their own.
     boolean hasMembers() {
         return epoch > 0 && emptySinceMillis.isEmpty();
+    }
+
+    /// Whether the member may be one of those counted in `classicMembers`. A newcomer that counted would end
+    /// the wait for a member that still reads (G1).
+    boolean hadMember(MemberId member) {
+        return generations.isEmpty() || generations.containsKey(member);
     }
 }

@@ -1,6 +1,7 @@
 package io.weirlog.coordinator.group;
 
 import io.weirlog.common.TopicPartition;
+import io.weirlog.coordinator.assignment.MemberId;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
@@ -62,8 +63,14 @@ public sealed interface GroupReply {
     /// @param members the number of members, classic or not
     /// @param epoch the group's epoch, or a classic group's generation
     /// @param classic empty unless it is a classic group with members
+    /// @param isKafkaConsumer see [GroupMeta]
     record GroupSummary(
-            GroupId group, GroupState state, int members, int epoch, Optional<ClassicReply.Summary> classic) {}
+            GroupId group,
+            GroupState state,
+            int members,
+            int epoch,
+            Optional<ClassicReply.Summary> classic,
+            boolean isKafkaConsumer) {}
 
     /// @param reason why the group is not stable; empty text if it is
     /// @param delays the reasons in structured form; truncated if there are many

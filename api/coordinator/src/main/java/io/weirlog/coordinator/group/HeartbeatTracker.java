@@ -1,10 +1,12 @@
 package io.weirlog.coordinator.group;
 
 import io.weirlog.coordinator.Moment;
+import io.weirlog.coordinator.assignment.MemberId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 
@@ -44,6 +46,16 @@ final class HeartbeatTracker {
         sessions.getOrBegin(key, now.monotonicMillis()).heard(now.monotonicMillis());
         schedule(key);
         return state(key, now);
+    }
+
+    /// Returns the session of a member that must exist.
+    Session session(MemberKey key, Moment now) {
+        return sessions.getOrBegin(key, now.monotonicMillis());
+    }
+
+    /// Returns the newest epoch that the member has shown this coordinator to know.
+    OptionalInt knownEpoch(MemberKey key) {
+        return sessions.get(key).map(Session::knownEpoch).orElse(OptionalInt.empty());
     }
 
     long silentMillis(MemberKey key, Moment now) {

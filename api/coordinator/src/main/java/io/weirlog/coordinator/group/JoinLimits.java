@@ -1,6 +1,7 @@
 package io.weirlog.coordinator.group;
 
 import io.weirlog.common.TopicPartition;
+import io.weirlog.coordinator.assignment.MemberId;
 import java.util.Optional;
 
 /// Limits the number and the memory of members in groups whose assignment the coordinator computes.
@@ -29,14 +30,14 @@ final class JoinLimits {
                 - before.map(known -> Footprints.member(group.id(), former, known))
                         .orElse(0L);
         if (!before.map(MemberMetadata::subscription).equals(Optional.of(metadata.subscription()))) {
-            more += 2 * Footprints.PARTITION_BYTES * newPartitions(group, metadata.subscription());
+            more += 2 * Footprints.PARTITION_BYTES * newPartitions(group, metadata);
         }
         return memory.claimTransient(group.id(), more, changes);
     }
 
     /// The partitions of subscribed topics that the group does not assign yet.
-    private long newPartitions(Group group, Subscription subscription) {
-        return topics.of(subscription).stream()
+    private long newPartitions(Group group, MemberMetadata metadata) {
+        return topics.of(metadata).stream()
                 .filter(topic -> group.heir(new TopicPartition(topic, 0)).isEmpty())
                 .flatMap(topic -> topics.topics().topic(topic).stream())
                 .mapToLong(Topics.Topic::partitions)

@@ -1,6 +1,7 @@
 package io.weirlog.coordinator.group;
 
 import io.weirlog.coordinator.Moment;
+import io.weirlog.coordinator.assignment.MemberId;
 import java.util.NavigableSet;
 import java.util.TreeSet;
 
@@ -37,7 +38,7 @@ final class JoinPhase {
         notBeforeMillis = sinceMillis;
     }
 
-    /// Starts waiting for the previous coordinator's members, whose ids are unknown.
+    /// Starts waiting for the previous coordinator's members.
     ///
     /// @param formerCount how many there were; 0 if that is not known
     /// @param sessionMillis the longest of their session timeouts

@@ -1,5 +1,6 @@
 package io.weirlog.coordinator.group;
 
+import io.weirlog.coordinator.assignment.MemberId;
 import java.util.Comparator;
 
 record MemberKey(GroupId group, MemberId member) implements Comparable<MemberKey> {

@@ -1,6 +1,7 @@
 package io.weirlog.coordinator.group;
 
 import io.weirlog.coordinator.RequestNumber;
+import io.weirlog.coordinator.assignment.MemberId;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
@@ -12,6 +13,7 @@ final class Membership {
     private final HeartbeatTracker heartbeats;
     private final Rebalance rebalance;
     private final ClassicGroups classic;
+    private final GroupConversion conversion;
     private final Rules rules;
 
     Membership(
@@ -20,23 +22,34 @@ final class Membership {
             HeartbeatTracker heartbeats,
             Rebalance rebalance,
             ClassicGroups classic,
+            GroupConversion conversion,
             Rules rules) {
         this.limits = limits;
         this.store = store;
         this.heartbeats = heartbeats;
         this.rebalance = rebalance;
         this.classic = classic;
+        this.conversion = conversion;
         this.rules = rules;
     }
 
     GroupReply join(GroupRequest.Join join, Changes changes) {
-        if (classic.isLiving(join.group())) {
-            return classic.unsure(join.group()).orElseGet(() -> ClassicRefusals.otherKind(join.group()));
+        var unconverted = conversion.prepareFor(join, changes);
+        if (unconverted.isPresent()) {
+            return unconverted.get();
         }
         var group = store.group(join.group()).orElseGet(() -> new Group(join.group()));
         var former = join.metadata().instance().flatMap(group::memberOf).orElse(join.member());
         if (!former.equals(join.member()) && group.member(join.member()).isPresent()) {
             return RequestChecks.invalid("member id '%s' is in use: join under another one".formatted(join.member()));
+        }
+        if (!former.equals(join.member())
+                && join.metadata().isRunningConsumer()
+                && group.metadata(former).isRunningConsumer()) {
+            return RequestChecks.refused(
+                    GroupError.UNRELEASED_INSTANCE,
+                    "member '%s' of group '%s' has this instance id: stop it, or wait for its session timeout"
+                            .formatted(former, join.group()));
         }
         var refused = limits.admit(group, former, join.member(), join.metadata(), changes);
         if (refused.isPresent()) {
@@ -48,7 +61,10 @@ final class Membership {
         } else {
             joinNew(group, join, changes);
         }
-        return heartbeats.heard(new MemberKey(join.group(), join.member()), changes.now());
+        var key = new MemberKey(join.group(), join.member());
+        var state = heartbeats.heard(key, changes.now());
+        heartbeats.session(key, changes.now()).knows(state.epoch());
+        return state;
     }
 
     private void joinNew(Group group, GroupRequest.Join join, Changes changes) {
@@ -93,6 +109,9 @@ final class Membership {
             return Optional.of(refused.get());
         }
         var group = store.existing(id);
+        if (group.metadata(member).isClassic()) {
+            return Optional.of(ClassicRefusals.otherKind(id));
+        }
         var instance = group.metadata(member).instance();
         if (heartbeat
                 .metadata()
@@ -105,6 +124,7 @@ final class Membership {
             return Optional.of(noRoom.get());
         }
         var key = new MemberKey(id, member);
+        heartbeats.session(key, changes.now()).knows(heartbeat.epoch());
         takeIn(group, heartbeat, changes);
         heartbeats.answerWaiter(key, changes);
         var state = heartbeats.heard(key, changes.now());

@@ -39,8 +39,7 @@ final class OffsetDeletions {
             var topic = topics.topics().name(partition.topicId()).orElse("");
             var subscribed = classic.mayRead(delete.group(), topic)
                     || group.get().members().values().stream()
-                            .anyMatch(metadata ->
-                                    topics.of(metadata.subscription()).contains(partition.topicId()));
+                            .anyMatch(metadata -> topics.of(metadata).contains(partition.topicId()));
             if (subscribed) {
                 results.add(Optional.of(RequestChecks.refused(
                         GroupError.GROUP_NOT_EMPTY,

@@ -100,8 +100,7 @@ final class Offsets {
 
     private Optional<GroupReply> refusalOfNobody(ClassicRequest.Commit commit) {
         var id = commit.group();
-        var hasOthers =
-                store.group(id).filter(group -> !group.members().isEmpty()).isPresent();
+        var hasOthers = store.group(id).filter(Group::hasGrpcMembers).isPresent();
         var stranger = commit.transaction().isPresent() && !hasOthers
                 ? Optional.<GroupReply.Refused>empty()
                 : classic.unsure(id).or(() -> notEmpty(id, "").map(_ -> ClassicRefusals.onlyMembers(id)));
@@ -269,7 +268,7 @@ final class Offsets {
         if (known.size() + pending >= GroupConfig.OFFSETS_PER_GROUP_MAX && !known.containsKey(partition)) {
             return Optional.of(RequestChecks.limit("committed offsets of a group", GroupConfig.OFFSETS_PER_GROUP_MAX));
         }
-        if (by.isPresent() && !owns(group, by.get(), partition)) {
+        if (by.isPresent() && !mayCommit(store.existing(id), by.get(), partition)) {
             return Optional.of(RequestChecks.refused(
                     GroupError.PARTITION_NOT_OWNED,
                     "partition %s is not assigned to the member as of epoch %d: only its owner may commit"
@@ -278,10 +277,19 @@ final class Offsets {
         return Optional.empty();
     }
 
-    private boolean owns(Optional<Group> group, GroupRequest.MemberRef by, TopicPartition partition) {
-        return group.flatMap(known -> known.current(by.member()))
-                .filter(current -> rules.mayCommit(current, partition, by.epoch()))
-                .isPresent();
+    /// Kafka's members may commit any partition in their newest epoch, unless a gRPC member owns it. Epochs rise
+    /// between heartbeats here, so the newest is the last one that the member has named.
+    private boolean mayCommit(Group group, GroupRequest.MemberRef by, TopicPartition partition) {
+        var current = group.assignment(by.member());
+        return rules.mayCommit(current, partition, by.epoch())
+                || (group.metadata(by.member()).kafka().isPresent()
+                        && group.metadata(group.owner(partition).orElse(by.member()))
+                                .kafka()
+                                .isPresent()
+                        && by.epoch()
+                                >= heartbeats
+                                        .knownEpoch(new MemberKey(group.id(), by.member()))
+                                        .orElse(current.epoch()));
     }
 
     GroupReply fetch(GroupRequest.FetchOffsets fetch) {

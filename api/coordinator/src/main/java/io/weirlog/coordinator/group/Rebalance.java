@@ -3,6 +3,9 @@ package io.weirlog.coordinator.group;
 import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.coordinator.Moment;
+import io.weirlog.coordinator.assignment.Assignor;
+import io.weirlog.coordinator.assignment.AssignorKind;
+import io.weirlog.coordinator.assignment.MemberId;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -78,7 +81,15 @@ final class Rebalance {
         var index = topics.topics().metadataIndex();
         var meta =
                 group.hasMeta() ? group.meta() : GroupMeta.of(changes.caller().user());
-        changes.put(new GroupRecord.GroupChanged(group.id(), meta.inEpoch(epoch, emptySinceMillis, assignor, index)));
+        changes.put(new GroupRecord.GroupChanged(
+                group.id(), meta.inEpoch(epoch, emptySinceMillis, assignor, index, isKafkaConsumer(group))));
+    }
+
+    private static boolean isKafkaConsumer(Group group) {
+        return group.members().isEmpty()
+                ? group.meta().isKafkaConsumer()
+                : group.members().values().stream()
+                        .anyMatch(metadata -> metadata.kafka().isPresent());
     }
 
     private void shareOut(Group group, int epoch, boolean membersChanged, Changes changes) {
@@ -92,6 +103,7 @@ final class Rebalance {
         if (newTargets
                 || newEpoch != meta.epoch()
                 || assignor != meta.assignor()
+                || isKafkaConsumer(group) != meta.isKafkaConsumer()
                 || !emptySince.equals(meta.emptySinceMillis())) {
             putMeta(group, newEpoch, emptySince, assignor, changes);
         }
@@ -154,7 +166,7 @@ final class Rebalance {
         var members = new ArrayList<Assignor.Member>();
         NavigableMap<TopicId, Integer> partitions = new TreeMap<>();
         group.members().forEach((member, metadata) -> {
-            var subscribed = topics.of(metadata.subscription());
+            var subscribed = topics.of(metadata);
             var name = metadata.instance().map(InstanceId::value).orElse(member.value());
             members.add(new Assignor.Member(member, name, subscribed, group.target(member)));
             for (var topic : subscribed) {
@@ -164,13 +176,17 @@ final class Rebalance {
         return new Assignor.Input(members, partitions);
     }
 
-    /// Returns the assignor that most members request; ties go to the one declared first. An empty group keeps its own.
+    /// Returns the assignor that most members request; ties go to the one declared first. Classic members have no
+    /// vote, and a group without votes keeps its assignor.
     private static AssignorKind mostWanted(Group group) {
-        if (group.members().isEmpty()) {
+
+        var votes = new EnumMap<AssignorKind, Integer>(AssignorKind.class);
+        group.members().values().stream()
+                .filter(metadata -> !metadata.isClassic())
+                .forEach(metadata -> votes.merge(metadata.assignor(), 1, Integer::sum));
+        if (votes.isEmpty()) {
             return group.meta().assignor();
         }
-        var votes = new EnumMap<AssignorKind, Integer>(AssignorKind.class);
-        group.members().values().forEach(metadata -> votes.merge(metadata.assignor(), 1, Integer::sum));
         var wanted = AssignorKind.STICKY;
         for (var kind : AssignorKind.values()) {
             wanted = votes.getOrDefault(kind, 0) > votes.getOrDefault(wanted, 0) ? kind : wanted;

@@ -3,7 +3,9 @@ package io.weirlog.coordinator.group;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.coordinator.RequestNumber;
 import java.util.NavigableMap;
+import java.util.NavigableSet;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 
@@ -15,6 +17,14 @@ final class Session {
     private long heardAtMillis;
     private final SessionExpiry sessionExpiry;
     private Optional<Waiter> waiter = Optional.empty();
+
+    /// The newest epoch that the member has shown this coordinator to know.
+    private OptionalInt knownEpoch = OptionalInt.empty();
+
+    private Optional<Report> report = Optional.empty();
+
+    /// The partitions that a classic member still held in the JoinGroup request that was answered with `epoch`.
+    record Report(int epoch, NavigableSet<TopicPartition> held) {}
 
     /// A long-polling heartbeat.
     ///
@@ -29,6 +39,27 @@ final class Session {
 
     void heard(long nowMillis) {
         heardAtMillis = nowMillis;
+    }
+
+    void knows(int epoch) {
+        knownEpoch = OptionalInt.of(Math.max(epoch, knownEpoch.orElse(epoch)));
+    }
+
+    OptionalInt knownEpoch() {
+        return knownEpoch;
+    }
+
+    void reported(Report one) {
+        report = Optional.of(one);
+    }
+
+    /// Returns the report of this epoch only once, because the member then gets partitions that the report lacks.
+    Optional<Report> takeReport(int epoch) {
+        var taken = report.filter(one -> one.epoch() == epoch);
+        if (taken.isPresent()) {
+            report = Optional.empty();
+        }
+        return taken;
     }
 
     long silentMillis(long nowMillis) {

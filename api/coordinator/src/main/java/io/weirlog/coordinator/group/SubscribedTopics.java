@@ -9,7 +9,8 @@ import java.util.TreeSet;
 
 /// Finds the topics that members subscribe to.
 final class SubscribedTopics {
-    /// Internal topics can be subscribed to by name, but patterns never match them.
+    /// Internal topics can be subscribed to by name, but patterns never match them. The patterns of gRPC members skip
+    /// all names with this prefix.
     private static final String INTERNAL_PREFIX = "__";
 
     /// The size limit of the cache `found`. It needs one, because no user is charged for it and it outlives members.
@@ -20,9 +21,11 @@ final class SubscribedTopics {
 
     private Topics topics = Topics.NONE;
     /// Caches the topics that each subscription matches, because members of a group usually share one subscription.
-    private final Map<Subscription, NavigableSet<TopicId>> found = new HashMap<>();
+    private final Map<Query, NavigableSet<TopicId>> found = new HashMap<>();
 
     private long foundBytes;
+
+    private record Query(Subscription subscription, boolean isKafka) {}
 
     Topics topics() {
         return topics;
@@ -34,23 +37,25 @@ final class SubscribedTopics {
         foundBytes = 0;
     }
 
-    NavigableSet<TopicId> of(Subscription subscription) {
-        var known = found.get(subscription);
+    NavigableSet<TopicId> of(MemberMetadata member) {
+        var subscription = member.subscription();
+        var query = new Query(subscription, member.kafka().isPresent());
+        var known = found.get(query);
         if (known != null) {
             return known;
         }
-        var subscribed = find(subscription);
+        var subscribed = find(subscription, query.isKafka());
         long bytes = ENTRY_BYTES + Footprints.names(subscription.topics()) + subscribed.size() * TOPIC_BYTES;
         if (foundBytes + bytes > FOUND_BYTES_MAX) {
             found.clear();
             foundBytes = 0;
         }
-        found.put(subscription, subscribed);
+        found.put(query, subscribed);
         foundBytes += bytes;
         return subscribed;
     }
 
-    private NavigableSet<TopicId> find(Subscription subscription) {
+    private NavigableSet<TopicId> find(Subscription subscription, boolean isKafka) {
         var subscribed = new TreeSet<TopicId>();
         for (var name : subscription.topics()) {
             topics.topic(name).ifPresent(topic -> subscribed.add(topic.id()));
@@ -59,7 +64,8 @@ final class SubscribedTopics {
                 .pattern()
                 .map(TopicPattern::compile)
                 .ifPresent(pattern -> topics.byName().forEach((name, topic) -> {
-                    if (!name.startsWith(INTERNAL_PREFIX) && pattern.matches(name)) {
+                    var isSkipped = isKafka ? topic.isInternal() : name.startsWith(INTERNAL_PREFIX);
+                    if (!isSkipped && pattern.matches(name)) {
                         subscribed.add(topic.id());
                     }
                 }));

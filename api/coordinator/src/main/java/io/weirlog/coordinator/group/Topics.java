@@ -18,10 +18,15 @@ public final class Topics {
     private final long metadataIndex;
     private final boolean recovering;
     private final boolean queueControls;
+    private final boolean kafkaGroups;
     private final NavigableMap<String, Topic> byName;
     private final Map<TopicId, String> names;
 
-    public record Topic(TopicId id, int partitions) {
+    public record Topic(TopicId id, int partitions, boolean isInternal) {
+        public Topic(TopicId id, int partitions) {
+            this(id, partitions, false);
+        }
+
         public Topic {
             Invariant.check(partitions > 0, "topic %s with %s partitions", id, partitions);
         }
@@ -31,13 +36,15 @@ public final class Topics {
     public Topics(long metadataIndex, Map<String, Topic> byName, boolean recovering) {
         this.recovering = recovering;
         this.queueControls = false;
+        this.kafkaGroups = false;
         this.metadataIndex = metadataIndex;
         this.byName = Collections.unmodifiableNavigableMap(new TreeMap<>(byName));
         this.names = new HashMap<>();
         this.byName.forEach((name, topic) -> names.put(topic.id(), name));
     }
 
-    private Topics(long metadataIndex, Topics same, boolean queueControls) {
+    private Topics(long metadataIndex, Topics same, boolean queueControls, boolean kafkaGroups) {
+        this.kafkaGroups = kafkaGroups;
         this.queueControls = queueControls;
         this.metadataIndex = metadataIndex;
         this.byName = same.byName;
@@ -47,11 +54,20 @@ public final class Topics {
 
     /// Returns a copy for a later metadata index at which no topic has changed.
     public Topics at(long laterIndex) {
-        return new Topics(laterIndex, this, queueControls);
+        return new Topics(laterIndex, this, queueControls, kafkaGroups);
     }
 
     public Topics withQueueControls(boolean enabled) {
-        return new Topics(metadataIndex, this, enabled);
+        return new Topics(metadataIndex, this, enabled, kafkaGroups);
+    }
+
+    public Topics withKafkaGroups(boolean enabled) {
+        return new Topics(metadataIndex, this, queueControls, enabled);
+    }
+
+    /// Whether the cluster's feature level has `KAFKA_GROUPS`.
+    boolean hasKafkaGroups() {
+        return kafkaGroups;
     }
 
     /// Whether the cluster's feature level has `QUEUE_CONTROLS`.

@@ -4,10 +4,14 @@ import static io.weirlog.coordinator.group.GroupBench.GROUP;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
+import io.weirlog.common.TopicPartition;
 import io.weirlog.coordinator.RequestNumber;
+import io.weirlog.coordinator.assignment.MemberId;
 import io.weirlog.coordinator.group.ClassicReply.State;
 import io.weirlog.coordinator.group.ClassicRequest.IdSource;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -217,5 +221,22 @@ final class ClassicBench {
     Optional<GroupReply.GroupSummary> summary() {
         return machine.ask(GroupReply.Listed.class, new GroupRequest.ListGroups("", 1)).groups().stream()
                 .findFirst();
+    }
+
+    /// A consumer of `orders` with a subscription in Kafka's form, which holds these partitions while it joins.
+    static ClassicMetadata consumer(
+            Optional<InstanceId> instance, int sessionMillis, int rebalanceMillis, Collection<TopicPartition> owned) {
+        var name = bytes("orders").toArray();
+        var bytes = ByteBuffer.allocate(34 + 4 * owned.size());
+        bytes.putShort((short) 1)
+                .putInt(1)
+                .putShort((short) name.length)
+                .put(name)
+                .putInt(-1);
+        bytes.putInt(1).putShort((short) name.length).put(name).putInt(owned.size());
+        owned.forEach(partition -> bytes.putInt(partition.partition()));
+        var protocol = new ClassicMetadata.Protocol("range", OpaqueBytes.of(bytes.array()));
+        return new ClassicMetadata(
+                instance, "app", "", sessionMillis, rebalanceMillis, "consumer", List.of(protocol), Set.of("orders"));
     }
 }

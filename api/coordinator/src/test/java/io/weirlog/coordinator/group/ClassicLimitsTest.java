@@ -7,6 +7,7 @@ import static io.weirlog.coordinator.group.GroupBench.GROUP;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.weirlog.coordinator.assignment.MemberId;
 import io.weirlog.coordinator.group.ClassicReply.State;
 import io.weirlog.coordinator.group.ClassicRequest.IdSource;
 import java.util.List;
@@ -108,7 +109,8 @@ class ClassicLimitsTest {
                         GroupReply.GroupState.STABLE,
                         2,
                         1,
-                        Optional.of(new ClassicReply.Summary(State.STABLE, "consumer", "range"))),
+                        Optional.of(new ClassicReply.Summary(State.STABLE, "consumer", "range")),
+                        false),
                 group.summary());
         assertEquals("", group.reason());
         assertEquals(

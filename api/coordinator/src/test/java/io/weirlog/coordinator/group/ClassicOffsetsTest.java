@@ -9,6 +9,7 @@ import static io.weirlog.coordinator.group.GroupBench.orders;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.weirlog.coordinator.assignment.MemberId;
 import io.weirlog.coordinator.group.ClassicReply.State;
 import java.util.List;
 import java.util.Map;

@@ -1,6 +1,7 @@
 package io.weirlog.coordinator.group;
 
 import com.google.errorprone.annotations.FormatMethod;
+import io.weirlog.coordinator.assignment.MemberId;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;

@@ -6,6 +6,7 @@ import static io.weirlog.coordinator.group.GroupBench.GROUP;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.weirlog.coordinator.assignment.MemberId;
 import io.weirlog.coordinator.group.ClassicReply.State;
 import io.weirlog.coordinator.group.ClassicRequest.IdSource;
 import java.util.List;

@@ -7,6 +7,8 @@ import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.coordinator.Moment;
 import io.weirlog.coordinator.RequestNumber;
+import io.weirlog.coordinator.assignment.AssignorKind;
+import io.weirlog.coordinator.assignment.MemberId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

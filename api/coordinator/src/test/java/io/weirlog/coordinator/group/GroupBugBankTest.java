@@ -36,7 +36,11 @@ class GroupBugBankTest {
     private static OptionalLong firstFailure(GroupBug bug) {
         for (long seed = 1; seed <= SEEDS_MAX; seed++) {
             try {
-                new GroupSim(seed, new GroupSwitches(Optional.of(bug)), bug.isClassic()).run();
+                new GroupSim(
+                                seed,
+                                new GroupSwitches(Optional.of(bug)),
+                                bug.isClassic() ? GroupSim.Protocol.CLASSIC : GroupSim.Protocol.GRPC)
+                        .run();
             } catch (GroupOracle.Violation | InvariantViolation e) {
                 System.out.printf("%s: seed %d: %.300s%n", bug, seed, e.getMessage());
                 return OptionalLong.of(seed);

@@ -13,6 +13,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.coordinator.RequestNumber;
+import io.weirlog.coordinator.assignment.AssignorKind;
+import io.weirlog.coordinator.assignment.MemberId;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

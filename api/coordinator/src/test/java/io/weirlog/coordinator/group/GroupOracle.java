@@ -3,6 +3,7 @@ package io.weirlog.coordinator.group;
 import com.google.errorprone.annotations.FormatMethod;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.coordinator.MemoryShares;
+import io.weirlog.coordinator.assignment.MemberId;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -99,7 +100,7 @@ final class GroupOracle {
     }
 
     @FormatMethod
-    private static void require(boolean condition, String message, Object... arguments) {
+    static void require(boolean condition, String message, Object... arguments) {
         if (!condition) {
             throw new Violation(message.formatted(arguments));
         }
@@ -117,6 +118,7 @@ final class GroupOracle {
             log.add(prefix.get(i));
             for (var record : prefix.get(i).records()) {
                 check(record);
+                sim.mixedOracle().count(record);
                 committed.apply(record);
                 note(record);
             }
@@ -129,9 +131,11 @@ final class GroupOracle {
             var commit = Optional.ofNullable(commits.get(offset.nextOffset()))
                     .filter(one -> one.place.equals(place))
                     .orElseThrow(() -> new Violation("G3: nobody asked for " + record));
-            if (commit.by.isPresent()) {
+            if (commit.by.isPresent() && sim.protocol() == GroupSim.Protocol.MIXED) {
+                sim.mixedOracle().commits(commit.by.get());
+            } else if (commit.by.isPresent()) {
                 var by = commit.by.get();
-                var tenure = sim.isClassic()
+                var tenure = sim.protocol() == GroupSim.Protocol.CLASSIC
                         ? generation(group).map(current -> new Tenure(by.member(), current, current))
                         : Optional.ofNullable(tenures.get(place));
                 require(
@@ -191,6 +195,11 @@ final class GroupOracle {
     /// The generation of a classic group is in the log, and its members are not.
     private Optional<Integer> generation(GroupId group) {
         return committed.group(group).map(one -> one.meta().epoch());
+    }
+
+    /// Returns the simulated group as its committed records have it.
+    Group group() {
+        return committed.group(GroupSim.GROUP).orElseGet(() -> new Group(GroupSim.GROUP));
     }
 
     boolean hasMembers(GroupId group) {
@@ -358,7 +367,7 @@ final class GroupOracle {
         var topics = new SubscribedTopics();
         topics.changed(sim.currentTopics());
         for (var metadata : group.orElseThrow().members().values()) {
-            for (var topic : topics.of(metadata.subscription())) {
+            for (var topic : topics.of(metadata)) {
                 for (int i = 0; i < sim.topic(topic).orElseThrow().partitions(); i++) {
                     wanted.add(new TopicPartition(topic, i));
                 }

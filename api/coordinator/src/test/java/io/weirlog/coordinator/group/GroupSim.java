@@ -13,6 +13,7 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.BiConsumer;
+import java.util.function.IntSupplier;
 
 /// A cluster that coordinates one group: real machines on simulated logs, brokers, connections, clocks and members.
 /// Everything follows from the seed. After faults have stopped, the group has to come to rest (G4).
@@ -40,7 +41,9 @@ final class GroupSim {
     private final SimQueue queue = new SimQueue();
     private final GroupOracle oracle;
     private final List<SimGroupBroker> brokers = new ArrayList<>();
-    private final boolean isClassic;
+    private final Protocol protocol;
+    private final MixedOracle mixedOracle = new MixedOracle(this);
+    private final List<SimKafkaMember> kafkaMembers = new ArrayList<>();
     private final ClassicOracle classicOracle = new ClassicOracle(this);
     private final List<SimMember> members = new ArrayList<>();
     private final List<SimClassicMember> classicMembers = new ArrayList<>();
@@ -51,6 +54,14 @@ final class GroupSim {
     private int epochs;
     private long wallAheadMillis = WALL_START_MILLIS;
     private boolean calm;
+
+    enum Protocol {
+        GRPC,
+        /// The members assign themselves.
+        CLASSIC,
+        /// Each process speaks one of Kafka's two protocols.
+        MIXED
+    }
 
     /// @param coverage how often what happened
     record Result(long traceHash, long events, long virtualMillis, Map<String, Long> coverage) {}
@@ -82,9 +93,8 @@ final class GroupSim {
         }
     }
 
-    /// @param isClassic whether the members assign themselves
-    GroupSim(long seed, GroupSwitches switches, boolean isClassic) {
-        this.isClassic = isClassic;
+    GroupSim(long seed, GroupSwitches switches, Protocol protocol) {
+        this.protocol = protocol;
         random = new Random(seed * 0x9E3779B97F4A7C15L);
         absences = new Random(~seed * 0x9E3779B97F4A7C15L);
         this.switches = switches;
@@ -93,6 +103,7 @@ final class GroupSim {
     }
 
     Result run() {
+
         for (int i = 0; i < plan.brokers(); i++) {
             brokers.add(new SimGroupBroker(this, i));
         }
@@ -102,10 +113,10 @@ final class GroupSim {
         brokers.forEach(broker -> broker.learn(currentTopics(), true));
         elect();
         for (int i = 0; i < plan.members(); i++) {
-            if (isClassic) {
-                classicMembers.add(new SimClassicMember(this, i));
-            } else {
-                members.add(new SimMember(this, i));
+            switch (protocol) {
+                case GRPC -> members.add(new SimMember(this, i));
+                case CLASSIC -> classicMembers.add(new SimClassicMember(this, i));
+                case MIXED -> kafkaMembers.add(new SimKafkaMember(this, i));
             }
             queue.after(random.nextInt(2_000), processes().getLast()::start);
         }
@@ -121,27 +132,33 @@ final class GroupSim {
                 + 3L * plan.restMillis()
                 + 6_000;
         queue.runUntil(plan.horizonMillis() + rest);
-        if (isClassic) {
-            classicAtRest(plan.horizonMillis() + rest + CLASSIC_REST_MILLIS);
-        } else {
-            oracle.atRest(members);
+        switch (protocol) {
+            case GRPC -> oracle.atRest(members);
+            case CLASSIC ->
+                staysAtRest(
+                        plan.horizonMillis() + rest + CLASSIC_REST_MILLIS, () -> classicOracle.atRest(classicMembers));
+            case MIXED -> staysAtRest(plan.horizonMillis() + rest + CLASSIC_REST_MILLIS, mixedOracle::atRest);
         }
         return new Result(queue.traceHash(), queue.events(), queue.nowMillis(), coverage);
     }
 
     /// A group without events stays as it is.
-    private void classicAtRest(long sinceMillis) {
+    private void staysAtRest(long sinceMillis, IntSupplier checkedGeneration) {
         queue.runUntil(sinceMillis);
-        var generation = classicOracle.atRest(classicMembers);
+        var generation = checkedGeneration.getAsInt();
         queue.runUntil(sinceMillis + QUIET_MILLIS);
-        if (classicOracle.atRest(classicMembers) != generation) {
+        if (checkedGeneration.getAsInt() != generation) {
             throw new GroupOracle.Violation(
                     "G4: a rebalance after generation %d without a reason".formatted(generation));
         }
     }
 
     private List<? extends SimProcess> processes() {
-        return isClassic ? classicMembers : members;
+        return switch (protocol) {
+            case GRPC -> members;
+            case CLASSIC -> classicMembers;
+            case MIXED -> kafkaMembers;
+        };
     }
 
     private void calmDown() {
@@ -238,7 +255,7 @@ final class GroupSim {
     }
 
     Topics currentTopics() {
-        return new Topics(metadataIndex, topics, false);
+        return new Topics(metadataIndex, topics, false).withKafkaGroups(protocol == Protocol.MIXED);
     }
 
     /// Sends a request to a broker; just one of the two is called.
@@ -263,7 +280,12 @@ final class GroupSim {
         if (strikes(GroupSimPlan.Fault.MESSAGE_TWICE, 10)) {
             var nobody = new Call((_, _) -> {}, () -> {});
             queue.after(
-                    random.nextInt(MESSAGE_LATE_MILLIS_MAX), () -> broker.run(() -> broker.request(request, nobody)));
+                    random.nextInt(MESSAGE_LATE_MILLIS_MAX),
+                    () -> broker.run(() -> {
+                        if (protocol != Protocol.MIXED || MixedOracle.mayRepeat(request, broker.log())) {
+                            broker.request(request, nobody);
+                        }
+                    }));
         }
     }
 
@@ -361,8 +383,12 @@ final class GroupSim {
         return queue;
     }
 
-    boolean isClassic() {
-        return isClassic;
+    Protocol protocol() {
+        return protocol;
+    }
+
+    MixedOracle mixedOracle() {
+        return mixedOracle;
     }
 
     ClassicOracle classicOracle() {

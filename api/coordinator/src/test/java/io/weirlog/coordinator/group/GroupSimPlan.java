@@ -1,5 +1,6 @@
 package io.weirlog.coordinator.group;
 
+import io.weirlog.coordinator.assignment.AssignorKind;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Random;

@@ -42,7 +42,7 @@ class GroupSimTest {
     private void runGroups(LongStream seeds) {
         run(
                 seeds,
-                false,
+                GroupSim.Protocol.GRPC,
                 List.of(
                         "commits acknowledged",
                         "offsets read",
@@ -71,7 +71,7 @@ class GroupSimTest {
     private void runClassicGroups(LongStream seeds) {
         run(
                 seeds,
-                true,
+                GroupSim.Protocol.CLASSIC,
                 List.of(
                         "commits acknowledged",
                         "generations joined",
@@ -84,19 +84,45 @@ class GroupSimTest {
                         "refused: FENCED_MEMBER"));
     }
 
+    /// Kafka's clients, which restart with either protocol.
+    @Test
+    void mixedGroupsComeToRest() {
+        runMixedGroups(Seeds.first(QUICK_SEEDS / 5));
+    }
+
+    @Test
+    @Tag("long")
+    void mixedGroupsComeToRestWithAllSeeds() {
+        runMixedGroups(Seeds.first(SEEDS / 5));
+    }
+
+    private void runMixedGroups(LongStream seeds) {
+        run(
+                seeds,
+                GroupSim.Protocol.MIXED,
+                List.of(
+                        "commits acknowledged",
+                        "partitions taken",
+                        "upgrades",
+                        "downgrades",
+                        "commits during a downgrade",
+                        "mixed groups at rest",
+                        "refused: UNRELEASED_INSTANCE"));
+    }
+
     private static LongStream withFailedSeeds(int count) {
         return LongStream.concat(Seeds.first(count), LongStream.of(FAILED_SEEDS));
     }
 
-    private static void run(LongStream seeds, boolean isClassic, List<String> mustHappen) {
+    private static void run(LongStream seeds, GroupSim.Protocol protocol, List<String> mustHappen) {
         var only = Long.getLong("weirlog.groups.seed");
         if (only != null) {
-            run(only, isClassic);
+            run(only, protocol);
             return;
         }
         var started = System.nanoTime();
         var outcomes =
-                seeds.parallel().mapToObj(seed -> outcome(seed, isClassic)).toList();
+                seeds.parallel().mapToObj(seed -> outcome(seed, protocol)).toList();
         var failures = outcomes.stream()
                 .flatMap(outcome -> outcome instanceof Outcome.Failed(var what) ? Stream.of(what) : Stream.empty())
                 .toList();
@@ -107,11 +133,11 @@ class GroupSimTest {
         }
     }
 
-    private static Outcome outcome(long seed, boolean isClassic) {
+    private static Outcome outcome(long seed, GroupSim.Protocol protocol) {
         try {
-            var result = run(seed, isClassic);
+            var result = run(seed, protocol);
             if (seed % 100 == 0) {
-                assertEquals(result.traceHash(), run(seed, isClassic).traceHash(), "the second run differs");
+                assertEquals(result.traceHash(), run(seed, protocol).traceHash(), "the second run differs");
             }
             return new Outcome.AtRest(result);
         } catch (Exception | Error e) {
@@ -119,8 +145,8 @@ class GroupSimTest {
         }
     }
 
-    private static GroupSim.Result run(long seed, boolean isClassic) {
-        return new GroupSim(seed, new GroupSwitches(Optional.empty()), isClassic).run();
+    private static GroupSim.Result run(long seed, GroupSim.Protocol protocol) {
+        return new GroupSim(seed, new GroupSwitches(Optional.empty()), protocol).run();
     }
 
     private static Map<String, Long> report(List<Outcome> outcomes, double seconds) {

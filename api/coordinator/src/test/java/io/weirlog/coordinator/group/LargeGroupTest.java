@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.common.TopicPartition;
+import io.weirlog.coordinator.assignment.MemberId;
 import java.util.ArrayDeque;
 import java.util.Collections;
 import java.util.HashMap;

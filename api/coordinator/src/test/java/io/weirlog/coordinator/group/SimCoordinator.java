@@ -4,6 +4,7 @@ import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.Offset;
 import io.weirlog.coordinator.HeldAnswers;
 import io.weirlog.coordinator.RequestNumber;
+import io.weirlog.coordinator.assignment.MemberId;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

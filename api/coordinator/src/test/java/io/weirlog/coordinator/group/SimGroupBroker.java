@@ -1,6 +1,7 @@
 package io.weirlog.coordinator.group;
 
 import io.weirlog.coordinator.Moment;
+import io.weirlog.coordinator.assignment.MemberId;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -214,6 +215,8 @@ final class SimGroupBroker {
     void arrived(GroupRequest request) {
         if (request instanceof GroupRequest.Heartbeat heartbeat) {
             arrivals.put(new GroupRequest.MemberRef(heartbeat.member(), heartbeat.epoch()), sim.nowMillis());
+        } else if (request instanceof GroupRequest.Classic(ClassicRequest.Heartbeat(var _, var ref))) {
+            arrivals.put(new GroupRequest.MemberRef(ref.member(), ref.generation()), sim.nowMillis());
         }
     }
 

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.message.ConsumerGroupDescribeRequestData;
 import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData;
@@ -34,6 +35,7 @@ import org.apache.kafka.common.requests.ConsumerGroupDescribeResponse;
 /// Describes groups whose coordinator assigns the partitions (KIP-848). Their members may also be gRPC clients.
 public final class ConsumerGroupDescribeHandler
         extends GroupHandler<ConsumerGroupDescribeRequestData, ConsumerGroupDescribeResponseData> {
+    private static final byte CLASSIC = 0;
     private static final byte CONSUMER = 1;
 
     public ConsumerGroupDescribeHandler(ServedBroker broker) {
@@ -97,7 +99,7 @@ public final class ConsumerGroupDescribeHandler
     }
 
     private DescribedGroup described(GroupDescription group) {
-        if (!GroupMapping.hasConsumers(group.summary())) {
+        if (GroupMapping.type(group.summary()) != GroupType.CONSUMER) {
             // Clients then send DescribeGroups.
             throw Errors.GROUP_ID_NOT_FOUND.exception("the group has no members whose coordinator assigns");
         }
@@ -121,11 +123,12 @@ public final class ConsumerGroupDescribeHandler
                 .setRackId(metadata.rack().isEmpty() ? null : metadata.rack())
                 .setMemberEpoch(member.current().epoch())
                 .setClientId(metadata.clientId())
+                .setClientHost(GroupMapping.host(metadata))
                 .setSubscribedTopicNames(metadata.subscription().topics())
                 .setSubscribedTopicRegex(metadata.subscription().pattern().orElse(null))
                 .setAssignment(assignment(member.current().assigned().keySet(), image))
                 .setTargetAssignment(assignment(member.target(), image))
-                .setMemberType(CONSUMER);
+                .setMemberType(metadata.isClassic() ? CLASSIC : CONSUMER);
     }
 
     private static Assignment assignment(Collection<TopicPartition> partitions, MetadataImage image) {

@@ -2,18 +2,23 @@ package io.weirlog.kafka.group;
 
 import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
+import io.weirlog.coordinator.assignment.MemberId;
 import io.weirlog.coordinator.group.GroupId;
 import io.weirlog.coordinator.group.GroupReply;
 import io.weirlog.coordinator.group.GroupRequest;
 import io.weirlog.coordinator.group.InstanceId;
-import io.weirlog.coordinator.group.MemberId;
+import io.weirlog.coordinator.group.KafkaMember;
+import io.weirlog.coordinator.group.MemberMetadata;
 import io.weirlog.kafka.api.ClusterView;
 import io.weirlog.kafka.api.Reply;
 import io.weirlog.kafka.api.RequestContext;
 import io.weirlog.kafka.auth.RequestAuthorizer;
+import io.weirlog.kafka.share.ConsumerGroups;
 import io.weirlog.metadata.access.Operation;
 import io.weirlog.metadata.access.ResourceType;
+import io.weirlog.metadata.core.Feature;
 import io.weirlog.server.listener.ServedBroker;
+import java.net.InetAddress;
 import java.util.Collection;
 import java.util.List;
 import java.util.NavigableSet;
@@ -22,6 +27,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.apache.kafka.common.errors.GroupIdNotFoundException;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
@@ -42,11 +48,14 @@ public final class ConsumerGroupHeartbeatHandler
 
     private final ConsumerMembers members;
 
-    public ConsumerGroupHeartbeatHandler(ServedBroker broker, ConsumerMembers members) {
+    private final ConsumerGroups consumerGroups;
+
+    public ConsumerGroupHeartbeatHandler(ServedBroker broker, ConsumerMembers members, ConsumerGroups consumerGroups) {
         super(broker, ApiKeys.CONSUMER_GROUP_HEARTBEAT, 0, 1, (data, _) -> new ConsumerGroupHeartbeatResponse(data));
         requires(Operation.READ, ResourceType.GROUP, ConsumerGroupHeartbeatRequestData::groupId);
         declares(Operation.DESCRIBE, ResourceType.TOPIC);
         this.members = members;
+        this.consumerGroups = consumerGroups;
     }
 
     @Override
@@ -98,7 +107,12 @@ public final class ConsumerGroupHeartbeatHandler
         return known(group, member, request).thenCompose(known -> switch (request.memberEpoch()) {
             case LEAVES -> leave(group, member, known.epoch());
             case PAUSES -> pause(group, member, known);
-            default -> stay(group, member, known, request, context);
+            default ->
+                configured(
+                        group,
+                        ConsumerOptions.changed(known.metadata(), request),
+                        context,
+                        metadata -> stay(group, member, known, metadata, request, context));
         });
     }
 
@@ -111,14 +125,41 @@ public final class ConsumerGroupHeartbeatHandler
         var group = new GroupId(request.groupId());
         var member =
                 new MemberId(request.memberId().isEmpty() ? UUID.randomUUID().toString() : request.memberId());
-        var metadata = ConsumerOptions.first(request, context.client());
-        return groups.from(context)
-                .ask(new GroupRequest.Join(group, member, metadata))
-                .thenApply(reply -> {
-                    var joined = (GroupReply.Membership) reply;
-                    members.joined(group, member, ConsumerMember.after(metadata, new TreeSet<>(), joined));
-                    return response(joined, true);
-                });
+        return configured(
+                group,
+                ConsumerOptions.first(request, context.client()),
+                context,
+                metadata -> groups.from(context)
+                        .checking(consumerGroups)
+                        .ask(new GroupRequest.Join(group, member, metadata))
+                        .thenApply(reply -> {
+                            var joined = (GroupReply.Membership) reply;
+                            members.joined(group, member, ConsumerMember.after(metadata, new TreeSet<>(), joined));
+                            return response(joined, true);
+                        }));
+    }
+
+    /// Makes a call with the member's host and the group's configured timeouts.
+    private CompletableFuture<ConsumerGroupHeartbeatResponseData> configured(
+            GroupId group,
+            MemberMetadata sent,
+            RequestContext context,
+            Function<MemberMetadata, CompletableFuture<ConsumerGroupHeartbeatResponseData>> call) {
+        var metadata = sent.kafka().isEmpty()
+                        && Feature.KAFKA_GROUPS.isIn(topics.image().featureLevel())
+                ? sent.with(KafkaMember.consumer(
+                        context.client().ip().map(InetAddress::getHostAddress).orElse("")))
+                : sent;
+        return consumerGroups
+                .timeouts(group.value(), metadata.sessionMillis())
+                .thenComposeAsync(
+                        timeouts -> timeouts.isEmpty()
+                                ? call.apply(metadata)
+                                : call.apply(metadata.withSessionMillis(
+                                                timeouts.get().sessionMillis()))
+                                        .thenApply(response -> response.setHeartbeatIntervalMs(
+                                                timeouts.get().heartbeatMillis())),
+                        broker.dependencies().executor());
     }
 
     /// The member as this broker knows it, or as the group describes it if the coordinator has just moved here.
@@ -159,13 +200,14 @@ public final class ConsumerGroupHeartbeatHandler
             GroupId group,
             MemberId member,
             ConsumerMember known,
+            MemberMetadata metadata,
             ConsumerGroupHeartbeatRequestData request,
             RequestContext context) {
         var epoch = request.memberEpoch();
         if (epoch < 0) {
             throw Errors.INVALID_REQUEST.exception("there is no member epoch " + epoch);
         }
-        var metadata = ConsumerOptions.changed(known.metadata(), request);
+
         var held = known.held(
                 epoch, Optional.ofNullable(request.topicPartitions()).map(ConsumerGroupHeartbeatHandler::partitions));
         var heartbeat = new GroupRequest.Heartbeat(
@@ -225,7 +267,13 @@ public final class ConsumerGroupHeartbeatHandler
     private CompletableFuture<ConsumerGroupHeartbeatResponseData> pause(
             GroupId group, MemberId member, ConsumerMember known) {
         var last = new GroupRequest.Heartbeat(
-                group, member, known.epoch(), known.metadata().instance(), Optional.empty(), new TreeSet<>(), 0);
+                group,
+                member,
+                known.epoch(),
+                known.metadata().instance(),
+                Optional.of(known.metadata().released()),
+                new TreeSet<>(),
+                0);
         return groups.ask(last).thenApply(_ -> {
             members.left(group, member);
             return gone(member, PAUSES);

@@ -2,9 +2,9 @@ package io.weirlog.kafka.group;
 
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
+import io.weirlog.coordinator.assignment.MemberId;
 import io.weirlog.coordinator.group.GroupConfig;
 import io.weirlog.coordinator.group.GroupId;
-import io.weirlog.coordinator.group.MemberId;
 import java.time.Duration;
 import java.util.Optional;
 

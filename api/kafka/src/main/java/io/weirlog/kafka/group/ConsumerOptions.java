@@ -1,6 +1,6 @@
 package io.weirlog.kafka.group;
 
-import io.weirlog.coordinator.group.AssignorKind;
+import io.weirlog.coordinator.assignment.AssignorKind;
 import io.weirlog.coordinator.group.GroupConfig;
 import io.weirlog.coordinator.group.InstanceId;
 import io.weirlog.coordinator.group.MemberMetadata;
@@ -49,7 +49,8 @@ final class ConsumerOptions {
                         : Math.clamp(request.rebalanceTimeoutMs(), 1, GroupConfig.DEFAULT.rebalanceMillisMax()),
                 Optional.ofNullable(request.serverAssignor())
                         .map(ConsumerOptions::assignor)
-                        .orElse(before.assignor()));
+                        .orElse(before.assignor()),
+                before.kafka());
     }
 
     private static Subscription subscription(Subscription before, ConsumerGroupHeartbeatRequestData request) {

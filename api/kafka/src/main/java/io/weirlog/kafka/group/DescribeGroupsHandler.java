@@ -117,7 +117,7 @@ public final class DescribeGroupsHandler extends GroupHandler<DescribeGroupsRequ
                 .setMemberId(member.member().value())
                 .setGroupInstanceId(metadata.instance().map(InstanceId::value).orElse(null))
                 .setClientId(metadata.clientId())
-                .setClientHost(metadata.clientHost().isEmpty() ? "" : "/" + metadata.clientHost())
+                .setClientHost(GroupMapping.host(metadata.clientHost()))
                 .setMemberMetadata(member.protocolMetadata().toArray())
                 .setMemberAssignment(member.assignment().toArray());
     }
@@ -130,6 +130,7 @@ public final class DescribeGroupsHandler extends GroupHandler<DescribeGroupsRequ
                 .setMemberId(member.member().value())
                 .setGroupInstanceId(metadata.instance().map(InstanceId::value).orElse(null))
                 .setClientId(metadata.clientId())
+                .setClientHost(GroupMapping.host(metadata))
                 .setMemberMetadata(Utils.toArray(ConsumerProtocol.serializeSubscription(subscription)))
                 .setMemberAssignment(Utils.toArray(ConsumerProtocol.serializeAssignment(assignment)));
     }

@@ -3,13 +3,17 @@ package io.weirlog.kafka.group;
 import io.weirlog.coordinator.MemoryShares;
 import io.weirlog.coordinator.group.Caller;
 import io.weirlog.coordinator.group.ClassicRequest;
+import io.weirlog.coordinator.group.GroupError;
+import io.weirlog.coordinator.group.GroupId;
 import io.weirlog.coordinator.group.GroupReply;
 import io.weirlog.coordinator.group.GroupRequest;
 import io.weirlog.kafka.api.RequestContext;
+import io.weirlog.kafka.share.ConsumerGroups;
 import io.weirlog.metadata.core.Feature;
 import io.weirlog.server.coordinator.Answer;
 import io.weirlog.server.group.LocalGroups;
 import io.weirlog.server.partition.TopicLookup;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
@@ -27,15 +31,18 @@ public final class GroupCalls {
     private final TopicLookup topics;
     private final Executor executor;
     private final String user;
+    private final Optional<ConsumerGroups> names;
 
     /// Creates the calls for requests that cannot make a group grow; see [#from].
     ///
     /// @param executor builds the responses, off the coordinators' threads
     public GroupCalls(LocalGroups groups, TopicLookup topics, Executor executor) {
-        this(groups, topics, executor, MemoryShares.UNKNOWN_USER);
+        this(groups, topics, executor, MemoryShares.UNKNOWN_USER, Optional.empty());
     }
 
-    private GroupCalls(LocalGroups groups, TopicLookup topics, Executor executor, String user) {
+    private GroupCalls(
+            LocalGroups groups, TopicLookup topics, Executor executor, String user, Optional<ConsumerGroups> names) {
+        this.names = names;
         this.groups = groups;
         this.topics = topics;
         this.executor = executor;
@@ -44,7 +51,12 @@ public final class GroupCalls {
 
     /// Returns a copy that charges the memory of its requests to the client's user.
     public GroupCalls from(RequestContext context) {
-        return new GroupCalls(groups, topics, executor, context.client().principalName());
+        return new GroupCalls(groups, topics, executor, context.client().principalName(), names);
+    }
+
+    /// Returns a copy that creates no group under the name of a share group. A group that already exists keeps working.
+    public GroupCalls checking(ConsumerGroups consumers) {
+        return new GroupCalls(groups, topics, executor, user, Optional.of(consumers));
     }
 
     public CompletableFuture<GroupReply> ask(GroupRequest request) {
@@ -52,8 +64,43 @@ public final class GroupCalls {
     }
 
     private CompletableFuture<Answer<GroupReply>> send(GroupRequest request) {
+        var created = created(request);
+        if (created.isEmpty() || names.filter(ConsumerGroups::checksNames).isEmpty()) {
+            return send(request, true);
+        }
+        return send(request, false)
+                .thenComposeAsync(
+                        answer -> answer instanceof Answer.Given<GroupReply>(GroupReply.Refused refused)
+                                        && refused.reason() == GroupError.UNKNOWN_GROUP
+                                ? create(created.get(), request)
+                                : CompletableFuture.completedFuture(answer),
+                        executor);
+    }
+
+    /// Returns the group that the request creates if it does not exist.
+    private static Optional<GroupId> created(GroupRequest request) {
+        if (request instanceof GroupRequest.Join join) {
+            return Optional.of(join.group());
+        }
+        return request instanceof GroupRequest.Classic(var classic) ? Optional.of(classic.group()) : Optional.empty();
+    }
+
+    private CompletableFuture<Answer<GroupReply>> create(GroupId group, GroupRequest request) {
+        var error = request instanceof GroupRequest.Classic(ClassicRequest.Join _)
+                ? GroupError.INCONSISTENT_PROTOCOL
+                : GroupError.UNKNOWN_GROUP;
+        var refusal = new Answer.Given<GroupReply>(
+                new GroupReply.Refused(error, "a share group or queue has this name: choose another group id"));
+        return names.orElseThrow()
+                .isTaken(group.value())
+                .thenComposeAsync(
+                        isTaken -> isTaken ? CompletableFuture.completedFuture(refusal) : send(request, true),
+                        executor);
+    }
+
+    private CompletableFuture<Answer<GroupReply>> send(GroupRequest request, boolean mayCreate) {
         var mayCommitNegative = Feature.NEGATIVE_OFFSETS.isIn(topics.image().featureLevel());
-        return groups.ask(new GroupRequest.From(new Caller(user, true, mayCommitNegative), request));
+        return groups.ask(new GroupRequest.From(new Caller(user, true, mayCommitNegative, mayCreate), request));
     }
 
     public CompletableFuture<GroupReply> ask(ClassicRequest request) {

@@ -21,6 +21,7 @@ public final class GroupErrors {
             case UNKNOWN_MEMBER -> Errors.UNKNOWN_MEMBER_ID;
             case STALE_MEMBER_EPOCH -> Errors.ILLEGAL_GENERATION;
             case FENCED_MEMBER -> Errors.FENCED_INSTANCE_ID;
+            case UNRELEASED_INSTANCE -> Errors.UNRELEASED_INSTANCE_ID;
             case REBALANCING -> Errors.REBALANCE_IN_PROGRESS;
             case INCONSISTENT_PROTOCOL -> Errors.INCONSISTENT_GROUP_PROTOCOL;
             case COORDINATOR_LOADING -> Errors.COORDINATOR_LOAD_IN_PROGRESS;

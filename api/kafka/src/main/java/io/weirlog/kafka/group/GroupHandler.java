@@ -2,10 +2,10 @@ package io.weirlog.kafka.group;
 
 import com.google.protobuf.Message;
 import io.grpc.Status;
+import io.weirlog.coordinator.assignment.MemberId;
 import io.weirlog.coordinator.group.ClassicRequest;
 import io.weirlog.coordinator.group.GroupConfig;
 import io.weirlog.coordinator.group.InstanceId;
-import io.weirlog.coordinator.group.MemberId;
 import io.weirlog.kafka.api.BrokerHandler;
 import io.weirlog.kafka.api.Reply;
 import io.weirlog.kafka.api.RequestContext;

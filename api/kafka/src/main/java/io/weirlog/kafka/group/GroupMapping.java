@@ -1,8 +1,10 @@
 package io.weirlog.kafka.group;
 
-import io.weirlog.coordinator.group.AssignorKind;
+import io.weirlog.coordinator.assignment.AssignorKind;
 import io.weirlog.coordinator.group.ClassicReply;
 import io.weirlog.coordinator.group.GroupReply.GroupSummary;
+import io.weirlog.coordinator.group.KafkaMember;
+import io.weirlog.coordinator.group.MemberMetadata;
 import org.apache.kafka.clients.consumer.internals.ConsumerProtocol;
 import org.apache.kafka.common.GroupState;
 import org.apache.kafka.common.GroupType;
@@ -16,9 +18,9 @@ final class GroupMapping {
         return group.classic().isEmpty() && group.members() > 0;
     }
 
-    /// A group without members can become either type. Tools handle it as a classic one.
+    /// A group without members keeps the type of its last Kafka members, and is otherwise classic.
     static GroupType type(GroupSummary group) {
-        return hasConsumers(group) ? GroupType.CONSUMER : GroupType.CLASSIC;
+        return hasConsumers(group) || group.isKafkaConsumer() ? GroupType.CONSUMER : GroupType.CLASSIC;
     }
 
     static GroupState state(GroupSummary group) {
@@ -52,5 +54,14 @@ final class GroupMapping {
             case STICKY, UNIFORM -> "uniform";
             case RANGE -> "range";
         };
+    }
+
+    /// Returns a client's address as Kafka prints it; empty if it is unknown.
+    static String host(String address) {
+        return address.isEmpty() ? "" : "/" + address;
+    }
+
+    static String host(MemberMetadata member) {
+        return host(member.kafka().map(KafkaMember::host).orElse(""));
     }
 }

@@ -1,8 +1,8 @@
 package io.weirlog.kafka.group;
 
+import io.weirlog.coordinator.assignment.MemberId;
 import io.weirlog.coordinator.group.ClassicRequest;
 import io.weirlog.coordinator.group.GroupId;
-import io.weirlog.coordinator.group.MemberId;
 import io.weirlog.kafka.api.Reply;
 import io.weirlog.kafka.api.RequestContext;
 import io.weirlog.metadata.access.Operation;

@@ -1,5 +1,6 @@
 package io.weirlog.kafka.group;
 
+import io.weirlog.coordinator.assignment.MemberId;
 import io.weirlog.coordinator.group.ClassicMetadata;
 import io.weirlog.coordinator.group.ClassicReply;
 import io.weirlog.coordinator.group.ClassicRequest;
@@ -7,11 +8,11 @@ import io.weirlog.coordinator.group.ClassicRequest.IdSource;
 import io.weirlog.coordinator.group.GroupId;
 import io.weirlog.coordinator.group.GroupReply;
 import io.weirlog.coordinator.group.InstanceId;
-import io.weirlog.coordinator.group.MemberId;
 import io.weirlog.coordinator.group.OpaqueBytes;
 import io.weirlog.kafka.api.BoundedReader;
 import io.weirlog.kafka.api.Reply;
 import io.weirlog.kafka.api.RequestContext;
+import io.weirlog.kafka.share.ConsumerGroups;
 import io.weirlog.metadata.access.Operation;
 import io.weirlog.metadata.access.ResourceType;
 import io.weirlog.server.listener.ServedBroker;
@@ -41,9 +42,12 @@ public final class JoinGroupHandler extends GroupHandler<JoinGroupRequestData, J
     /// From this version on the answer can say that the leader need not assign (KIP-814).
     private static final int SKIPS_SINCE = 9;
 
-    public JoinGroupHandler(ServedBroker broker) {
+    private final ConsumerGroups consumerGroups;
+
+    public JoinGroupHandler(ServedBroker broker, ConsumerGroups consumerGroups) {
         super(broker, ApiKeys.JOIN_GROUP, 0, 9, JoinGroupResponse::new);
         requires(Operation.READ, ResourceType.GROUP, JoinGroupRequestData::groupId);
+        this.consumerGroups = consumerGroups;
     }
 
     @Override
@@ -60,7 +64,9 @@ public final class JoinGroupHandler extends GroupHandler<JoinGroupRequestData, J
                 Objects.requireNonNullElse(request.reason(), ""),
                 context.version() >= SKIPS_SINCE);
         var waitMillisMax = Math.clamp(options.rebalanceMillis(), 0, REBALANCE_MILLIS_MAX) + LATE_MILLIS;
-        return groups.await(join, context, waitMillisMax).thenApply(reply -> Reply.of(joined(reply)));
+        return groups.checking(consumerGroups)
+                .await(join, context, waitMillisMax)
+                .thenApply(reply -> Reply.of(joined(reply)));
     }
 
     private static JoinGroupResponseData joined(GroupReply reply) {

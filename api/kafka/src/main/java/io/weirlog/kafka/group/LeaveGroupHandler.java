@@ -1,11 +1,11 @@
 package io.weirlog.kafka.group;
 
+import io.weirlog.coordinator.assignment.MemberId;
 import io.weirlog.coordinator.group.ClassicReply;
 import io.weirlog.coordinator.group.ClassicRequest;
 import io.weirlog.coordinator.group.GroupId;
 import io.weirlog.coordinator.group.GroupReply;
 import io.weirlog.coordinator.group.InstanceId;
-import io.weirlog.coordinator.group.MemberId;
 import io.weirlog.kafka.api.Reply;
 import io.weirlog.kafka.api.RequestContext;
 import io.weirlog.metadata.access.Operation;

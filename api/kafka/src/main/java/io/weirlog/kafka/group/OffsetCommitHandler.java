@@ -1,15 +1,16 @@
 package io.weirlog.kafka.group;
 
 import com.google.protobuf.Message;
+import io.weirlog.coordinator.assignment.MemberId;
 import io.weirlog.coordinator.group.ClassicRequest;
 import io.weirlog.coordinator.group.GroupId;
 import io.weirlog.coordinator.group.GroupReply;
 import io.weirlog.coordinator.group.GroupRequest;
-import io.weirlog.coordinator.group.MemberId;
 import io.weirlog.kafka.api.ClusterView;
 import io.weirlog.kafka.api.Reply;
 import io.weirlog.kafka.api.RequestContext;
 import io.weirlog.kafka.api.RequestedTopic;
+import io.weirlog.kafka.share.ConsumerGroups;
 import io.weirlog.metadata.access.Operation;
 import io.weirlog.metadata.access.ResourceType;
 import io.weirlog.server.listener.ServedBroker;
@@ -41,11 +42,14 @@ public final class OffsetCommitHandler extends GroupHandler<OffsetCommitRequestD
 
     private final ConsumerMembers consumers;
 
-    public OffsetCommitHandler(ServedBroker broker, ConsumerMembers consumers) {
+    private final ConsumerGroups consumerGroups;
+
+    public OffsetCommitHandler(ServedBroker broker, ConsumerMembers consumers, ConsumerGroups consumerGroups) {
         super(broker, ApiKeys.OFFSET_COMMIT, 2, 10, (data, _) -> new OffsetCommitResponse(data));
         requires(Operation.READ, ResourceType.GROUP, OffsetCommitRequestData::groupId);
         declares(Operation.READ, ResourceType.TOPIC);
         this.consumers = consumers;
+        this.consumerGroups = consumerGroups;
     }
 
     @Override
@@ -158,7 +162,7 @@ public final class OffsetCommitHandler extends GroupHandler<OffsetCommitRequestD
     /// this broker, the commit is tried as a classic member's first.
     private CompletableFuture<GroupReply> commit(
             OffsetCommitRequestData request, RequestContext context, List<GroupRequest.OffsetCommit> offsets) {
-        var calls = groups.from(context);
+        var calls = groups.from(context).checking(consumerGroups);
         var group = new GroupId(request.groupId());
         var member = new MemberId(request.memberId());
         var epoch = request.generationIdOrMemberEpoch();

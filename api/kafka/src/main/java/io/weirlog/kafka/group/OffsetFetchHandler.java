@@ -1,12 +1,12 @@
 package io.weirlog.kafka.group;
 
 import io.weirlog.common.TopicPartition;
+import io.weirlog.coordinator.assignment.MemberId;
 import io.weirlog.coordinator.group.CommittedOffset;
 import io.weirlog.coordinator.group.GroupConfig;
 import io.weirlog.coordinator.group.GroupId;
 import io.weirlog.coordinator.group.GroupReply;
 import io.weirlog.coordinator.group.GroupRequest;
-import io.weirlog.coordinator.group.MemberId;
 import io.weirlog.kafka.api.ClusterView;
 import io.weirlog.kafka.api.Reply;
 import io.weirlog.kafka.api.RequestContext;

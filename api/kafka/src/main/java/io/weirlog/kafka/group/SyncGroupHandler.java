@@ -1,10 +1,10 @@
 package io.weirlog.kafka.group;
 
+import io.weirlog.coordinator.assignment.MemberId;
 import io.weirlog.coordinator.group.ClassicReply;
 import io.weirlog.coordinator.group.ClassicRequest;
 import io.weirlog.coordinator.group.GroupId;
 import io.weirlog.coordinator.group.GroupReply;
-import io.weirlog.coordinator.group.MemberId;
 import io.weirlog.coordinator.group.OpaqueBytes;
 import io.weirlog.kafka.api.Reply;
 import io.weirlog.kafka.api.RequestContext;

@@ -23,7 +23,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.DescribeConfigsResponse.ConfigSource;
 import org.apache.kafka.common.requests.DescribeConfigsResponse.ConfigType;
 
-/// The configs of a share group, with Kafka's names and defaults. A value that was set is stored in the queue's
+/// The configs of a group, with Kafka's names and defaults. A value that was set is stored in the queue's
 /// `share_configs`. If the queue has a setting with the same meaning, that is changed too, and takes precedence.
 enum GroupConfigKey {
     OFFSET_RESET(
@@ -63,6 +63,20 @@ enum GroupConfigKey {
             ConfigType.INT,
             "1000",
             "No effect: each member gets all partitions at once."),
+    CONSUMER_SESSION(
+            "consumer.session.timeout.ms", ConfigType.INT, "45000", "How long a silent member stays in the group."),
+    CONSUMER_HEARTBEAT(
+            "consumer.heartbeat.interval.ms", ConfigType.INT, "5000", "The time between a member's heartbeats."),
+    CONSUMER_ASSIGNMENT(
+            "consumer.assignment.interval.ms",
+            ConfigType.INT,
+            "1000",
+            "No effect: the pause between assignments follows from the group's size."),
+    CONSUMER_OFFLOAD(
+            "consumer.assignor.offload.enable",
+            ConfigType.BOOLEAN,
+            "true",
+            "No effect: the coordinator's own thread assigns."),
     PAUSED("weirlog.paused", ConfigType.BOOLEAN, "false", "While it is true, members get no records.");
 
     private static final String BY_DURATION = "by_duration:";
@@ -100,12 +114,16 @@ enum GroupConfigKey {
         return key;
     }
 
+    boolean isOfConsumers() {
+        return key.startsWith("consumer.");
+    }
+
     /// A key that Kafka lacks is listed only while it is set.
     boolean isListed(QueueSettings settings) {
         return this != PAUSED || isSet(settings);
     }
 
-    private boolean isSet(QueueSettings settings) {
+    boolean isSet(QueueSettings settings) {
         return !stored(settings).isEmpty() || !value(settings).equals(defaultValue);
     }
 
@@ -122,8 +140,16 @@ enum GroupConfigKey {
             case DELIVERY_LIMIT -> Integer.toString(settings.getMaxAttempts());
             case PAUSED -> Boolean.toString(settings.getPaused());
             case DEAD_TOPIC -> settings.getDeadTopic();
-            case RENEW, SESSION_TIMEOUT, HEARTBEAT_INTERVAL, COPY_RECORD, RECORD_LOCKS, ASSIGNMENT_INTERVAL ->
-                storedOrDefault(settings);
+            case RENEW,
+                    SESSION_TIMEOUT,
+                    HEARTBEAT_INTERVAL,
+                    COPY_RECORD,
+                    RECORD_LOCKS,
+                    ASSIGNMENT_INTERVAL,
+                    CONSUMER_SESSION,
+                    CONSUMER_HEARTBEAT,
+                    CONSUMER_ASSIGNMENT,
+                    CONSUMER_OFFLOAD -> storedOrDefault(settings);
         };
     }
 
@@ -166,7 +192,16 @@ enum GroupConfigKey {
             // Do not store the config's text, which would be stale after a resume over gRPC.
             case PAUSED -> settings.setPaused(Boolean.parseBoolean(value)).removeShareConfigs(key);
             case DEAD_TOPIC -> settings.setDeadTopic(value);
-            case RENEW, SESSION_TIMEOUT, HEARTBEAT_INTERVAL, COPY_RECORD, RECORD_LOCKS, ASSIGNMENT_INTERVAL -> {}
+            case RENEW,
+                    SESSION_TIMEOUT,
+                    HEARTBEAT_INTERVAL,
+                    COPY_RECORD,
+                    RECORD_LOCKS,
+                    ASSIGNMENT_INTERVAL,
+                    CONSUMER_SESSION,
+                    CONSUMER_HEARTBEAT,
+                    CONSUMER_ASSIGNMENT,
+                    CONSUMER_OFFLOAD -> {}
         }
     }
 
@@ -189,12 +224,13 @@ enum GroupConfigKey {
             case OFFSET_RESET ->
                 agoMillis(text).isPresent() ? text : oneOf(text, "latest", "earliest", BY_DURATION + "PT1H");
             case ISOLATION -> oneOf(text, "read_uncommitted", "read_committed");
-            case RENEW, COPY_RECORD, PAUSED -> oneOf(text.toLowerCase(Locale.ROOT), "true", "false");
+            case RENEW, COPY_RECORD, PAUSED, CONSUMER_OFFLOAD -> oneOf(text.toLowerCase(Locale.ROOT), "true", "false");
             case LOCK_DURATION -> between(text, 1_000, QueueLimits.LEASE_MILLIS_MAX);
             case DELIVERY_LIMIT -> between(text, 1, QueueLimits.ATTEMPTS_MAX);
-            case SESSION_TIMEOUT, HEARTBEAT_INTERVAL -> between(text, 100, TIMEOUT_MILLIS_MAX);
+            case SESSION_TIMEOUT, HEARTBEAT_INTERVAL, CONSUMER_SESSION, CONSUMER_HEARTBEAT ->
+                between(text, 100, TIMEOUT_MILLIS_MAX);
             case RECORD_LOCKS -> between(text, 100, Integer.MAX_VALUE);
-            case ASSIGNMENT_INTERVAL -> between(text, 0, Integer.MAX_VALUE);
+            case ASSIGNMENT_INTERVAL, CONSUMER_ASSIGNMENT -> between(text, 0, Integer.MAX_VALUE);
             case DEAD_TOPIC -> {
                 if (!text.isEmpty()
                         && (text.startsWith("__") || TopicNames.problem(text).isPresent())) {

@@ -13,7 +13,7 @@ import org.apache.kafka.clients.admin.AlterConfigOp.OpType;
 import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResourceResult;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterableConfig;
 import org.apache.kafka.common.protocol.Errors;
-/// Describes and changes the configs of share groups, at any broker. All methods block, and throw Kafka's errors.
+/// Describes and changes the configs of groups, at any broker. All methods block, and throw Kafka's errors.
 
 public final class GroupConfigs {
     private final ShareGroups groups;
@@ -39,7 +39,7 @@ public final class GroupConfigs {
     public List<DescribeConfigsResourceResult> describe(String group) {
         var settings = view(group).settings();
         return Stream.of(GroupConfigKey.values())
-                .filter(key -> key.isListed(settings))
+                .filter(key -> key.isListed(settings) && (!key.isOfConsumers() || queues.servesConsumerGroups()))
                 .map(key -> key.describe(settings))
                 .toList();
     }
@@ -57,6 +57,7 @@ public final class GroupConfigs {
         var view = view(group);
         var after = applied(changes, view.settings());
         validate(view, after, context);
+        groups.consumers().validate(patch, after);
         if (validateOnly) {
             return;
         }
@@ -104,7 +105,7 @@ public final class GroupConfigs {
                         throw Errors.INVALID_REQUEST.exception(name + ": the value is missing");
                     }
                     key.orElseThrow(() -> Errors.INVALID_CONFIG.exception(
-                                    name + ": not a config of share groups, and other groups have none"))
+                                    name + ": not a config of consumer groups or share groups"))
                             .set(settings, change.value());
                 }
                 case DELETE -> key.ifPresent(known -> known.reset(settings));

@@ -2,6 +2,7 @@ package io.weirlog.kafka.share;
 
 import io.weirlog.common.TopicPartition;
 import io.weirlog.metadata.MetadataImage;
+import io.weirlog.server.queue.ConfigQueues;
 import io.weirlog.v1.DescribeQueueResponse;
 import io.weirlog.v1.QueueSettings;
 import io.weirlog.v1.QueueSummary;
@@ -17,10 +18,9 @@ import java.util.stream.Collectors;
 record QueueView(Kind kind, QueueSettings settings, Set<String> topics, Set<TopicPartition> ready, boolean hasWorkers) {
     static final QueueView MISSING = new QueueView(Kind.MISSING, GroupConfigKey.defaults(), Set.of(), Set.of(), false);
 
-    /// The entry of `share_configs` that marks the queues which this port has created. Its values are stored.
-    static final String MARK = "kafka.resource";
+    static final String MARK = ConfigQueues.MARK;
 
-    static final String MARK_CONFIGS = "configs";
+    static final String MARK_CONFIGS = ConfigQueues.MARK_CONFIGS;
     static final String MARK_GROUP = "group";
 
     enum Kind {

@@ -29,6 +29,7 @@ public final class ShareGroups {
     private final ServedBroker broker;
     private final ShareQueues queues;
     private final ShareMembers members;
+    private final ConsumerGroups consumers;
     private final ShareSessions sessions;
 
     public ShareGroups(ServedBroker broker) {
@@ -36,6 +37,8 @@ public final class ShareGroups {
         long bytesMax = broker.config().coordination().memoryBytes() / MEMORY_DIVISOR;
         var clock = broker.dependencies().clock();
         this.queues = new ShareQueues(broker.entries().queues(), broker.topics());
+        var limits = broker.config().coordination().groups();
+        this.consumers = new ConsumerGroups(queues, limits.sessionMillisMin(), limits.sessionMillisMax());
         this.members = new ShareMembers(bytesMax, () -> TimeUnit.NANOSECONDS.toMillis(clock.nanoTime()));
         this.sessions = new ShareSessions(bytesMax, broker.entries().queues()::settleHeld);
         // The task ends with the node's timers.
@@ -44,6 +47,10 @@ public final class ShareGroups {
                 broker.dependencies().timers(),
                 "share-sessions",
                 () -> sessions.releaseMoved(this::leads));
+    }
+
+    public ConsumerGroups consumers() {
+        return consumers;
     }
 
     ShareQueues queues() {

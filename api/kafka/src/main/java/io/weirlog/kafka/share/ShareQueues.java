@@ -9,6 +9,7 @@ import io.weirlog.kafka.api.RequestContext;
 import io.weirlog.metadata.access.Operation;
 import io.weirlog.metadata.access.ResourceType;
 import io.weirlog.metadata.core.Feature;
+import io.weirlog.server.InternalTopics;
 import io.weirlog.server.Positions;
 import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.server.queue.Queues;
@@ -71,11 +72,21 @@ final class ShareQueues {
         return known != null ? known : load(group);
     }
 
+    boolean servesConsumerGroups() {
+        return Feature.KAFKA_GROUPS.isIn(topics.image().featureLevel());
+    }
+
+    /// Whether a queue may store a consumer group's configs, or have its name.
+    boolean concernsConsumerGroups() {
+        return servesConsumerGroups()
+                && topics.image().topic(InternalTopics.QUEUES).isPresent();
+    }
+
     QueueView current(String group) {
         return ShareErrors.await(load(group));
     }
 
-    private CompletableFuture<QueueView> load(String group) {
+    CompletableFuture<QueueView> load(String group) {
         var view = find(group, queues::describe)
                 .thenApply(found ->
                         found.map(queue -> QueueView.of(queue, topics.image())).orElse(QueueView.MISSING));
@@ -172,8 +183,6 @@ final class ShareQueues {
             return true;
         } catch (DuplicateResourceException e) {
             return false;
-        } catch (InvalidGroupIdException e) {
-            throw Errors.GROUP_ID_NOT_FOUND.exception(e.getMessage()); // Kafka's answer for a group of another type.
         }
     }
 
@@ -213,7 +222,8 @@ final class ShareQueues {
             status = Status.OK;
         } catch (ApiException e) {
             status = status.withDescription(Errors.forException(e).name());
-            throw e;
+            // This is Kafka's answer for a group of another type.
+            throw e instanceof InvalidGroupIdException ? Errors.GROUP_ID_NOT_FOUND.exception(e.getMessage()) : e;
         } finally {
             recent.invalidate(group);
             context.connection().authorizer().changed(context.client(), "QueueService." + method, request, status);

@@ -1,16 +1,17 @@
 package io.weirlog.kafka.transaction;
 
 import com.google.protobuf.Message;
+import io.weirlog.coordinator.assignment.MemberId;
 import io.weirlog.coordinator.group.ClassicRequest;
 import io.weirlog.coordinator.group.GroupId;
 import io.weirlog.coordinator.group.GroupReply;
 import io.weirlog.coordinator.group.GroupRequest;
-import io.weirlog.coordinator.group.MemberId;
 import io.weirlog.kafka.api.Reply;
 import io.weirlog.kafka.api.RequestContext;
 import io.weirlog.kafka.group.GroupCalls;
 import io.weirlog.kafka.group.GroupErrors;
 import io.weirlog.kafka.group.GroupHandler;
+import io.weirlog.kafka.share.ConsumerGroups;
 import io.weirlog.metadata.access.Operation;
 import io.weirlog.metadata.access.ResourceType;
 import io.weirlog.server.listener.ServedBroker;
@@ -41,8 +42,11 @@ public final class TxnOffsetCommitHandler
     /// The first version whose clients understand `TRANSACTION_ABORTABLE`.
     private static final int ABORTABLE_SINCE = 4;
 
-    public TxnOffsetCommitHandler(ServedBroker broker) {
+    private final ConsumerGroups consumerGroups;
+
+    public TxnOffsetCommitHandler(ServedBroker broker, ConsumerGroups consumerGroups) {
         super(broker, ApiKeys.TXN_OFFSET_COMMIT, 0, 5, (data, _) -> new TxnOffsetCommitResponse(data));
+        this.consumerGroups = consumerGroups;
         requires(Operation.WRITE, ResourceType.TRANSACTIONAL_ID, TxnOffsetCommitRequestData::transactionalId);
         requires(Operation.READ, ResourceType.GROUP, TxnOffsetCommitRequestData::groupId);
         requiresForEach(
@@ -120,7 +124,7 @@ public final class TxnOffsetCommitHandler
                 .thenCompose(confirmation -> switch (confirmation) {
                     case Confirmation.Open(var number) ->
                         commit(
-                                groups.from(context),
+                                groups.from(context).checking(consumerGroups),
                                 request,
                                 offsets,
                                 new GroupRequest.Transaction(request.producerId(), number));

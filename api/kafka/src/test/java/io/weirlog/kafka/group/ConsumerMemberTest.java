@@ -4,10 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
-import io.weirlog.coordinator.group.AssignorKind;
+import io.weirlog.coordinator.assignment.AssignorKind;
+import io.weirlog.coordinator.assignment.MemberId;
 import io.weirlog.coordinator.group.GroupId;
 import io.weirlog.coordinator.group.GroupReply;
-import io.weirlog.coordinator.group.MemberId;
 import io.weirlog.coordinator.group.MemberMetadata;
 import io.weirlog.coordinator.group.Subscription;
 import java.util.NavigableSet;

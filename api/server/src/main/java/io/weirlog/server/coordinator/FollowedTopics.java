@@ -3,6 +3,7 @@ package io.weirlog.server.coordinator;
 import io.weirlog.coordinator.group.Topics;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.core.Feature;
+import io.weirlog.server.InternalTopics;
 import java.util.HashMap;
 
 /// The cluster's topics in the form that machines take, built once for all machines of a kind. One thread updates them;
@@ -45,8 +46,12 @@ public final class FollowedTopics {
         image.topics()
                 .forEach(topic -> byName.put(
                         topic.name(),
-                        new Topics.Topic(topic.id(), topic.partitions().size())));
+                        new Topics.Topic(
+                                topic.id(),
+                                topic.partitions().size(),
+                                InternalTopics.isInternal(topic.name(), image.featureLevel()))));
         return new Topics(image.index(), byName, image.isRecovering())
+                .withKafkaGroups(Feature.KAFKA_GROUPS.isIn(image.featureLevel()))
                 .withQueueControls(Feature.QUEUE_CONTROLS.isIn(image.featureLevel()));
     }
 }

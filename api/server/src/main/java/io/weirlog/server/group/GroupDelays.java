@@ -1,6 +1,6 @@
 package io.weirlog.server.group;
 
-import io.weirlog.coordinator.group.MemberId;
+import io.weirlog.coordinator.assignment.MemberId;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.server.ProtoTimes;
 import io.weirlog.v1.GroupDelay;

@@ -20,7 +20,8 @@ public final class GroupProblems {
             // The Kafka port has its own error codes for REBALANCING and the other errors of classic groups.
             case STALE_MEMBER_EPOCH, REBALANCING ->
                 problem(Status.Code.ABORTED, ErrorReason.ERROR_REASON_STALE_MEMBER_EPOCH, refused, group);
-            case FENCED_MEMBER -> problem(Status.Code.ABORTED, ErrorReason.ERROR_REASON_FENCED_MEMBER, refused, group);
+            case FENCED_MEMBER, UNRELEASED_INSTANCE ->
+                problem(Status.Code.ABORTED, ErrorReason.ERROR_REASON_FENCED_MEMBER, refused, group);
             case COORDINATOR_LOADING ->
                 ServerProblems.retryable(
                         problem(Status.Code.UNAVAILABLE, ErrorReason.ERROR_REASON_COORDINATOR_LOADING, refused, group));

@@ -5,14 +5,15 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.weirlog.common.InvariantViolation;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.coordinator.KeyedRecord;
-import io.weirlog.coordinator.group.AssignorKind;
+import io.weirlog.coordinator.assignment.AssignorKind;
+import io.weirlog.coordinator.assignment.MemberId;
 import io.weirlog.coordinator.group.CommittedOffset;
 import io.weirlog.coordinator.group.GroupId;
 import io.weirlog.coordinator.group.GroupMeta;
 import io.weirlog.coordinator.group.GroupRecord;
 import io.weirlog.coordinator.group.InstanceId;
+import io.weirlog.coordinator.group.KafkaMember;
 import io.weirlog.coordinator.group.LastTransaction;
-import io.weirlog.coordinator.group.MemberId;
 import io.weirlog.coordinator.group.MemberMetadata;
 import io.weirlog.coordinator.group.PendingOffset;
 import io.weirlog.coordinator.group.Subscription;
@@ -30,9 +31,11 @@ import io.weirlog.storage.v1.GroupPendingOffsetKeyRecord;
 import io.weirlog.storage.v1.GroupPendingOffsetRecord;
 import io.weirlog.storage.v1.GroupSelfKeyRecord;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
+import java.util.stream.Collectors;
 
 /// The records of `__offsets` as keys and values.
 public final class GroupRecordCodec {
@@ -207,7 +210,9 @@ public final class GroupRecordCodec {
                 .setMetadataIndex(meta.metadataIndex())
                 .setMemberCount(meta.classicMembers())
                 .setSessionTimeoutMillisMax(meta.sessionMillisMax())
-                .setUser(meta.user());
+                .setUser(meta.user())
+                .setKafkaConsumer(meta.isKafkaConsumer());
+        meta.generations().forEach((member, epoch) -> record.putGenerations(member.value(), epoch));
         meta.requests().forEach(request -> record.addRequestIds(Uuids.bytes(request)));
         meta.replacedMembers().forEach(member -> record.addReplacedMemberIds(member.value()));
         meta.emptySinceMillis().ifPresent(record::setEmptySinceMillis);
@@ -228,7 +233,10 @@ public final class GroupRecordCodec {
                 record.getMemberCount(),
                 record.getSessionTimeoutMillisMax(),
                 replaced,
-                record.getUser());
+                record.getUser(),
+                record.getKafkaConsumer(),
+                record.getGenerationsMap().entrySet().stream()
+                        .collect(Collectors.toMap(one -> new MemberId(one.getKey()), Map.Entry::getValue)));
     }
 
     private static GroupMemberRecord value(MemberMetadata metadata) {
@@ -241,6 +249,11 @@ public final class GroupRecordCodec {
                 .setAssignor(assignor(metadata.assignor()));
         metadata.instance().ifPresent(instance -> record.setInstanceId(instance.value()));
         metadata.subscription().pattern().ifPresent(record::setTopicPattern);
+        metadata.kafka()
+                .ifPresent(kafka -> record.getKafkaBuilder()
+                        .setClientHost(kafka.host())
+                        .setReleased(kafka.isReleased())
+                        .addAllClassicProtocols(kafka.classicProtocols()));
         return record.build();
     }
 
@@ -254,7 +267,11 @@ public final class GroupRecordCodec {
                         record.hasTopicPattern() ? Optional.of(record.getTopicPattern()) : Optional.empty()),
                 record.getSessionTimeoutMillis(),
                 record.getRebalanceTimeoutMillis(),
-                assignor(record.getAssignor()));
+                assignor(record.getAssignor()),
+                Optional.of(record.getKafka())
+                        .filter(_ -> record.hasKafka())
+                        .map(kafka -> new KafkaMember(
+                                kafka.getClientHost(), kafka.getReleased(), kafka.getClassicProtocolsList())));
     }
 
     private static GroupOffsetRecord value(CommittedOffset offset) {

@@ -3,11 +3,13 @@ package io.weirlog.server.group;
 import static io.weirlog.coordinator.group.CommittedOffset.EARLIEST;
 
 import io.weirlog.common.TopicPartition;
-import io.weirlog.coordinator.group.AssignorKind;
+import io.weirlog.coordinator.assignment.AssignorKind;
 import io.weirlog.coordinator.group.ClassicReply;
+import io.weirlog.coordinator.group.ConsumerBytes;
 import io.weirlog.coordinator.group.GroupError;
 import io.weirlog.coordinator.group.GroupReply;
 import io.weirlog.coordinator.group.InstanceId;
+import io.weirlog.coordinator.group.Topics;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.server.ProtoTimes;
 import io.weirlog.server.ServerProblems;
@@ -36,6 +38,7 @@ import io.weirlog.v1.TopicPartitions;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.TreeSet;
 
@@ -186,7 +189,7 @@ final class GroupResponses {
                     .forEach(partition -> owners.put(partition, member.member().value()));
         }
         for (var member : group.classicMembers()) {
-            var assigned = ConsumerAssignments.of(member, image);
+            var assigned = assigned(member, image);
             response.addMembers(member(member, group.summary().epoch(), GroupTopics.messages(assigned, image)));
             assigned.forEach(partition -> owners.put(partition, member.member().value()));
         }
@@ -204,6 +207,18 @@ final class GroupResponses {
             response.addOffsets(offset);
         }
         return response.build();
+    }
+
+    /// Returns no partitions for other protocol types than `consumer`, and for bytes of another form.
+    private static NavigableSet<TopicPartition> assigned(ClassicReply.MemberDescription member, MetadataImage image) {
+        return ConsumerBytes.assignment(
+                        member.assignment(),
+                        name -> image.topic(name)
+                                .map(topic -> new Topics.Topic(
+                                        topic.id(), topic.partitions().size())))
+                .filter(_ -> member.metadata().protocolType().equals(ConsumerBytes.PROTOCOL_TYPE))
+                .map(ConsumerBytes.Assignment::partitions)
+                .orElseGet(TreeSet::new);
     }
 
     private static GroupMember member(GroupReply.MemberDescription member, MetadataImage image) {

@@ -127,7 +127,7 @@ public final class GroupRpcs {
                 || (message instanceof FetchOffsetsRequest fetch && fetch.getAnyGroupId());
         return read instanceof CoordinatorCall.Read.Request<GroupRequest>(var request)
                 ? new CoordinatorCall.Read.Request<>(
-                        new GroupRequest.From(anyId ? new Caller(user, true, false) : Caller.grpc(user), request))
+                        new GroupRequest.From(anyId ? new Caller(user, true, false, true) : Caller.grpc(user), request))
                 : read;
     }
 }

@@ -11,6 +11,7 @@ import static io.weirlog.server.grpc.RpcTable.topics;
 
 import io.weirlog.metadata.access.Operation;
 import io.weirlog.metadata.access.QuotaKey;
+import io.weirlog.server.queue.ConfigQueues;
 import io.weirlog.server.security.RequiredPermission;
 import io.weirlog.v1.QueuePosition;
 import io.weirlog.v1.QueueSeek;
@@ -50,7 +51,7 @@ final class QueueRights {
                     request -> configure(
                             request.getQueue(),
                             Stream.concat(
-                                    request.getTopicsCount() == 0
+                                    ConfigQueues.readsOwnTopic(request)
                                             ? Stream.of(request.getQueue())
                                             : request.getTopicsList().stream().map(QueueTopic::getTopic),
                                     Stream.of(request.getSettings().getDeadTopic())

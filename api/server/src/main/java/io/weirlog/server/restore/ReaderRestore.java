@@ -6,6 +6,7 @@ import io.weirlog.internal.v1.QueueCoordinatorServiceGrpc;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.core.Feature;
 import io.weirlog.server.Uuids;
+import io.weirlog.server.queue.ConfigQueues;
 import io.weirlog.server.request.ProblemException;
 import io.weirlog.storage.v1.CheckpointPosition;
 import io.weirlog.storage.v1.CheckpointReader;
@@ -21,6 +22,7 @@ import io.weirlog.v1.GroupsServiceGrpc;
 import io.weirlog.v1.QueueServiceGrpc;
 import io.weirlog.v1.QueueTopic;
 import io.weirlog.v1.SeekQueueRequest;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -42,7 +44,7 @@ final class ReaderRestore {
 
     private final ClusterCalls calls;
     private final Function<ByteString, Optional<TopicRestore>> lookup;
-    private final List<TopicRestore> topics;
+    private List<TopicRestore> topics;
 
     /// The reader without its positions, which are decoded only during a step.
     private final CheckpointReader reader;
@@ -59,6 +61,19 @@ final class ReaderRestore {
         var whole = packed.unpack();
         reader = whole.toBuilder().clearPositions().build();
         topics = positions(whole).keySet().stream().map(Place::topic).distinct().toList();
+    }
+
+    /// A queue that stores a group's configs has no topics, so it is restored with those of the group.
+    static void attachConfigs(List<ReaderRestore> readers) {
+        var ofGroups = new HashMap<String, List<TopicRestore>>();
+        readers.stream().filter(one -> !one.isQueue()).forEach(one -> ofGroups.put(one.reader.getName(), one.topics));
+        readers.stream()
+                .filter(ReaderRestore::storesOnlyConfigs)
+                .forEach(one -> one.topics = ofGroups.getOrDefault(one.reader.getName(), one.topics));
+    }
+
+    private boolean storesOnlyConfigs() {
+        return ConfigQueues.storesOnlyConfigs(reader.getQueueSettings(), reader.getQueueTopicsList());
     }
 
     /// Rewinds to the positions of an earlier checkpoint, where these are lower.
@@ -174,7 +189,10 @@ final class ReaderRestore {
         var added = reader.getQueueTopicsList().stream()
                 .filter(topic -> names.contains(topic.getTopic()))
                 .toList();
-        if (added.isEmpty()) {
+        if (added.isEmpty()
+                && !(storesOnlyConfigs()
+                        && Feature.KAFKA_GROUPS.isIn(image.featureLevel())
+                        && describeQueue().isEmpty())) {
             return;
         }
         if (describeQueue().isPresent()) {

@@ -79,11 +79,12 @@ record RestorePlan(
                         RestoredTopics.sourceFingerprint(topic.plan().source().id()), topic);
             }
         });
-        return checkpoint.readers().stream()
+        var readers = checkpoint.readers().stream()
                 .map(packed -> new ReaderRestore(
                         calls, packed, id -> Optional.ofNullable(bySource.get(RestoredTopics.fingerprint(id)))))
-                .filter(ReaderRestore::isPending)
                 .toList();
+        ReaderRestore.attachConfigs(readers);
+        return readers.stream().filter(ReaderRestore::isPending).toList();
     }
 
     List<TopicRestore> pending() {

@@ -6,15 +6,16 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import com.google.protobuf.ByteString;
 import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
-import io.weirlog.coordinator.group.AssignorKind;
+import io.weirlog.coordinator.assignment.AssignorKind;
+import io.weirlog.coordinator.assignment.MemberId;
 import io.weirlog.coordinator.group.CommittedOffset;
 import io.weirlog.coordinator.group.CurrentAssignment;
 import io.weirlog.coordinator.group.GroupId;
 import io.weirlog.coordinator.group.GroupMeta;
 import io.weirlog.coordinator.group.GroupRecord;
 import io.weirlog.coordinator.group.InstanceId;
+import io.weirlog.coordinator.group.KafkaMember;
 import io.weirlog.coordinator.group.LastTransaction;
-import io.weirlog.coordinator.group.MemberId;
 import io.weirlog.coordinator.group.MemberMetadata;
 import io.weirlog.coordinator.group.PendingOffset;
 import io.weirlog.coordinator.group.Subscription;
@@ -49,10 +50,23 @@ class GroupRecordCodecTest {
                             3,
                             10_000,
                             List.of(new MemberId("former")),
-                            "shop")),
+                            "shop",
+                            false,
+                            Map.of())),
             new GroupRecord.GroupChanged(
                     GROUP,
-                    new GroupMeta(0, OptionalLong.empty(), AssignorKind.STICKY, 0, List.of(), 0, 0, List.of(), "")),
+                    new GroupMeta(
+                            0,
+                            OptionalLong.empty(),
+                            AssignorKind.STICKY,
+                            0,
+                            List.of(),
+                            0,
+                            0,
+                            List.of(),
+                            "",
+                            false,
+                            Map.of())),
             new GroupRecord.GroupRemoved(GROUP),
             new GroupRecord.MemberChanged(
                     GROUP,
@@ -155,7 +169,17 @@ class GroupRecordCodecTest {
                 new GroupRecord.GroupChanged(
                         GROUP,
                         new GroupMeta(
-                                7, OptionalLong.of(1_000), AssignorKind.RANGE, 12, List.of(), 0, 0, List.of(), "")),
+                                7,
+                                OptionalLong.of(1_000),
+                                AssignorKind.RANGE,
+                                12,
+                                List.of(),
+                                0,
+                                0,
+                                List.of(),
+                                "",
+                                false,
+                                Map.of())),
                 RECORDS.get(0));
         assertValue(
                 "084d10031a0e646f6e6520627920686f73742d31208827280c",
@@ -176,7 +200,8 @@ class GroupRecordCodecTest {
 
     @Test
     void aGenerationWithoutASessionTimeoutIsRead() throws MalformedRecordException {
-        var meta = new GroupMeta(7, OptionalLong.empty(), AssignorKind.STICKY, 0, List.of(), 3, 0, List.of(), "");
+        var meta = new GroupMeta(
+                7, OptionalLong.empty(), AssignorKind.STICKY, 0, List.of(), 3, 0, List.of(), "", false, Map.of());
         assertEquals(
                 new GroupRecord.GroupChanged(GROUP, meta),
                 GroupRecordCodec.decode(hex("0a07726561646572731200"), Optional.of(hex("080718013003"))));
@@ -223,5 +248,34 @@ class GroupRecordCodecTest {
             damaged[random.nextInt(damaged.length)] ^= (byte) (1 << random.nextInt(8));
         }
         return ByteString.copyFrom(damaged);
+    }
+
+    @Test
+    void keepsTheDetailsOfKafkaMembers() throws Exception {
+        var group = new GroupId("g");
+        var member = new MemberId("m");
+        var metadata =
+                new MemberMetadata(Optional.empty(), "", "", Subscription.of("orders"), 1, 1, AssignorKind.STICKY);
+        for (var record : List.of(
+                new GroupRecord.MemberChanged(group, member, metadata.with(KafkaMember.consumer(""))),
+                new GroupRecord.MemberChanged(
+                        group, member, metadata.with(new KafkaMember("::1", true, List.of("sticky", "range")))),
+                new GroupRecord.GroupChanged(
+                        group,
+                        new GroupMeta(
+                                7,
+                                OptionalLong.empty(),
+                                AssignorKind.STICKY,
+                                0,
+                                List.of(),
+                                1,
+                                0,
+                                List.of(),
+                                "",
+                                true,
+                                Map.of(member, 5))))) {
+            var encoded = GroupRecordCodec.encode(record);
+            assertEquals(record, GroupRecordCodec.decode(encoded.key(), encoded.value()));
+        }
     }
 }

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.weirlog.coordinator.Moment;
 import io.weirlog.coordinator.RequestNumber;
+import io.weirlog.coordinator.assignment.MemberId;
 import io.weirlog.coordinator.group.ClassicMetadata;
 import io.weirlog.coordinator.group.ClassicRequest;
 import io.weirlog.coordinator.group.GroupConfig;
@@ -13,7 +14,6 @@ import io.weirlog.coordinator.group.GroupMachine;
 import io.weirlog.coordinator.group.GroupRequest;
 import io.weirlog.coordinator.group.GroupResult;
 import io.weirlog.coordinator.group.InstanceId;
-import io.weirlog.coordinator.group.MemberId;
 import io.weirlog.coordinator.group.OpaqueBytes;
 import io.weirlog.coordinator.group.Topics;
 import io.weirlog.metadata.MetadataImage;

@@ -5,14 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import io.weirlog.common.TopicPartition;
-import io.weirlog.coordinator.group.AssignorKind;
+import io.weirlog.coordinator.assignment.AssignorKind;
+import io.weirlog.coordinator.assignment.MemberId;
 import io.weirlog.coordinator.group.CommittedOffset;
 import io.weirlog.coordinator.group.GroupConfig;
 import io.weirlog.coordinator.group.GroupError;
 import io.weirlog.coordinator.group.GroupId;
 import io.weirlog.coordinator.group.GroupReply;
 import io.weirlog.coordinator.group.GroupRequest;
-import io.weirlog.coordinator.group.MemberId;
 import io.weirlog.coordinator.group.MemberMetadata;
 import io.weirlog.coordinator.group.Subscription;
 import io.weirlog.server.coordinator.Answer;

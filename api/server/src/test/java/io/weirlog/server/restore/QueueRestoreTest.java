@@ -8,7 +8,11 @@ import io.weirlog.client.ProducerRecord;
 import io.weirlog.client.RestoreOptions;
 import io.weirlog.server.ProtoTimes;
 import io.weirlog.server.fixture.TestQueue;
+import io.weirlog.server.queue.ConfigQueues;
+import io.weirlog.v1.CommitOffsetsRequest;
 import io.weirlog.v1.ControlQueueRequest;
+import io.weirlog.v1.CreateQueueRequest;
+import io.weirlog.v1.GroupsServiceGrpc;
 import io.weirlog.v1.JobOutcome;
 import io.weirlog.v1.QueueSettings;
 import java.io.IOException;
@@ -158,6 +162,36 @@ class QueueRestoreTest {
             assertEquals(5, restored.getPartitions(0).getFirstOffset());
             assertEquals(6, restored.getPartitions(0).getStartOffset());
             assertEquals(0, restored.getSummary().getFigures().getGone());
+        }
+    }
+
+    @Test
+    void aNewClusterGetsTheConfigsOfARestoredGroup() throws Exception {
+        var configs = Map.of(ConfigQueues.MARK, ConfigQueues.MARK_CONFIGS, "consumer.session.timeout.ms", "60000");
+        RestoreOptions options;
+        try (var old = scene.startNode("old")) {
+            old.create("mail", 1, RestoreScene.TIERED);
+            old.write("mail", 0, 0, 5);
+            var commit = CommitOffsetsRequest.newBuilder().setGroupId("readers");
+            commit.addOffsetsBuilder().setTopic("mail").setNextOffset(3);
+            GroupsServiceGrpc.newBlockingStub(old.channel).commitOffsets(commit.build());
+            new TestQueue(old.channel, "readers")
+                    .stub()
+                    .createQueue(CreateQueueRequest.newBuilder()
+                            .setQueue("readers")
+                            .setSettings(QueueSettings.newBuilder().putAllShareConfigs(configs))
+                            .build());
+            scene.awaitBackup(old.client(), "mail");
+            options = RestoreOptions.cluster(scene.backupOf(old.client()).name());
+        }
+        try (var node = scene.startNode("new")) {
+            assertEquals(List.of(), RestoreScene.restore(node.client(), options).problems());
+            assertEquals(
+                    configs,
+                    new TestQueue(node.channel, "readers")
+                            .describe()
+                            .getSettings()
+                            .getShareConfigsMap());
         }
     }
 }

@@ -8,6 +8,7 @@ import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.core.Feature;
 import io.weirlog.server.delay.DelayedCensus;
 import io.weirlog.server.partition.TopicLookup;
+import io.weirlog.server.queue.ConfigQueues;
 import io.weirlog.server.queue.QueueProblems;
 import io.weirlog.server.queue.QueuesTopic;
 import io.weirlog.server.queue.routing.QueueNotices;
@@ -112,7 +113,7 @@ public final class QueueApi {
             throw new ProblemException(
                     QueueProblems.invalidName(request.getQueue(), "the name of a queue has no control characters"));
         }
-        var whole = request.getTopicsCount() > 0
+        var whole = !ConfigQueues.readsOwnTopic(request)
                 ? request
                 : request.toBuilder()
                         .addTopics(QueueTopic.newBuilder().setTopic(request.getQueue()))

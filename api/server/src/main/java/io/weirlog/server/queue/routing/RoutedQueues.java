@@ -14,6 +14,7 @@ import io.weirlog.server.Uuids;
 import io.weirlog.server.group.OffsetsTopic;
 import io.weirlog.server.mover.LetterRights;
 import io.weirlog.server.partition.TopicLookup;
+import io.weirlog.server.queue.ConfigQueues;
 import io.weirlog.server.queue.LeaseMessages;
 import io.weirlog.server.queue.LetterCodec;
 import io.weirlog.server.queue.QueueProblems;
@@ -127,7 +128,9 @@ public final class RoutedQueues implements Queues {
                             : given;
                     message.setCreate(change);
                     var settings = changed(change, QueueSettings.DEFAULT);
-                    return refuseGroup(queue)
+                    var isConfigs = hasGroupConfigs()
+                            && ConfigQueues.storesOnlyConfigs(request.getSettings(), request.getTopicsList());
+                    return (isConfigs ? CompletableFuture.<Void>completedFuture(null) : refuseGroup(queue))
                             .thenRun(check)
                             .thenCompose(_ -> positions.letterStarts(request))
                             .thenAccept(found -> found.forEach(one -> message.addOffsets(one.offset())))
@@ -140,6 +143,22 @@ public final class RoutedQueues implements Queues {
                                 queue, request.getSettings().getDeadTopic().isEmpty()))
                         .setCoordinator(done.getCoordinator())
                         .build());
+    }
+
+    private boolean hasGroupConfigs() {
+        return Feature.KAFKA_GROUPS.isIn(topics.image().featureLevel());
+    }
+
+    /// Fails if the change would make a working queue of one that stores the configs of a consumer group.
+    private CompletableFuture<Void> refuseGroup(DescribeQueueResponse queue, AlterQueueRequest change) {
+        var after =
+                queue.getSettings().toBuilder().mergeFrom(change.getSettings()).build();
+        return hasGroupConfigs()
+                        && ConfigQueues.storesOnlyConfigs(
+                                queue.getSettings(), queue.getSummary().getTopicsList())
+                        && !ConfigQueues.storesOnlyConfigs(after, change.getSetTopicsList())
+                ? refuseGroup(change.getQueue())
+                : CompletableFuture.completedFuture(null);
     }
 
     /// Fails if a consumer group has the queue's name, because Kafka's tools and the access rules use one namespace for
@@ -179,7 +198,8 @@ public final class RoutedQueues implements Queues {
                     var before = SettingsMessages.decode(queue);
                     var after = changed(request, before);
                     check.accept(before, after);
-                    return positions.starts(request.getQueue(), before, after);
+                    return refuseGroup(queue, request)
+                            .thenCompose(_ -> positions.starts(request.getQueue(), before, after));
                 })
                 .thenCompose(offsets -> calls.call(
                         QueueRpcs.CHANGE,

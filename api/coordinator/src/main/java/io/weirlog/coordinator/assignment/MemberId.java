@@ -1,4 +1,4 @@
-package io.weirlog.coordinator.group;
+package io.weirlog.coordinator.assignment;
 
 import java.util.UUID;
 

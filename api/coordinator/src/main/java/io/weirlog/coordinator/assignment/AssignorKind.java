@@ -1,4 +1,4 @@
-package io.weirlog.coordinator.group;
+package io.weirlog.coordinator.assignment;
 
 /// How a group divides its partitions among its members.
 public enum AssignorKind {

@@ -1,0 +1,5 @@
+/// Divides partitions among the members of a group. Begin with [Assignor].
+@NullMarked
+package io.weirlog.coordinator.assignment;
+
+import org.jspecify.annotations.NullMarked;
