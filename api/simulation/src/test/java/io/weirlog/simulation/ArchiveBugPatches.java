@@ -26,7 +26,7 @@ final class ArchiveBugPatches {
                 List.of(former(UPLOADS + "UploadMachine", "roundIfDue", "intervalMillis", "never"));
             case DELETED_BEFORE_ARCHIVED ->
                 List.of(new Patch.Returns("io.weirlog.log.LogRetention", "waitsForArchive", false));
-            case DELETED_BEFORE_FIRST_HEAD -> List.of(former(TIER, "isEnabled", "importing", "isExempt"));
+            case DELETED_BEFORE_FIRST_HEAD -> List.of(former(TIER, "isEnabled", "defersUploads", "isExempt"));
             case OBJECT_KEY_REUSED -> List.of(former(UPLOADS + "UploadRound", "newKey", "random", "unchanging"));
             case UPLOAD_TAKEN_FOR_ORPHAN ->
                 List.of(new Patch.Returns(UPLOADS + "ObjectsInUse", "mayBeCommitted", false));
