@@ -33,6 +33,9 @@ public final class LogSlice implements AutoCloseable {
 
         /// Records that the bytes before a position are sent zero-copy, so a socket may still refer to them.
         default void transferring(int endPosition) {}
+
+        /// Records that the reader has not used the bytes, and will ask for them again.
+        default void postponed() {}
     }
 
     /// Takes over the caller's reference to the pin.
@@ -187,6 +190,15 @@ public final class LogSlice implements AutoCloseable {
         if (file != null) {
             file.read((long) position + from, target);
         }
+    }
+
+    /// Closes a slice whose reader will ask for the same bytes again, so that a cache does not count them as read.
+    public void closeUnread() {
+        var retained = pin.get();
+        if (retained != null) {
+            retained.postponed();
+        }
+        close();
     }
 
     @Override

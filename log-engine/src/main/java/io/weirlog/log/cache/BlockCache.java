@@ -281,6 +281,11 @@ final class BlockCache {
         }
 
         @Override
+        public void postponed() {
+            isFinished = false;
+        }
+
+        @Override
         public void release() {
             Runnable next;
             synchronized (BlockCache.this) {

@@ -66,9 +66,9 @@ final class OffsetSearch {
         return switch (log.read(epochEnd, 1, log.local().logEndOffset(), IsolationLevel.READ_UNCOMMITTED)
                 .result()) {
             case ReadResult.Slice(var slice) -> {
-                try (slice) {
-                    yield slice.isEmpty() ? epochEnd : slice.baseOffset();
-                }
+                var next = slice.isEmpty() ? epochEnd : slice.baseOffset();
+                slice.closeUnread();
+                yield next;
             }
             case ReadResult.OutOfRange _ -> epochEnd;
         };

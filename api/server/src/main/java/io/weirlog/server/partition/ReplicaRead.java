@@ -102,7 +102,7 @@ record ReplicaRead(TieredLog log, PartitionRead read) {
             }
             return slice;
         } catch (IOException | RuntimeException | Error e) {
-            slice.close();
+            slice.closeUnread();
             throw e;
         }
     }
@@ -111,7 +111,7 @@ record ReplicaRead(TieredLog log, PartitionRead read) {
     void prefetch(Offset watermark) throws IOException {
         if (read.from() >= 0
                 && batches(log.readableStart(), watermark, watermark) instanceof PartitionReadResult.Data data) {
-            data.slice().close();
+            data.slice().closeUnread();
         }
     }
 

@@ -60,15 +60,7 @@ class TieredLogTest {
     private final TieredLog log;
 
     TieredLogTest() throws Exception {
-        try (var writer = new ObjectWriter(Offset.ZERO, 100)) {
-            writer.append(LogSlice.ofCopy(batch(10), Offset.ZERO, new Offset(1)));
-            var object = writer.finish(LOCAL_START, List.of(ABORTED, new AbortedTransaction(8, 1, 2, 0)))
-                    .describe("o");
-            store.objects().put("o", writer.open().readAllBytes());
-            var manifest = Manifest.EMPTY.plus(
-                    new Manifest.Entry(object, 0), List.of(new Manifest.EpochStart(ARCHIVED, Offset.ZERO)));
-            store.objects().put("m", ManifestCodec.encode(manifest));
-        }
+        upload("o", "m");
         var local = PartitionLog.open(disk, Path.of("/data/t-0"), new PartitionIdentity("t", ID), LogConfig.defaults());
         local.truncateFullyAndStartAt(LOCAL_START);
         local.beginEpoch(CURRENT);
@@ -82,7 +74,19 @@ class TieredLogTest {
                 ID,
                 CURRENT,
                 local,
-                Optional.of(new ArchiveCache(store, disk, Path.of("/cache"), CacheConfig.of(1_000), atOnce)));
+                Optional.of(new ArchiveCache(store, disk, Path.of("/cache"), CacheConfig.of(1), atOnce)));
+    }
+
+    private void upload(String objectKey, String manifestKey) throws Exception {
+        try (var writer = new ObjectWriter(Offset.ZERO, 100)) {
+            writer.append(LogSlice.ofCopy(batch(10), Offset.ZERO, new Offset(1)));
+            var object = writer.finish(LOCAL_START, List.of(ABORTED, new AbortedTransaction(8, 1, 2, 0)))
+                    .describe(objectKey);
+            store.objects().put(objectKey, writer.open().readAllBytes());
+            var manifest = Manifest.EMPTY.plus(
+                    new Manifest.Entry(object, 0), List.of(new Manifest.EpochStart(ARCHIVED, Offset.ZERO)));
+            store.objects().put(manifestKey, ManifestCodec.encode(manifest));
+        }
     }
 
     @AfterEach
@@ -215,5 +219,24 @@ class TieredLogTest {
 
         assertThrows(NotCachedException.class, () -> read(log, 0));
         assertEquals(List.of(ABORTED), read(log, 0).aborted());
+    }
+
+    /// The cache has room for one block. Two readers that lost theirs after each prefetch would never advance.
+    @Test
+    void aPrefetchedBlockStaysForItsReaderWhileAnotherWaitsForRoom() throws Exception {
+        upload("o2", "m2");
+        var contents = new ArchiveHead.Contents("m2", 1, 0, LOCAL_START, 1, 0);
+        var head = new ArchiveHead(Offset.ZERO, LOCAL_START, Optional.of(ARCHIVED), 1, Optional.of(contents));
+        var rival = log.cache().orElseThrow().of(new TopicPartition(ID.topicId(), 1), CURRENT, head);
+        assertThrows(NotCachedException.class, () -> read(log, 0));
+        assertThrows(NotCachedException.class, () -> rival.read(Offset.ZERO, 1, END));
+
+        var wanted = new PartitionRead(ID, 0, Optional.empty(), 1_000, IsolationLevel.READ_COMMITTED, false);
+        new ReplicaRead(log, wanted).prefetch(END);
+
+        assertInstanceOf(ReadResult.Slice.class, read(log, 0).result()).slice().close();
+        try (var slice = rival.read(Offset.ZERO, 1, END).slice()) {
+            assertFalse(slice.isEmpty());
+        }
     }
 }
