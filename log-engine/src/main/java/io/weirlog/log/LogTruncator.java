@@ -31,6 +31,9 @@ final class LogTruncator {
     private final LogSyncer syncer;
     private final LogProducers producers;
 
+    /// The end of a cut that has begun and not finished.
+    private volatile long unfinishedCutEnd = Long.MAX_VALUE;
+
     LogTruncator(LogContext context, LogState state, LogSyncer syncer, LogProducers producers) {
         this.context = context;
         this.state = state;
@@ -40,6 +43,11 @@ final class LogTruncator {
 
     /// The new end of a truncated log.
     record Cut(int segmentIndex, int position, long endOffset) {}
+
+    /// See [PartitionLog#keptEndOffset].
+    Offset keptEnd() {
+        return new Offset(Math.min(unfinishedCutEnd, state.view().logEndOffset()));
+    }
 
     /// See [PartitionLog#truncateTo].
     void truncateTo(Offset offset) throws IOException {
@@ -205,6 +213,7 @@ final class LogTruncator {
 
     private void cut(Cut cut, long syncedOffsetMax, EpochHistory epochs) throws IOException {
         syncer.exclusively(() -> {
+            unfinishedCutEnd = cut.endOffset();
             syncer.lowerTo(syncedOffsetMax);
             new RecoveryPoints(context).delete(); // Durable with the cut, before the next append (L11).
             if (!epochs.equals(state.view().epochs())) {
@@ -214,6 +223,7 @@ final class LogTruncator {
             var view = state.view().withEpochs(epochs);
             view.segment(cut.segmentIndex()).openForReaders();
             cutSegment(view, cut);
+            unfinishedCutEnd = Long.MAX_VALUE;
             var last = view.segmentCount() - 1;
             for (var i = last; i > cut.segmentIndex(); i--) {
                 DeletedSegment.remove(context, view.segment(i), 0);

@@ -266,6 +266,12 @@ public final class PartitionLog implements AutoCloseable {
         return logEndOffset();
     }
 
+    /// Returns the log end, or the target of a truncation that failed halfway. The batches after that target may have
+    /// lost their epochs, so the next opening must cut them and not have them repaired.
+    public Offset keptEndOffset() {
+        return truncator.keptEnd();
+    }
+
     /// Removes all batches and epochs, and restarts the log at `start`, which may be any offset. A replica needs this
     /// when its leader's log starts beyond its own end. Durable on return; open slices are unaffected.
     ///

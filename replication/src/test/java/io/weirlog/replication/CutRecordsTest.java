@@ -5,14 +5,20 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.weirlog.common.BrokerId;
+import io.weirlog.common.Offset;
 import io.weirlog.log.LogConfig;
 import io.weirlog.log.inspect.LogFiles;
 import io.weirlog.log.inspect.LogVerifier;
 import io.weirlog.record.Compression;
 import io.weirlog.record.RecordBatchBuilder;
 import io.weirlog.replication.append.Acks;
+import io.weirlog.replication.directory.HighWatermarkCheckpoint;
 import io.weirlog.replication.directory.KeptTails;
+import io.weirlog.replication.partition.PartitionView;
+import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -91,6 +97,66 @@ class CutRecordsTest extends ThreeBrokers {
         var files = LogFiles.find(broker(ONE).disks().keptTails().getFirst().directory())
                 .getFirst();
         assertEquals(-1, Arrays.mismatch(whole, Files.readAllBytes(files.segmentFile(0, LogFiles.LOG))));
+    }
+
+    @Test
+    void aTruncationThatFailsHalfwayIsFinishedWhenTheLogIsOpenedAgain() throws Exception {
+        var index = divergeInALaterEpoch();
+        disk.silence(index);
+        controller().restartWith(List.of(TWO));
+        disk.awaitAsked();
+        disk.failNextRead(index.resolveSibling("00000000000000000000.log"));
+        disk.answer();
+
+        awaitSameLogs(List.of(ONE, TWO), 5);
+        assertEquals(1, disk.refused());
+    }
+
+    @Test
+    void theSavedWatermarkIsLoweredBeforeTheEpochsAreCut() throws Exception {
+        var index = divergeInALaterEpoch();
+        await(() -> savedWatermark() == 4);
+        disk.silence(index);
+        try {
+            controller().restartWith(List.of(TWO));
+            disk.awaitAsked();
+            assertEquals(2, savedWatermark());
+        } finally {
+            disk.answer();
+        }
+        await(() -> savedWatermark() == 5);
+    }
+
+    private long savedWatermark() throws IOException {
+        return HighWatermarkCheckpoint.read(disk.storage(), folder.resolve("1"))
+                .getOrDefault(ID, Offset.ZERO)
+                .value();
+    }
+
+    /// After two common records the second broker has a batch of three, and the first a batch of two in a later epoch.
+    ///
+    /// @return a file that the first broker's truncation replaces after the epochs and before the segment
+    private Path divergeInALaterEpoch() throws Exception {
+        lagMax = Duration.ofMinutes(1);
+        start(LogConfig.builder().wasCompacted(true).build(), 1);
+        controller().allowUncleanElections();
+        controller().restartWith(List.of(TWO, ONE));
+        awaitLeader(TWO);
+        appended(TWO);
+        awaitSameLogs(ALL, 2);
+        withoutController.addAll(List.of(TWO, THREE));
+        controller().restartWith(List.of(ONE));
+        awaitLeader(ONE);
+        appended(ONE);
+        var longer = new RecordBatchBuilder(Compression.NONE, 128);
+        longer.append(System.currentTimeMillis(), null, new byte[1], List.of());
+        append(TWO, Acks.LEADER, longer).get(20, TimeUnit.SECONDS);
+        withoutController.clear();
+        return folder.resolve("1/orders-0/00000000000000000000.index");
+    }
+
+    private void awaitLeader(BrokerId id) {
+        await(() -> broker(id).view(ID).orElseThrow() instanceof PartitionView.Leading);
     }
 
     private void electTheSecondAfterAnOutage() {

@@ -26,6 +26,7 @@ public final class FailingStorage {
 
     private final Storage real = new FileStorage();
     private final Set<Path> failing = ConcurrentHashMap.newKeySet();
+    private final Set<Path> unreadableOnce = ConcurrentHashMap.newKeySet();
     private final Set<Path> full = ConcurrentHashMap.newKeySet();
 
     private static final String NO_FILE = "/";
@@ -67,25 +68,33 @@ public final class FailingStorage {
                     var result = invoke(method, real, arguments);
                     return switch (result) {
                         case Storage.WritableFile file -> watched(path, file);
-                        case Storage.ReadableFile file -> path.toString().endsWith(".log") ? counted(file) : file;
+                        case Storage.ReadableFile file -> path.toString().endsWith(".log") ? counted(path, file) : file;
                         case null, default -> result;
                     };
                 });
     }
 
-    private Storage.ReadableFile counted(Storage.ReadableFile file) {
+    private Storage.ReadableFile counted(Path path, Storage.ReadableFile file) {
         return (Storage.ReadableFile) Proxy.newProxyInstance(
                 Storage.class.getClassLoader(),
                 new Class<?>[] {Storage.ReadableFile.class},
                 (proxy, method, arguments) -> {
                     if (method.getName().equals("read")) {
                         reads.incrementAndGet();
+                        if (unreadableOnce.remove(path)) {
+                            refused.incrementAndGet();
+                            throw new IOException("Input/output error");
+                        }
                     }
                     if (method.getName().equals("map") && failingMaps.getAndDecrement() > 0) {
                         throw new InternalError("a mapped page cannot be read");
                     }
                     return invoke(method, file, arguments);
                 });
+    }
+
+    void failNextRead(Path segment) {
+        unreadableOnce.add(segment);
     }
 
     /// Makes the next scans of segments meet a read error.
@@ -199,7 +208,7 @@ public final class FailingStorage {
                 .isPresent();
     }
 
-    /// Returns the number of calls that met the limit of open files or a failing directory.
+    /// Returns the number of calls that met the limit of open files, a failing directory or a failing read.
     int refused() {
         return refused.get();
     }

@@ -270,7 +270,8 @@ public final class FollowerRole implements PartitionRole, LeaderLink.User {
     private void truncateTo(Offset end) {
         // Truncating below the end of the dropped tombstones empties the whole log.
         var isWhole = end.isBefore(log.compaction().deletes().end()) && end.isBefore(log.logEndOffset());
-        cut("truncate its log", riskOfCut(isWhole ? log.logStartOffset() : end), () -> {
+        var from = isWhole ? log.logStartOffset() : end;
+        cut("truncate its log", from, riskOfCut(from), () -> {
             LOG.info("{}: truncating its log from {} to {}", host.name(), log.logEndOffset(), end);
             log.truncateTo(end);
             return afterCut();
@@ -292,7 +293,7 @@ public final class FollowerRole implements PartitionRole, LeaderLink.User {
             risky = Optional.of(
                     new RiskyCut(log.logStartOffset(), risky.map(RiskyCut::risk).orElse(KeptTails.Risk.UNSURE)));
         }
-        cut("begin its log anew", risky, () -> {
+        cut("begin its log anew", start, risky, () -> {
             LOG.info(
                     "{}: discarding its log from {} to {}, and restarting at {}",
                     host.name(),
@@ -310,7 +311,7 @@ public final class FollowerRole implements PartitionRole, LeaderLink.User {
 
     /// Truncates the log, but first copies aside records that may have been acknowledged (R13). If the disk has no room
     /// for the copy, the log stays unchanged.
-    private void cut(String what, Optional<RiskyCut> risky, LogWork.Step change) {
+    private void cut(String what, Offset from, Optional<RiskyCut> risky, LogWork.Step change) {
         long bytes = risky.map(cut -> log.bytesFrom(cut.from())).orElse(0L);
         if (bytes > SMALL_TAIL_BYTES && !services.room().mayWrite(log.directory(), bytes)) {
             host.outOfRoom(
@@ -328,6 +329,7 @@ public final class FollowerRole implements PartitionRole, LeaderLink.User {
                                 risky.get().from(),
                                 risky.get().risk());
             }
+            services.watermarks().beforeCut(assignment.id(), log, from);
             return change.run();
         });
     }

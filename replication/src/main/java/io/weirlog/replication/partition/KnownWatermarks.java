@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
 /// holds what it held then. A log that lost its end and grew again with other records does not. Therefore:
 ///
 /// - A watermark is lowered to the end of its log when the log is opened or truncated.
-/// - The lowered watermark is written before anything is appended ([#cut]).
+/// - The lowered watermark is written before a truncation ([#beforeCut]) and before anything is appended ([#cut]).
 ///
 /// Until then the file keeps the former value, through any number of starts: it is the only evidence that a log is
 /// missing or has lost its end ([ShortLog]).
@@ -48,6 +48,9 @@ public final class KnownWatermarks {
         private final Map<TopicPartition, Offset> former;
         /// Partitions whose watermark in the file may be higher than in [#known]. Guarded by this object.
         private final Set<TopicPartition> lowered = new HashSet<>();
+        /// Partitions whose view may still show a watermark beyond a truncation in progress. Guarded by this object.
+        private final Set<TopicPartition> truncating = new HashSet<>();
+
         /// Held while the file is written.
         private final ReentrantLock writing = new ReentrantLock();
         /// The contents of the file; null if they are unknown. Guarded by `writing`.
@@ -76,11 +79,19 @@ public final class KnownWatermarks {
 
         /// @return whether the file may hold a higher watermark than the known one
         synchronized boolean lower(TopicPartition id, Offset end) {
+            truncating.remove(id);
             if (get(id).isAfter(end)) {
                 known.put(id, end);
                 lowered.add(id);
             }
             return lowered.contains(id);
+        }
+
+        /// Works like [#lower], and keeps the watermark from rising until the next call of that method.
+        synchronized boolean lowerAndHold(TopicPartition id, Offset end) {
+            var mayBeHigher = lower(id, end);
+            truncating.add(id);
+            return mayBeHigher;
         }
 
         /// A watermark that was lowered during the write has to be written again.
@@ -109,7 +120,7 @@ public final class KnownWatermarks {
             for (var view : views.entrySet()) {
                 var before = get(view.getKey());
                 var now = watermark(view.getValue().get(), path).filter(offset -> !offset.isBefore(before));
-                if (now.isPresent()) {
+                if (now.isPresent() && !truncating.contains(view.getKey())) {
                     known.put(view.getKey(), now.get());
                     hasRisen |= now.get().isAfter(before);
                 }
@@ -196,6 +207,15 @@ public final class KnownWatermarks {
         var start = log.logStartOffset();
         of(log).lower(id, start);
         return start;
+    }
+
+    /// Must precede a truncation, which [#cut] must follow. After a crash in between, a higher watermark would make
+    /// recovery take the half-removed batches for damage, and have them repaired from another history.
+    void beforeCut(TopicPartition id, PartitionLog log, Offset end) throws IOException {
+        var folder = of(log);
+        if (folder.lowerAndHold(id, end)) {
+            folder.write();
+        }
     }
 
     /// Must be called after a log was opened or truncated, before anything is appended to it. Waits for the disk

@@ -63,7 +63,7 @@ final class ReplicaLog {
     /// Releases the log, to be closed or deleted off the owner thread.
     Optional<PartitionLog> letGo() {
         var released = current();
-        released.ifPresent(closing -> endedAt(closing.logEndOffset()));
+        released.ifPresent(closing -> endedAt(closing.keptEndOffset()));
         log = null;
         syncTicket = null;
         return released;

@@ -213,8 +213,7 @@ final class RoleManager implements RoleContext {
             services.tails().keep(promoted.id().topicId(), openLog, openLog.logStartOffset(), KeptTails.Risk.UNSURE);
         }
         // Lower the saved watermark first. After a crash the old value would mark the emptied log as damaged.
-        services.watermarks().distrust(promoted.id(), openLog);
-        services.watermarks().cut(promoted.id(), openLog);
+        services.watermarks().beforeCut(promoted.id(), openLog, openLog.logStartOffset());
         openLog.discardAndStartAt(promoted.archivedEnd());
     }
 

@@ -129,6 +129,17 @@ class KnownWatermarksTest {
         assertEquals(Map.of(ID, new Offset(15)), onDisk());
     }
 
+    @Test
+    void aCheckpointDuringATruncationKeepsTheLoweredWatermark() throws IOException {
+        var known = take(Map.of(ID, new Offset(20)));
+        known.opened(ID, log);
+
+        known.beforeCut(ID, log, new Offset(15));
+        known.write(folder, Map.of(ID, () -> following(20)));
+
+        assertEquals(Map.of(ID, new Offset(15)), onDisk());
+    }
+
     private PartitionView following(long highWatermark) {
         return new PartitionView.Following(new LeaderEpoch(0), new Offset(highWatermark), log);
     }
