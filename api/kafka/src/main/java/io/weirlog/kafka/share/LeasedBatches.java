@@ -3,6 +3,7 @@ package io.weirlog.kafka.share;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.buffer.Unpooled;
+import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.Offset;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.coordinator.queue.message.LeasedRange;
@@ -13,12 +14,14 @@ import io.weirlog.kafka.api.KafkaErrors;
 import io.weirlog.kafka.api.SliceRecords;
 import io.weirlog.log.LogSlice;
 import io.weirlog.log.OffsetRange;
+import io.weirlog.log.storage.CachedReads;
 import io.weirlog.record.BatchRewriter;
 import io.weirlog.record.CheckedBatches;
 import io.weirlog.record.Compression;
 import io.weirlog.record.MalformedBatchException;
 import io.weirlog.record.RecordBatch;
 import io.weirlog.record.RecordReader;
+import io.weirlog.server.partition.ArchiveWait;
 import io.weirlog.server.partition.IsolationLevel;
 import io.weirlog.server.partition.PartitionRead;
 import io.weirlog.server.partition.PartitionReadResult;
@@ -55,6 +58,7 @@ final class LeasedBatches implements AutoCloseable {
     private final List<AcquiredRecords> acquired = new ArrayList<>();
     private final List<Settlement> undelivered = new ArrayList<>();
     private Errors error = Errors.NONE;
+    private Optional<LeaderEpoch> confirmedEpoch = Optional.empty();
     private long sizeBytes;
     private long copiedBytes;
 
@@ -79,18 +83,22 @@ final class LeasedBatches implements AutoCloseable {
         this.unread = new ArrayDeque<>(ranges);
     }
 
-    /// May wait for the disk.
+    /// May wait for the disk, the archive and a proof of leadership.
     ///
     /// @param bytesMax no further read begins once the batches have this size
     /// @param copyBytesMax batches beyond this size are sent whole from their file
-    void read(long bytesMax, long copyBytesMax) {
+    void read(long bytesMax, long copyBytesMax, ArchiveWait wait) {
         while (!unread.isEmpty() && error == Errors.NONE && sizeBytes < bytesMax) {
             position = Math.max(position, unread.getFirst().start().value());
             // The queue has left out the records that its isolation level hides.
             var read = new PartitionRead(
                     partition, position, Optional.empty(), adjacentBytes(), IsolationLevel.READ_UNCOMMITTED, false);
             switch (reads.readNow(read).outcome()) {
-                case PartitionReadResult.Data data -> take(data.slice(), copyBytesMax - copiedBytes);
+                case PartitionReadResult.Data data -> {
+                    if (!wait.awaited(data.download())) {
+                        take(data.slice(), data.leaderEpoch(), copyBytesMax - copiedBytes);
+                    }
+                }
                 case PartitionReadResult.Refused(ReadRefusal.OutOfRange(var start, var _))
                 when start.value() > position -> skipTo(start.value(), Verdict.GONE);
                 // The queue learns of a truncation by itself.
@@ -116,18 +124,18 @@ final class LeasedBatches implements AutoCloseable {
         return Math.clamp(bytes, 1, READ_BYTES_MAX);
     }
 
-    private void take(LogSlice slice, long copyBytesMax) {
+    private void take(LogSlice slice, LeaderEpoch current, long copyBytesMax) {
         ByteBuf copy = Unpooled.EMPTY_BUFFER;
         try {
             if (slice.nextOffset().value() <= position) {
-                // The high watermark of a new leader lags, or a download from the archive has begun.
+                // The high watermark of a new leader lags, or a download from the archive is slow.
                 error = Errors.OFFSET_NOT_AVAILABLE;
                 return;
             }
             copy = PooledByteBufAllocator.DEFAULT.directBuffer(slice.length());
             var bytes = copy.nioBuffer(0, slice.length());
             slice.copyTo(bytes);
-            add(slice, acquire(slice, bytes.flip()), copyBytesMax);
+            add(slice, acquire(slice, bytes.flip(), current), copyBytesMax);
         } catch (IOException e) {
             reads.logFailure(partition, e);
             error = Errors.KAFKA_STORAGE_ERROR;
@@ -139,13 +147,18 @@ final class LeasedBatches implements AutoCloseable {
         }
     }
 
-    private List<Wanted> acquire(LogSlice slice, ByteBuffer bytes) {
+    private List<Wanted> acquire(LogSlice slice, ByteBuffer bytes, LeaderEpoch current) {
         var wanted = new ArrayList<Wanted>();
         long end = slice.nextOffset().value();
         var batches = new CheckedBatches(bytes, position, end);
         try {
             while (batches.hasNext()) {
-                acquire(batches.next()).ifPresent(wanted::add);
+                var batch = batches.next();
+                if (contradictsLease(batch) && !stillLeads(current)) {
+                    error = Errors.NOT_LEADER_OR_FOLLOWER;
+                    return wanted;
+                }
+                acquire(batch).ifPresent(wanted::add);
             }
             skipTo(end, Verdict.GONE);
         } catch (MalformedBatchException e) {
@@ -153,6 +166,28 @@ final class LeasedBatches implements AutoCloseable {
             error = Errors.KAFKA_STORAGE_ERROR;
         }
         return wanted;
+    }
+
+    private boolean contradictsLease(RecordBatch batch) {
+        for (var range : unread) {
+            if (range.start().value() >= batch.nextOffset()) {
+                break;
+            }
+            if (range.epoch().value() != batch.leaderEpoch()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /// A replaced leader must not report leased records as gone, because its successor may have offered them.
+    private boolean stillLeads(LeaderEpoch current) {
+        if (!confirmedEpoch.equals(Optional.of(current))) {
+            CachedReads.beforeWait();
+            confirmedEpoch = Optional.of(current)
+                    .filter(_ -> reads.confirmLeader(partition, current).join());
+        }
+        return confirmedEpoch.isPresent();
     }
 
     private Optional<Wanted> acquire(RecordBatch batch) {

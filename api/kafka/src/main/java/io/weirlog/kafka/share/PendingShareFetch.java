@@ -14,6 +14,7 @@ import io.weirlog.metadata.access.Operation;
 import io.weirlog.metadata.access.QuotaKey;
 import io.weirlog.metadata.access.ResourceType;
 import io.weirlog.server.listener.ServedBroker;
+import io.weirlog.server.partition.ArchiveWait;
 import io.weirlog.server.request.ReadTurns;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -177,6 +178,7 @@ final class PendingShareFetch {
                 .add(range));
         var access = new PartitionAccess(dependencies.partitions(), context);
         var found = new Found(new LinkedHashMap<>(), new LinkedHashMap<>(), new ArrayList<>());
+        var wait = ArchiveWait.forLeases();
         long bytesLeft = bytesMax;
         long copyBytesLeft = COPIED_BYTES_MAX;
         try {
@@ -190,7 +192,7 @@ final class PendingShareFetch {
                 }
                 var batches = new LeasedBatches(broker.entries().reads(), own.getKey(), own.getValue());
                 found.batches().put(partition, batches);
-                batches.read(bytesLeft, copyBytesLeft);
+                batches.read(bytesLeft, copyBytesLeft, wait);
                 bytesLeft -= batches.records().sizeInBytes();
                 copyBytesLeft -= batches.copiedBytes();
                 found.undelivered().addAll(batches.undelivered());

@@ -12,6 +12,7 @@ import io.weirlog.coordinator.queue.message.Verdict;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.server.InternalTopics;
+import io.weirlog.server.partition.ArchiveWait;
 import io.weirlog.server.partition.StorageQuotas;
 import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.server.queue.LeasedRecords;
@@ -53,6 +54,7 @@ final class DeadLetterCopy {
     private final Set<TopicPartition> unreadable = new HashSet<>();
     private final List<Settlement> rest = new ArrayList<>();
     private final Map<Kind, Obstacle> obstacles = new EnumMap<>(Kind.class);
+    private final ArchiveWait wait = ArchiveWait.forLeases();
     private long bytesLeft = BYTES_MAX;
 
     record Dependencies(
@@ -160,7 +162,7 @@ final class DeadLetterCopy {
             return;
         }
         try {
-            var read = shared.records().read(range, bytesLeft);
+            var read = shared.records().read(range, bytesLeft, wait);
             long next = range.start().value();
             for (var job : read.records()) {
                 settle(range, next, job.getOffset(), Verdict.GONE);

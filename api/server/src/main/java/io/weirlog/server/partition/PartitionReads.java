@@ -93,6 +93,11 @@ public final class PartitionReads {
         }
     }
 
+    /// See [LeadershipCheck#in].
+    public CompletableFuture<Boolean> confirmLeader(TopicPartition id, LeaderEpoch epoch) {
+        return leading.in(id, epoch);
+    }
+
     private <T> CompletableFuture<T> sure(TopicPartition id, ProvisionalResult<T> provisional, T notLeader) {
         return provisional.in().isEmpty()
                 ? CompletableFuture.completedFuture(provisional.outcome())

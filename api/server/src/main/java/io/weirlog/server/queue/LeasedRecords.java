@@ -4,8 +4,10 @@ import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.coordinator.queue.message.LeasedRange;
 import io.weirlog.server.ServerProblems;
+import io.weirlog.server.partition.ArchiveWait;
 import io.weirlog.server.request.ProblemException;
 import io.weirlog.v1.ConsumedRecord;
+import io.weirlog.v1.ErrorReason;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -35,13 +37,16 @@ public final class LeasedRecords {
         ///
         /// @param epoch the replica must have reached this leader epoch
         /// @throws ProblemException if that cannot be read now
-        RecordChunk read(TopicPartition partition, long from, LeaderEpoch epoch, int bytesMax);
+        RecordChunk read(TopicPartition partition, long from, LeaderEpoch epoch, int bytesMax, ArchiveWait wait);
 
         /// Blocks, and returns the offset up to which the chunk can have records of an earlier epoch.
         ///
         /// @throws ProblemException if that is not known now
-        long endOfEpoch(TopicPartition partition, LeaderEpoch epoch, RecordChunk chunk);
+        EpochEnd endOfEpoch(TopicPartition partition, LeaderEpoch epoch, RecordChunk chunk);
     }
+
+    /// @param current the leader epoch of the replica that has answered
+    public record EpochEnd(long offset, LeaderEpoch current) {}
 
     /// @param nextOffset where the read ended; earlier offsets of the range without a record are gone
     public record Read(List<ConsumedRecord> records, long nextOffset) {}
@@ -55,7 +60,7 @@ public final class LeasedRecords {
     ///
     /// @param bytesMax is exceeded by the first record if necessary
     /// @throws ProblemException if the start cannot be read now
-    public Read read(LeasedRange range, long bytesMax) {
+    public Read read(LeasedRange range, long bytesMax, ArchiveWait wait) {
         var records = new ArrayList<ConsumedRecord>(range.count());
         long next = range.start().value();
         long end = range.end().value();
@@ -63,7 +68,8 @@ public final class LeasedRecords {
         while (next < end) {
             RecordChunk chunk;
             try {
-                chunk = chunk(range, next, records.isEmpty() ? range.bytes() / range.count() : bytes / records.size());
+                long recordBytes = records.isEmpty() ? range.bytes() / range.count() : bytes / records.size();
+                chunk = chunk(range, next, recordBytes, wait);
             } catch (ProblemException e) {
                 if (next == range.start().value()) {
                     throw e;
@@ -82,7 +88,7 @@ public final class LeasedRecords {
         return new Read(records, next);
     }
 
-    private RecordChunk chunk(LeasedRange range, long from, long recordBytes) {
+    private RecordChunk chunk(LeasedRange range, long from, long recordBytes, ArchiveWait wait) {
         var partition = range.partition();
         long wantedBytes = (range.end().value() - from) * Math.max(1, recordBytes);
         // Try a shared read twice, because another worker's read may end before `from`.
@@ -93,11 +99,15 @@ public final class LeasedRecords {
             }
             // Retried jobs are scattered, so reading ahead would not help them.
             if (Math.max(wantedBytes, range.bytes()) >= UNCACHED_BYTES || range.attempt() > 1 || round == 2) {
-                return fetch(range, from, (int) Math.min(READ_BYTES_MAX, wantedBytes + wantedBytes / 8));
+                var found = fetch(range, from, (int) Math.min(READ_BYTES_MAX, wantedBytes + wantedBytes / 8), wait);
+                // A truncation is never cached or shared, because an unclean election can bring the records back.
+                return from < found.end()
+                        ? found
+                        : new RecordChunk(from, range.end().value(), List.of(), range.epoch());
             }
             var own = new CompletableFuture<RecordChunk>();
             var other = inFlight.putIfAbsent(partition, own);
-            var chunk = other == null ? readAhead(range, from, recordBytes, own) : await(other);
+            var chunk = other == null ? readAhead(range, from, recordBytes, own, wait) : await(other);
             if (chunk.start() <= from && from < chunk.end() && range.epoch().equals(chunk.epoch())) {
                 return chunk;
             }
@@ -105,14 +115,14 @@ public final class LeasedRecords {
     }
 
     private RecordChunk readAhead(
-            LeasedRange range, long from, long recordBytes, CompletableFuture<RecordChunk> shared) {
+            LeasedRange range, long from, long recordBytes, CompletableFuture<RecordChunk> shared, ArchiveWait wait) {
         var partition = range.partition();
         try {
             int bytes = Math.clamp(cache.shareBytes(), AHEAD_BYTES_MIN, AHEAD_BYTES_MAX);
             // Workers arrive in any order, so also read the offsets just before this one: they will be requested soon.
             long cachedEnd = cache.end(partition).orElse(from);
             long start = cachedEnd < from && from - cachedEnd < bytes / 2 / Math.max(1, recordBytes) ? cachedEnd : from;
-            var chunk = fetch(range, start, bytes);
+            var chunk = fetch(range, start, bytes, wait);
             if (start < from || chunk.end() > range.end().value()) {
                 cache.add(partition, chunk);
             }
@@ -126,15 +136,21 @@ public final class LeasedRecords {
         }
     }
 
-    /// Leaves out the records of later epochs. After an unclean election they may have the offsets of leased records,
-    /// and may be aborted (Q4).
-    private RecordChunk fetch(LeasedRange range, long from, int bytesMax) {
-        var chunk = source.read(range.partition(), from, range.epoch(), bytesMax);
+    /// Returns a chunk that ends before the records of later epochs, and so may be empty. After an unclean election
+    /// those may have the offsets of leased records, and may be aborted (Q4).
+    private RecordChunk fetch(LeasedRange range, long from, int bytesMax, ArchiveWait wait) {
+        var chunk = source.read(range.partition(), from, range.epoch(), bytesMax, wait);
         if (chunk.epoch().equals(range.epoch())) {
             return chunk;
         }
-        int count = chunk.indexOf(source.endOfEpoch(range.partition(), range.epoch(), chunk));
-        return new RecordChunk(chunk.start(), chunk.end(), chunk.records().subList(0, count), range.epoch());
+        var epochEnd = source.endOfEpoch(range.partition(), range.epoch(), chunk);
+        // The epoch may end later in another leader's log than in the one that the chunk came from.
+        if (!epochEnd.current().equals(chunk.epoch())) {
+            throw new ProblemException(ServerProblems.unavailable(
+                    ErrorReason.ERROR_REASON_NO_LEADER, "the partition's leader has changed during the read"));
+        }
+        long end = Math.clamp(epochEnd.offset(), from, chunk.end());
+        return new RecordChunk(from, end, chunk.records().subList(0, chunk.indexOf(end)), range.epoch());
     }
 
     private static RecordChunk await(CompletableFuture<RecordChunk> shared) {

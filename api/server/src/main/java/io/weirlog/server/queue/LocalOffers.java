@@ -10,6 +10,7 @@ import io.weirlog.log.OffsetRange;
 import io.weirlog.record.MalformedBatchException;
 import io.weirlog.replication.ReplicaManager;
 import io.weirlog.server.ServerProblems;
+import io.weirlog.server.partition.ArchiveWait;
 import io.weirlog.server.partition.IsolationLevel;
 import io.weirlog.server.partition.OffsetQuery;
 import io.weirlog.server.partition.OffsetResult;
@@ -111,13 +112,11 @@ public final class LocalOffers {
 
     /// Waits for the archive, because an empty offer would say that the partition has no more jobs.
     private PartitionReadResult readDownloaded(PartitionRead read) {
-        long deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(WAIT_MILLIS);
+        var wait = ArchiveWait.ofMillis(WAIT_MILLIS);
         var result = reads.read(read).join();
         while (result instanceof PartitionReadResult.Data data
                 && data.download().isPresent()) {
-            long millisLeft = TimeUnit.NANOSECONDS.toMillis(deadlineNanos - System.nanoTime());
-            result = millisLeft > 0
-                            && data.download().get().endsWithin(millisLeft).join()
+            result = wait.awaited(data.download())
                     ? reads.read(read).join()
                     : new PartitionReadResult.Refused(ReadRefusal.SLOW_ARCHIVE);
         }

@@ -1,6 +1,7 @@
 package io.weirlog.server.queue;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
@@ -10,6 +11,8 @@ import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.coordinator.queue.message.Claim;
 import io.weirlog.coordinator.queue.message.LeasedRange;
+import io.weirlog.server.partition.ArchiveWait;
+import io.weirlog.server.request.ProblemException;
 import io.weirlog.v1.ConsumedRecord;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -29,6 +32,8 @@ class LeasedRecordsTest implements LeasedRecords.Source {
     private final AtomicLong nanos = new AtomicLong();
     private final LeasedRecords records = new LeasedRecords(this, 8 << 20, nanos::get);
     private int leaderEpoch;
+    private int missedElections;
+    private long epochEnd = TRUNCATED_AT;
     private int recordsPerReadMax = Integer.MAX_VALUE;
 
     /// A log in which compaction has taken each seventh record.
@@ -44,12 +49,12 @@ class LeasedRecordsTest implements LeasedRecords.Source {
     }
 
     @Override
-    public long endOfEpoch(TopicPartition id, LeaderEpoch epoch, RecordChunk chunk) {
-        return TRUNCATED_AT;
+    public LeasedRecords.EpochEnd endOfEpoch(TopicPartition id, LeaderEpoch epoch, RecordChunk chunk) {
+        return new LeasedRecords.EpochEnd(epochEnd, new LeaderEpoch(leaderEpoch + missedElections));
     }
 
     @Override
-    public RecordChunk read(TopicPartition id, long from, LeaderEpoch epoch, int bytesMax) {
+    public RecordChunk read(TopicPartition id, long from, LeaderEpoch epoch, int bytesMax, ArchiveWait wait) {
         reads.incrementAndGet();
         long end = from + Math.clamp(bytesMax / VALUE_BYTES, 1, recordsPerReadMax);
         return new RecordChunk(
@@ -68,10 +73,10 @@ class LeasedRecordsTest implements LeasedRecords.Source {
                 new LeaderEpoch(epoch),
                 1,
                 (long) count * VALUE_BYTES);
-        long end = epoch < leaderEpoch ? Math.min(TRUNCATED_AT, from + count) : from + count;
+        long end = epoch < leaderEpoch ? Math.min(epochEnd, from + count) : from + count;
         assertEquals(
                 new LeasedRecords.Read(log(partition, from, end, epoch), from + count),
-                records.read(range, Long.MAX_VALUE));
+                records.read(range, Long.MAX_VALUE, ArchiveWait.forLeases()));
     }
 
     @Test
@@ -113,7 +118,7 @@ class LeasedRecordsTest implements LeasedRecords.Source {
         var ids = IntStream.range(0, 50)
                 .mapToObj(number -> new TopicPartition(TOPIC, number))
                 .toList();
-        ids.forEach(id -> cache.add(id, read(id, 0, epoch, 5 * id.partition() * VALUE_BYTES)));
+        ids.forEach(id -> cache.add(id, read(id, 0, epoch, 5 * id.partition() * VALUE_BYTES, ArchiveWait.forLeases())));
         int kept = ids.stream()
                 .flatMap(id -> cache.find(id, 0, epoch).stream())
                 .mapToInt(chunk -> chunk.records().size())
@@ -129,5 +134,25 @@ class LeasedRecordsTest implements LeasedRecords.Source {
         check(0, 0, 5, 0);
         check(1, 0, 100, 0);
         check(0, TRUNCATED_AT + 1, 1, 1);
+    }
+
+    @Test
+    void recordsThatAnUncleanElectionBringsBackAreNotRememberedAsGone() {
+        leaderEpoch = 1;
+        check(0, 0, 1, 0);
+        check(1, TRUNCATED_AT, 1, 0);
+
+        leaderEpoch = 2;
+        epochEnd = 10;
+        check(0, TRUNCATED_AT, 2, 0);
+        check(1, TRUNCATED_AT, 2, 0);
+    }
+
+    @Test
+    void aNewLeaderDoesNotVouchForTheRecordsOfAnOutdatedReplica() {
+        leaderEpoch = 1;
+        missedElections = 1;
+
+        assertThrows(ProblemException.class, () -> check(0, 0, 1, 0));
     }
 }

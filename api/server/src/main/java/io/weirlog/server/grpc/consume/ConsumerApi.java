@@ -12,6 +12,7 @@ import io.weirlog.server.ServerProblems;
 import io.weirlog.server.Timers;
 import io.weirlog.server.group.GroupPort;
 import io.weirlog.server.grpc.OpenStreams;
+import io.weirlog.server.partition.ArchiveWait;
 import io.weirlog.server.partition.PartitionReads;
 import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.server.relay.Relay;
@@ -104,14 +105,18 @@ public final class ConsumerApi implements AutoCloseable {
         return offsets.list(request);
     }
 
-    /// Reads plain records from this broker's own replica, as its leader or as a follower in sync. May block.
-    public CompletableFuture<FetchedPartition> readReplica(FetchPartition wanted) {
+    /// Reads plain records from this broker's own replica, as its leader or as a follower in sync. Blocks.
+    public FetchedPartition readReplica(FetchPartition wanted, ArchiveWait wait) {
         // Name an arbitrary rack, because a follower serves only readers that name one.
         var request =
                 FetchRequest.newBuilder().addPartitions(wanted).setRack("local").build();
-        return new FetchReader(topics, reader, request)
-                .read(List.of(wanted), wanted.getMaxBytes())
-                .thenApply(entries -> entries.getFirst().partition());
+        var fetch = new FetchReader(topics, reader, request);
+        while (true) {
+            var entry = fetch.read(List.of(wanted), wanted.getMaxBytes()).join().getFirst();
+            if (!wait.awaited(entry.download())) {
+                return entry.partition();
+            }
+        }
     }
 
     private StreamObserver<ConsumeRequest> consume(

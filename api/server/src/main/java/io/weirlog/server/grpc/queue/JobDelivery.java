@@ -10,6 +10,7 @@ import io.weirlog.coordinator.queue.message.Settlement;
 import io.weirlog.coordinator.queue.message.Verdict;
 import io.weirlog.metadata.core.Feature;
 import io.weirlog.metadata.image.TopicImage;
+import io.weirlog.server.partition.ArchiveWait;
 import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.server.queue.LeasedRecords;
 import io.weirlog.server.queue.Queues;
@@ -130,6 +131,7 @@ final class JobDelivery {
         private final List<Receipt> receipts = new ArrayList<>();
         private final List<Settlement> returned = new ArrayList<>();
         private final Set<TopicPartition> unreadable = new HashSet<>();
+        private final ArchiveWait wait = ArchiveWait.forLeases();
         private long bytes;
         private boolean full;
 
@@ -154,7 +156,7 @@ final class JobDelivery {
 
         private Optional<LeasedRecords.Read> read(LeasedRange range) {
             try {
-                return Optional.of(records.read(range, bytesMax - bytes));
+                return Optional.of(records.read(range, bytesMax - bytes, wait));
             } catch (ProblemException e) {
                 // Do not fail the take: the worker cannot fix a read error, and other partitions may have jobs.
                 return Optional.empty();

@@ -4,9 +4,11 @@ import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.replication.ReplicaManager;
 import io.weirlog.replication.partition.PartitionView;
+import io.weirlog.server.ProtoTimes;
 import io.weirlog.server.ServerProblems;
 import io.weirlog.server.Uuids;
 import io.weirlog.server.grpc.consume.ConsumerApi;
+import io.weirlog.server.partition.ArchiveWait;
 import io.weirlog.server.partition.PartitionReads;
 import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.server.queue.LeasedRecords;
@@ -48,7 +50,7 @@ final class ReplicaRecords implements LeasedRecords.Source {
     }
 
     @Override
-    public RecordChunk read(TopicPartition id, long from, LeaderEpoch epoch, int bytesMax) {
+    public RecordChunk read(TopicPartition id, long from, LeaderEpoch epoch, int bytesMax, ArchiveWait wait) {
         var topic = topics.image().topicName(id.topicId());
         var wanted = FetchPartition.newBuilder()
                 .setTopic(topic)
@@ -61,7 +63,7 @@ final class ReplicaRecords implements LeasedRecords.Source {
         var own = ownEpoch(id, from).filter(known -> !epoch.isAfter(known) && !topic.isEmpty());
         try {
             if (own.isPresent()) {
-                var fetched = consumer.readReplica(wanted).join();
+                var fetched = consumer.readReplica(wanted, wait);
                 // An election during the read may have replaced the records.
                 if (own.equals(ownEpoch(id, from))
                         && (leader.isEmpty() || (!fetched.hasProblem() && fetched.getNextOffset() > from))) {
@@ -71,6 +73,8 @@ final class ReplicaRecords implements LeasedRecords.Source {
             if (leader.isPresent()) {
                 var request = FetchRequest.newBuilder()
                         .addPartitions(wanted)
+                        .setMinBytes(1)
+                        .setMaxWait(ProtoTimes.duration(wait.millisLeft()))
                         .setMaxBytes(bytesMax)
                         .build();
                 var asked = relay.ask(
@@ -95,11 +99,11 @@ final class ReplicaRecords implements LeasedRecords.Source {
 
     /// The local replica can confirm that a whole chunk is in the epoch. An earlier end needs a confirmed leader.
     @Override
-    public long endOfEpoch(TopicPartition id, LeaderEpoch epoch, RecordChunk chunk) {
+    public LeasedRecords.EpochEnd endOfEpoch(TopicPartition id, LeaderEpoch epoch, RecordChunk chunk) {
         if (ownEpoch(id, chunk.end() - 1).equals(Optional.of(chunk.epoch()))
                 && partitions.isInSync(id)
                 && reads.epochBefore(id, chunk.end()).equals(Optional.of(epoch))) {
-            return chunk.end();
+            return new LeasedRecords.EpochEnd(chunk.end(), chunk.epoch());
         }
         var query = ListOffsetsPartition.newBuilder()
                 .setTopic(topics.image().topicName(id.topicId()))
@@ -113,7 +117,9 @@ final class ReplicaRecords implements LeasedRecords.Source {
         if (end.hasProblem()) {
             throw new ProblemException(end.getProblem());
         }
-        return end.getLeaderEpoch() == epoch.value() ? end.getOffset() : 0;
+        return new LeasedRecords.EpochEnd(
+                end.getLeaderEpoch() == epoch.value() ? end.getOffset() : 0,
+                new LeaderEpoch(end.getLeader().getLeaderEpoch()));
     }
 
     /// Returns the leader epoch of this broker's replica, unless that cannot serve the offset.
