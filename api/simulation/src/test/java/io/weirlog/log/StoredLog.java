@@ -237,8 +237,17 @@ public record StoredLog(FaultyStorage disk, Path directory) {
                 .orElse(bases.isEmpty() ? 0 : bases.getFirst());
     }
 
-    /// Returns the end once `whole` has filled the hole that a replay leaves in a shortened segment.
+    /// Returns the end once `whole` has filled the hole that a replay leaves in a shortened segment. A journal
+    /// restores no epochs, so an older copy ends where the first epoch that it lacks begins.
     public long endAfterRepairFrom(StoredLog whole) throws IOException {
+        var latest = EpochFile.read(disk, directory).flatMap(EpochHistory::latest);
+        return EpochFile.read(whole.disk, directory).orElse(EpochHistory.EMPTY).entries().stream()
+                .filter(entry -> latest.filter(entry.epoch()::isAfter).isPresent())
+                .mapToLong(entry -> entry.start().value())
+                .reduce(filledEnd(whole), Math::min);
+    }
+
+    private long filledEnd(StoredLog whole) throws IOException {
         long base = bases(LogFileNames.LOG).stream().max(Long::compare).orElse(0L);
         var file = file(base, LogFileNames.LOG);
         if (!disk.exists(file) || !whole.disk.exists(file)) {

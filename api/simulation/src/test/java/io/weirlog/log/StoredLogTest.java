@@ -3,6 +3,7 @@ package io.weirlog.log;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.weirlog.common.LeaderEpoch;
+import io.weirlog.common.Offset;
 import io.weirlog.log.fault.FaultyStorage;
 import io.weirlog.record.BatchFormat;
 import java.io.IOException;
@@ -16,6 +17,17 @@ class StoredLogTest {
 
         assertEquals(1, replayed.end());
         assertEquals(3, replayed.endAfterRepairFrom(logWith(0, 1, 2, 3)));
+    }
+
+    @Test
+    void replayedBatchesOfAnEpochThatAnOlderCopyLacksDoNotCount() throws IOException {
+        var replayed = logWith(0, 1, 2);
+        var whole = logWith(0, 1, 2);
+        var older = EpochHistory.EMPTY.begin(new LeaderEpoch(0), Offset.ZERO);
+        EpochFile.write(replayed.disk(), replayed.directory(), older);
+        EpochFile.write(whole.disk(), whole.directory(), older.begin(new LeaderEpoch(1), new Offset(2)));
+
+        assertEquals(2, replayed.endAfterRepairFrom(whole));
     }
 
     private static StoredLog logWith(long... offsets) throws IOException {

@@ -17,12 +17,17 @@ import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.Set;
+import java.util.stream.IntStream;
 
 /// Checks a recovery (M5, M6). While two histories may write the main topic, it takes the place of [ReplicaOracle]:
 /// each acknowledged record must be stored, and in the end be served, or kept aside by an operator's choice.
 final class RecoveryOracle {
     private final ClusterSim cluster;
     private final Set<Acknowledged> owed = new LinkedHashSet<>();
+
+    /// Records that had left the disks before the fork. A retry can still get their offsets from a producer's state.
+    private final Set<Acknowledged> archivedOnly = new HashSet<>();
+
     private final Set<TopicPartition> chosen = new HashSet<>();
     private boolean hasExcused;
     private boolean hasJumped;
@@ -89,8 +94,23 @@ final class RecoveryOracle {
                     .map(each -> new Acknowledged(id.partition(), each.getValue(), each.getKey()))
                     .filter(held::contains)
                     .forEach(owed::add);
+            noteArchivedOnly(id, held);
             cluster.oracle.truth(id).fork();
         }
+    }
+
+    private void noteArchivedOnly(TopicPartition id, Set<Acknowledged> held) {
+        var committed = cluster.oracle.truth(id).committed;
+        long archivedEnd = MetadataImage.of(cluster.metadata.latest())
+                .topic(id.topicId())
+                .flatMap(topic -> topic.archiveHead(id.partition()))
+                .map(head -> head.end().value())
+                .orElse(0L);
+        IntStream.range(0, (int) Math.min(archivedEnd, committed.size()))
+                .mapToObj(offset -> new Acknowledged(
+                        id.partition(), offset, committed.get(offset).value()))
+                .filter(each -> !held.contains(each))
+                .forEach(archivedOnly::add);
     }
 
     /// A broker may rightly delete a removed replica, and cut the records that were uncommitted in its older copy.
@@ -110,7 +130,10 @@ final class RecoveryOracle {
 
     void acknowledged(TopicPartition id, SimProducers.Batch batch, long first) {
         for (var i = 0; i < batch.records; i++) {
-            owed.add(new Acknowledged(id.partition(), first + i, batch.firstValue + i));
+            var each = new Acknowledged(id.partition(), first + i, batch.firstValue + i);
+            if (!archivedOnly.contains(each)) {
+                owed.add(each);
+            }
         }
     }
 

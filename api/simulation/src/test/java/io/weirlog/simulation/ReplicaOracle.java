@@ -7,6 +7,8 @@ import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.Offset;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.log.PartitionLog;
+import io.weirlog.metadata.core.MetadataState;
+import io.weirlog.metadata.image.PartitionImage;
 import io.weirlog.replication.partition.PartitionView;
 import io.weirlog.simulation.LogContent.Entry;
 import java.util.Collections;
@@ -14,7 +16,9 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /// Learns from the watermarks of leaders what is committed, and checks the logs and watermarks of all replicas
 /// against it.
@@ -187,8 +191,8 @@ final class ReplicaOracle {
                 + view.log().logEndOffset() + ", watermark " + view.highWatermark());
         var other = truth.leaders.putIfAbsent(epoch.value(), name);
         // Older metadata repeat epochs until they are noticed.
-        var mayRepeat =
-                truth.isForked() && !copy.life().feed().image().history().hasHadRecovery();
+        var mayRepeat = truth.isForked()
+                && (!copy.life().feed().image().history().hasHadRecovery() || wasElectedBeforeRecovery(copy, epoch));
         check(other == null || other.equals(name) || mayRepeat, "R3: %s and %s lead in epoch %s", other, name, epoch);
         if (!truth.uncleanTakenOver && epoch.value() >= truth.uncleanEpoch) {
             takeOver(copy, view.log(), truth);
@@ -198,6 +202,27 @@ final class ReplicaOracle {
             checkComplete(copy, view.log(), epoch, "is elected");
             cluster.tier.ifPresent(tier -> tier.leads(copy, view.log(), tier.truth(copy.id())));
         }
+    }
+
+    /// A slow disk can delay a role until its broker has heard of the recovery.
+    private boolean wasElectedBeforeRecovery(Copy copy, LeaderEpoch epoch) {
+        return assignments(copy, state -> !state.history().hasHadRecovery())
+                .anyMatch(image -> image.leader().equals(Optional.of(copy.life().id()))
+                        && image.leaderEpoch().equals(epoch));
+    }
+
+    /// Returns the partition in those states of the metadata in which this life was registered.
+    private Stream<PartitionImage> assignments(Copy copy, Predicate<MetadataState> wanted) {
+        return IntStream.range(0, cluster.metadata.length())
+                .mapToObj(cluster.metadata::at)
+                .filter(wanted)
+                .filter(state -> Optional.ofNullable(
+                                state.brokers().get(copy.life().id()))
+                        .filter(broker ->
+                                broker.incarnation().equals(copy.life().incarnation()))
+                        .isPresent())
+                .flatMap(state -> state.topics().byId(copy.id().topicId()).stream())
+                .flatMap(topic -> topic.partition(copy.id().partition()).stream());
     }
 
     /// Ends a [fork][PartitionTruth#fork]: the history of this leader is the committed one from now on.
@@ -348,15 +373,7 @@ final class ReplicaOracle {
             case PartitionView.Following following -> following.epoch().value() - 1;
             case PartitionView.Opening _, PartitionView.Failed _, PartitionView.Closed _ -> -1;
         };
-        return IntStream.range(0, cluster.metadata.length())
-                .mapToObj(cluster.metadata::at)
-                .filter(state -> Optional.ofNullable(
-                                state.brokers().get(copy.life().id()))
-                        .filter(broker ->
-                                broker.incarnation().equals(copy.life().incarnation()))
-                        .isPresent())
-                .flatMap(state -> state.topics().byId(copy.id().topicId()).stream())
-                .flatMap(topic -> topic.partition(copy.id().partition()).stream())
+        return assignments(copy, _ -> true)
                 .anyMatch(image -> image.leader().equals(Optional.of(copy.life().id()))
                         && image.leaderEpoch().value() > since
                         && !image.leaderEpoch().isAfter(view.epoch()));
