@@ -82,6 +82,12 @@ final class TargetGroups {
         }
         var committed = committed(groups, group.name());
         if (!group.isShared()) {
+            if (consumerSettings(group, notes).isPresent()
+                    && queue(group)
+                            .filter(queue -> !GroupSettings.isOnlyConfigs(queue.shareConfigs()))
+                            .isPresent()) {
+                throw new MigrationFailed("it is a consumer group, and Weirlog has a queue of that name");
+            }
             return;
         }
         var queue = queue(group);
@@ -105,9 +111,19 @@ final class TargetGroups {
     }
 
     private static io.weirlog.v1.QueueSettings settings(SourceGroup group, Consumer<String> notes) {
-        return GroupSettings.ofShareGroup(
-                group.configs().orElseThrow(),
-                config -> notes.accept("the config " + config + " of group " + group.name() + " is left out"));
+        return GroupSettings.ofShareGroup(group.configs().orElseThrow(), leftOut(group, notes));
+    }
+
+    private Optional<QueueSettings> consumerSettings(SourceGroup group, Consumer<String> notes) {
+        return GroupSettings.ofConsumerGroup(
+                        group.configs().orElseThrow(),
+                        () -> admin.describeCluster().featureLevel(),
+                        leftOut(group, notes))
+                .map(QueueSettings::of);
+    }
+
+    private static Consumer<String> leftOut(SourceGroup group, Consumer<String> notes) {
+        return config -> notes.accept("the config " + config + " of group " + group.name() + " is left out");
     }
 
     /// Returns the topics that the queue does not read yet, with their priority.
@@ -131,24 +147,28 @@ final class TargetGroups {
             moveShareGroup(group, positions);
             return;
         }
+        consumerSettings(group, _ -> {}).ifPresent(settings -> configure(group, Set.of(), settings));
         var problem = commit(group.name(), positions);
         if (problem.isPresent()) {
             throw new MigrationFailed(problem.get());
         }
     }
 
-    private void moveShareGroup(SourceGroup group, Map<PartitionRef, GroupPosition> positions) {
-        if (positions.isEmpty()) {
-            return;
-        }
+    private void configure(SourceGroup group, Set<PartitionRef> partitions, QueueSettings settings) {
         var queue = queue(group);
-        var topics = missingTopics(queue, positions.keySet());
-        var settings = QueueSettings.of(settings(group, _ -> {}));
+        var topics = missingTopics(queue, partitions);
         // The broker's warnings concern settings that the group had in Kafka too.
         if (queue.isEmpty()) {
             queues.create(group.name(), topics, settings, _ -> {});
         } else if (GroupSettings.isOfKafka(queue.get().shareConfigs())) {
             queues.alter(group.name(), topics, Set.of(), settings, _ -> {});
+        }
+    }
+
+    private void moveShareGroup(SourceGroup group, Map<PartitionRef, GroupPosition> positions) {
+        configure(group, positions.keySet(), QueueSettings.of(settings(group, _ -> {})));
+        if (positions.isEmpty()) {
+            return;
         }
         var starts = queues.planSeek(group.name(), Optional.empty(), OptionalInt.empty(), StartAt.earliest());
         var offsets = new HashMap<PartitionRef, Long>();

@@ -155,6 +155,17 @@ class MigrateReadersTest {
     }
 
     @Test
+    void aConsumerGroupKeepsItsConfigs() throws Exception {
+        for (var millis : List.of("50000", "55000")) {
+            var topic = "news" + millis;
+            original.groups().commit("patient", Map.of(clusters.fill(topic, Map.of()), GroupPosition.of(1)));
+            var group = configure("patient", "consumer.session.timeout.ms", millis);
+            clusters.migrate(0, topic, "--finish");
+            assertSameConfigs(group);
+        }
+    }
+
+    @Test
     void anotherQueueOfTheSameNameIsLeftAlone() throws Exception {
         clusters.fill("letters", Map.of());
         share("mail", "letters", 40);

@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
@@ -64,7 +65,7 @@ public final class SourceGroups {
         listed.keySet().retainAll(committed.keySet());
         var active = active(listed.values());
         var configs = admin.describeConfigs(listed.values().stream()
-                .filter(group -> type(group) == SourceGroup.Type.SHARE || type(group) == SourceGroup.Type.CONSUMER)
+                .filter(group -> group.type().isPresent() && !group.groupId().isEmpty())
                 .map(group -> new ConfigResource(ConfigResource.Type.GROUP, group.groupId()))
                 .toList());
         var groups = listed.values().stream()
@@ -73,7 +74,7 @@ public final class SourceGroups {
                         type(group),
                         active.contains(group.groupId()),
                         committed.getOrDefault(group.groupId(), Map.of()),
-                        ifAllowed(() -> configs(group.groupId(), configs))))
+                        configs(group, configs)))
                 .toList();
         return new Listing(groups, hidden, complete);
     }
@@ -142,14 +143,27 @@ public final class SourceGroups {
         return positions;
     }
 
-    /// Returns the values that are not Kafka's built-in defaults. Kafka before 4.0 refuses the request as invalid.
-    private static Map<String, String> configs(String group, DescribeConfigsResult all) {
+    /// Returns the values that are not Kafka's built-in defaults. A classic group does not use its configs, so they may
+    /// be hidden, and only those that were set on the group are kept for a later change of protocol.
+    private static Optional<Map<String, String>> configs(GroupListing group, DescribeConfigsResult all) {
+        boolean usesConfigs = type(group) == SourceGroup.Type.SHARE || type(group) == SourceGroup.Type.CONSUMER;
+        var found = ifAllowed(() -> configs(
+                group.groupId(),
+                all,
+                entry -> usesConfigs
+                        ? !entry.isDefault()
+                        : entry.source() == ConfigEntry.ConfigSource.DYNAMIC_GROUP_CONFIG));
+        return usesConfigs ? found : Optional.of(found.orElse(Map.of()));
+    }
+
+    /// Kafka before 4.0 refuses the request as invalid.
+    private static Map<String, String> configs(String group, DescribeConfigsResult all, Predicate<ConfigEntry> wanted) {
         var answer = all.values().get(new ConfigResource(ConfigResource.Type.GROUP, group));
         try {
             return answer == null
                     ? Map.of()
                     : get("the configs of group " + group + " cannot be read", answer).entries().stream()
-                            .filter(entry -> !entry.isDefault() && entry.value() != null)
+                            .filter(entry -> wanted.test(entry) && entry.value() != null)
                             .collect(Collectors.toMap(ConfigEntry::name, ConfigEntry::value));
         } catch (SourceException e) {
             if (e.getCause() instanceof InvalidRequestException) {
