@@ -12,6 +12,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
@@ -31,6 +32,7 @@ final class GroupPositions {
         EARLIEST("-2, which becomes the first offset"),
         NEGATIVE("a negative offset, which is left out: its consumers begin where auto.offset.reset says"),
         BEYOND_END("an offset beyond the end, which becomes the end"),
+        REPEATED("acknowledgements beyond its start offset, so those records are delivered again"),
         LONG_NOTE("metadata of more than " + NOTE_BYTES_MAX + " bytes, which is left out");
 
         private final String words;
@@ -84,7 +86,11 @@ final class GroupPositions {
             changes.accept(range == null ? Change.NO_PARTITION : Change.NEGATIVE);
             return Optional.empty();
         }
-        if (offset == EARLIEST) {
+        if (commit.lag().equals(OptionalLong.of(0))) {
+            offset = range.end();
+        } else if (commit.lag().orElse(Long.MAX_VALUE) < range.end() - Math.max(offset, range.start())) {
+            changes.accept(Change.REPEATED);
+        } else if (offset == EARLIEST) {
             changes.accept(Change.EARLIEST);
             offset = range.start();
         } else if (offset > range.end()) {

@@ -10,9 +10,13 @@ import org.apache.kafka.clients.NetworkClient;
 import org.apache.kafka.clients.NetworkClientUtils;
 import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.common.Node;
+import org.apache.kafka.common.message.FindCoordinatorRequestData;
 import org.apache.kafka.common.metrics.Metrics;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.AbstractResponse;
+import org.apache.kafka.common.requests.FindCoordinatorRequest;
+import org.apache.kafka.common.requests.FindCoordinatorResponse;
 import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.common.utils.internals.LogContext;
 
@@ -60,6 +64,16 @@ final class BrokerRequests implements AutoCloseable {
             throw new IOException(node + " does not answer a " + request.apiKey().name + " request");
         }
         return type.cast(answer);
+    }
+
+    /// Asks any broker for a coordinator.
+    Node coordinator(Node broker, FindCoordinatorRequest.CoordinatorType type, String key) throws IOException {
+        var query = new FindCoordinatorRequestData().setKeyType(type.id()).setKey(key);
+        var found = send(broker, new FindCoordinatorRequest.Builder(query), FindCoordinatorResponse.class)
+                .coordinators()
+                .getFirst();
+        Errors.forCode(found.errorCode()).maybeThrow();
+        return new Node(found.nodeId(), found.host(), found.port());
     }
 
     @Override

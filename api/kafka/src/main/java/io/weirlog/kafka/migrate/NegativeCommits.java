@@ -7,12 +7,10 @@ import java.util.Objects;
 import java.util.TreeMap;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.Node;
-import org.apache.kafka.common.message.FindCoordinatorRequestData;
 import org.apache.kafka.common.message.OffsetFetchRequestData;
 import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestGroup;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.FindCoordinatorRequest;
-import org.apache.kafka.common.requests.FindCoordinatorResponse;
 import org.apache.kafka.common.requests.OffsetFetchRequest;
 import org.apache.kafka.common.requests.OffsetFetchResponse;
 
@@ -25,18 +23,11 @@ final class NegativeCommits {
     /// @param broker any, which is asked for the group's coordinator
     static Map<String, Map<Integer, SourceGroup.Position>> read(BrokerRequests requests, Node broker, String group) {
         try {
-            var query = new FindCoordinatorRequestData()
-                    .setKeyType(FindCoordinatorRequest.CoordinatorType.GROUP.id())
-                    .setKey(group);
-            var found = requests.send(broker, new FindCoordinatorRequest.Builder(query), FindCoordinatorResponse.class)
-                    .coordinators()
-                    .getFirst();
-            Errors.forCode(found.errorCode()).maybeThrow();
             var wanted = new OffsetFetchRequestData()
                     .setGroups(List.of(
                             new OffsetFetchRequestGroup().setGroupId(group).setTopics(null)));
             var answer = requests.send(
-                            new Node(found.nodeId(), found.host(), found.port()),
+                            requests.coordinator(broker, FindCoordinatorRequest.CoordinatorType.GROUP, group),
                             OffsetFetchRequest.Builder.forTopicNames(wanted, false),
                             OffsetFetchResponse.class)
                     .group(group);

@@ -2,6 +2,7 @@ package io.weirlog.kafka.migrate;
 
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /// A consumer group with its committed offsets, or a share group with its start offsets.
 ///
@@ -34,5 +35,10 @@ public record SourceGroup(
     ///
     /// @param offset as it was committed: Kafka also stores negative ones, and those beyond the partition's end
     /// @param note the offset's metadata string; may be empty
-    public record Position(long offset, String note) {}
+    /// @param lag the unfinished offsets of a share group, which Kafka reports since 4.2
+    public record Position(long offset, String note, OptionalLong lag) {
+        public Position(long offset, String note) {
+            this(offset, note, OptionalLong.empty());
+        }
+    }
 }

@@ -3,6 +3,7 @@ package io.weirlog.kafka.migrate;
 import static io.weirlog.kafka.migrate.KafkaSource.get;
 import static io.weirlog.kafka.migrate.KafkaSource.ifOffered;
 
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -11,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -31,6 +33,7 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.ClassicGroupState;
 import org.apache.kafka.common.GroupState;
 import org.apache.kafka.common.GroupType;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.acl.AclOperation;
@@ -54,7 +57,7 @@ public final class SourceGroups {
     }
 
     Listing read() {
-        boolean complete = mayDescribeCluster();
+        var rights = clusterRights();
         var listed = list();
         var committed = new TreeMap<String, Map<String, Map<Integer, SourceGroup.Position>>>();
         var hidden = new ArrayList<String>();
@@ -64,6 +67,13 @@ public final class SourceGroups {
         committed.values().removeIf(Map::isEmpty);
         listed.keySet().retainAll(committed.keySet());
         var active = active(listed.values());
+        for (var group : listed.values()) {
+            if (type(group) == SourceGroup.Type.SHARE
+                    && !active.contains(group.groupId())
+                    && rights.contains(AclOperation.CLUSTER_ACTION)) {
+                skipFinished(group.groupId(), committed.getOrDefault(group.groupId(), Map.of()));
+            }
+        }
         var configs = admin.describeConfigs(listed.values().stream()
                 .filter(group -> group.type().isPresent() && !group.groupId().isEmpty())
                 .map(group -> new ConfigResource(ConfigResource.Type.GROUP, group.groupId()))
@@ -76,7 +86,7 @@ public final class SourceGroups {
                         committed.getOrDefault(group.groupId(), Map.of()),
                         configs(group, configs)))
                 .toList();
-        return new Listing(groups, hidden, complete);
+        return new Listing(groups, hidden, rights.contains(AclOperation.DESCRIBE));
     }
 
     /// Fails if any broker does not answer: topics must not be opened while the offsets of its groups are missing.
@@ -94,16 +104,16 @@ public final class SourceGroups {
         };
     }
 
-    /// Kafka reports rights since 2.3. An older one is asked for its ACLs, which need the same right.
-    private boolean mayDescribeCluster() {
+    /// Kafka reports rights since 2.3. An older one is asked for its ACLs, which need DESCRIBE.
+    private Set<AclOperation> clusterRights() {
         var rights = admin.describeCluster(new DescribeClusterOptions().includeAuthorizedOperations(true))
                 .authorizedOperations();
         return ifOffered("the user's rights", rights)
-                .map(operations -> operations.contains(AclOperation.DESCRIBE))
                 .orElseGet(() -> ifAllowed(() -> ifOffered(
                                 "its ACLs",
                                 admin.describeAcls(AclBindingFilter.ANY).values()))
-                        .isPresent());
+                        .map(_ -> Set.of(AclOperation.DESCRIBE))
+                        .orElse(Set.of()));
     }
 
     /// Sends all requests together. Each supplier waits for the answer of one group.
@@ -139,8 +149,39 @@ public final class SourceGroups {
         var positions = new TreeMap<String, Map<Integer, SourceGroup.Position>>();
         starts.forEach((partition, start) -> positions
                 .computeIfAbsent(partition.topic(), _ -> new TreeMap<>())
-                .put(partition.partition(), new SourceGroup.Position(start == null ? -1 : start.startOffset(), "")));
+                .put(
+                        partition.partition(),
+                        start == null
+                                ? new SourceGroup.Position(-1, "")
+                                : new SourceGroup.Position(
+                                        start.startOffset(),
+                                        "",
+                                        start.lag().map(OptionalLong::of).orElseGet(OptionalLong::empty))));
         return positions;
+    }
+
+    private void skipFinished(String group, Map<String, Map<Integer, SourceGroup.Position>> starts) {
+        try (var requests = new BrokerRequests(new AdminClientConfig(properties), group)) {
+            var broker = get(
+                            "its brokers cannot be listed",
+                            admin.describeCluster().nodes())
+                    .iterator()
+                    .next();
+            for (var topic : get(
+                            "its topics cannot be described",
+                            admin.describeTopics(starts.keySet()).allTopicNames())
+                    .values()) {
+                for (var partition : starts.getOrDefault(topic.name(), Map.of()).entrySet()) {
+                    long start = ShareStates.start(requests, broker, group, topic.topicId(), partition.getKey());
+                    partition.setValue(new SourceGroup.Position(
+                            Math.max(start, partition.getValue().offset()),
+                            "",
+                            partition.getValue().lag()));
+                }
+            }
+        } catch (IOException | KafkaException | SourceException unavailable) {
+            // The listed start offsets skip nothing, and the command reports the records that they repeat.
+        }
     }
 
     /// Returns the values that are not Kafka's built-in defaults. A classic group does not use its configs, so they may
