@@ -79,6 +79,7 @@
     <kubernetes-model.version>7.8.0</kubernetes-model.version>
     <!-- The one that Kafka is built with. -->
     <jackson.version>2.21.7</jackson.version>
+    <kerby.version>2.1.2</kerby.version>
     <japicmp.version>0.27.0</japicmp.version>
     <!-- The program of docs/spring.md. -->
     <spring-boot.version>4.2.0</spring-boot.version>
@@ -194,6 +195,14 @@
       <dependency><groupId>org.apache.kafka</groupId><artifactId>connect-file</artifactId><version>${kafka.version}</version></dependency>
       <dependency><groupId>org.apache.logging.log4j</groupId><artifactId>log4j-core</artifactId><version>${log4j.version}</version></dependency>
       <dependency><groupId>org.apache.logging.log4j</groupId><artifactId>log4j-slf4j2-impl</artifactId><version>${log4j.version}</version></dependency>
+      <dependency><groupId>org.apache.kerby</groupId><artifactId>kerb-simplekdc</artifactId><version>${kerby.version}</version>
+        <!-- Its remote shell and its tokens. -->
+        <exclusions>
+          <exclusion><groupId>org.jline</groupId><artifactId>*</artifactId></exclusion>
+          <exclusion><groupId>org.jboss.xnio</groupId><artifactId>*</artifactId></exclusion>
+          <exclusion><groupId>org.apache.kerby</groupId><artifactId>token-provider</artifactId></exclusion>
+        </exclusions>
+      </dependency>
     </dependencies>
   </dependencyManagement>
 
@@ -348,6 +357,7 @@
                     <group>io.grpc</group>
                     <group>io.netty</group>
                     <group>io.opentelemetry</group>
+                    <group>org.apache.kerby</group>
                     <group>io.weirlog</group>
                     <group>org.apache.kafka</group>
                     <group>org.apache.ratis</group>

@@ -1,3 +1,6 @@
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Properties;
 import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.streams.KafkaStreams;
@@ -9,12 +12,13 @@ import org.apache.kafka.streams.kstream.Materialized;
 import org.apache.kafka.streams.kstream.Produced;
 import org.apache.kafka.streams.state.Stores;
 
-/// A program over Kafka Streams that counts words, until it is killed. Arguments: `bootstrap.servers`, the topic
-/// with the words, the one for their counts, a folder for its state, and a `processing.guarantee`.
+/// A program over Kafka Streams that counts words, until it is killed. Arguments: `bootstrap.servers`, the topic with
+/// the words, the one for their counts, a folder for its state, a `processing.guarantee`, and optionally a file of
+/// further configs.
 public final class Counts {
     private Counts() {}
 
-    public static void main(String[] args) {
+    public static void main(String[] args) throws IOException {
         var configs = new Properties();
         configs.put(StreamsConfig.APPLICATION_ID_CONFIG, "counting");
         configs.put(StreamsConfig.BOOTSTRAP_SERVERS_CONFIG, args[0]);
@@ -33,6 +37,11 @@ public final class Counts {
         configs.put(StreamsConfig.REQUEST_TIMEOUT_MS_CONFIG, 5_000);
         // A new instance gets its share of the tasks at once, however long their changelogs are.
         configs.put(StreamsConfig.ACCEPTABLE_RECOVERY_LAG_CONFIG, Long.MAX_VALUE);
+        if (args.length > 5) {
+            try (var file = Files.newBufferedReader(Path.of(args[5]))) {
+                configs.load(file);
+            }
+        }
 
         var text = Serdes.String();
         var words = new StreamsBuilder();
