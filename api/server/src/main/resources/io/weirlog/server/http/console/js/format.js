@@ -53,6 +53,23 @@ export function duration(seconds) {
   return parts.join(' ');
 }
 
+/**
+ * Returns a config's value in a larger unit, or '' if it needs none.
+ *
+ * @param {{key: string, value?: string}} config
+ */
+export function inUnits({key, value}) {
+  const amount = number(value);
+  if (!/\.(ms|bytes)$/.test(key) || !(amount >= 1000)) {
+    return '';
+  }
+  // Kafka's configs use the largest 64-bit number for "no limit".
+  if (amount >= 2 ** 63) {
+    return 'no limit';
+  }
+  return key.endsWith('.ms') ? duration(amount / 1000) : bytes(amount);
+}
+
 /** Parses a protobuf JSON duration, such as "1.5s". */
 export const seconds = given => given === undefined ? undefined : parseFloat(given);
 

@@ -15,12 +15,15 @@ import {writeRecord} from './write-record.js';
 export const id = record => `${record.partition}-${record.offset}`;
 
 /**
- * Saves records as lines of JSON, which `weirlog produce` reads.
+ * Saves records as lines of JSON, which `weirlog produce` reads. They are in log order, so a replay ends with each key's
+ * newest value.
  *
  * @param {string} name of the file, without its ending
  * @param {Found[]} records
  */
-export const save = (name, records) => download(name + '.jsonl', records.map(one => JSON.stringify(one) + '\n').join(''));
+export const save = (name, records) => download(name + '.jsonl', [...records]
+  .sort((one, other) => one.partition - other.partition || one.offset - other.offset)
+  .map(one => JSON.stringify(one) + '\n').join(''));
 
 /**
  * @param {Found} record

@@ -2,7 +2,7 @@
 // @ts-nocheck
 import {Component, a, button, code, div, h, h1, header, link, nav, p, span} from '../js/dom.js';
 import {rpc, serves, servesRecords} from '../js/api.js';
-import {bytes, bytesRate, count, number, plural, rate} from '../js/format.js';
+import {bytes, bytesRate, count, inUnits, number, plural, rate} from '../js/format.js';
 import {trafficChart} from '../js/chart.js';
 import {query} from '../js/route.js';
 import {tell, why} from '../js/findings.js';
@@ -89,7 +89,8 @@ class Configs extends Component {
         {title: 'Config', cell: one => serves('AdminService/AlterTopic')
           ? button({type: 'button', class: 'plain', onClick: () => alterConfig(topic.name, one, known.get(one.key), reload)}, one.key)
           : one.key},
-        {title: 'Value', cell: one => [code(one.value), !one.overridden && span({class: 'faint'}, ' default')]},
+        {title: 'Value', cell: one => [code(one.value), inUnits(one) && ` (${inUnits(one)})`,
+          !one.overridden && span({class: 'faint'}, ' default')]},
         {title: 'Meaning', cell: one => known.get(one.key)?.description ?? '', wide: true, class: 'text'},
       ],
     });
