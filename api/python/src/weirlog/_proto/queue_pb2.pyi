@@ -238,12 +238,14 @@ class LetterObstacle(_message.Message):
     def __init__(self, kind: _Optional[_Union[LetterObstacle.Kind, str]] = ..., topic: _Optional[str] = ..., partition: _Optional[int] = ..., offset: _Optional[int] = ..., message: _Optional[str] = ...) -> None: ...
 
 class ListQueuesRequest(_message.Message):
-    __slots__ = ["page_size", "page_token"]
+    __slots__ = ["page_size", "page_token", "with_group_configs"]
     PAGE_SIZE_FIELD_NUMBER: _ClassVar[int]
     PAGE_TOKEN_FIELD_NUMBER: _ClassVar[int]
+    WITH_GROUP_CONFIGS_FIELD_NUMBER: _ClassVar[int]
     page_size: int
     page_token: str
-    def __init__(self, page_size: _Optional[int] = ..., page_token: _Optional[str] = ...) -> None: ...
+    with_group_configs: bool
+    def __init__(self, page_size: _Optional[int] = ..., page_token: _Optional[str] = ..., with_group_configs: bool = ...) -> None: ...
 
 class ListQueuesResponse(_message.Message):
     __slots__ = ["next_page_token", "problems", "queues"]

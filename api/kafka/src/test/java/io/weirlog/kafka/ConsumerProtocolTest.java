@@ -2,25 +2,34 @@ package io.weirlog.kafka;
 
 import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.grpc.StatusRuntimeException;
 import io.weirlog.client.GroupOptions;
 import io.weirlog.server.fixture.Shared;
 import io.weirlog.server.fixture.TestNode;
+import io.weirlog.v1.CreateQueueRequest;
 import io.weirlog.v1.DescribeGroupRequest;
 import io.weirlog.v1.GroupsServiceGrpc;
+import io.weirlog.v1.QueueServiceGrpc;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
+import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.ConsumerGroupDescription;
+import org.apache.kafka.clients.admin.ListConfigResourcesOptions;
+import org.apache.kafka.clients.consumer.ConsumerPartitionAssignor;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.consumer.SubscriptionPattern;
+import org.apache.kafka.clients.consumer.internals.ConsumerProtocol;
 import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
@@ -29,8 +38,10 @@ import org.apache.kafka.common.errors.InconsistentGroupProtocolException;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
 import org.apache.kafka.common.errors.UnreleasedInstanceIdException;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
+import org.apache.kafka.common.message.JoinGroupRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.requests.ConsumerGroupHeartbeatResponse;
+import org.apache.kafka.common.utils.Utils;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -242,6 +253,71 @@ class ConsumerProtocolTest {
         try (var members = members(group)) {
             members.add(group, Map.of());
             members.untilShared(1);
+        }
+    }
+
+    @Test
+    void newGroupMayHaveTheNameOfAGrpcQueue() throws Exception {
+        var group = topic("mail");
+        QueueServiceGrpc.newBlockingStub(node.channel)
+                .createQueue(CreateQueueRequest.newBuilder().setQueue(group).build());
+        try (var members = new Members(node, group, Map.of())) {
+            members.add(group, Map.of());
+            members.untilShared(1);
+        }
+        configure(admin, group, Map.of(SESSION, "60000"));
+        assertTrue(isListedAsQueue(group));
+    }
+
+    private boolean isListedAsQueue(String name) {
+        return node.client().queues().list().queues().stream()
+                .anyMatch(one -> one.queue().equals(name));
+    }
+
+    @Test
+    void configsAreNotListedAsAQueue() throws Exception {
+        var group = topic("unlisted");
+        configure(admin, group, Map.of(SESSION, "60000"));
+        assertFalse(isListedAsQueue(group));
+        assertTrue(admin.listConfigResources(Set.of(ConfigResource.Type.GROUP), new ListConfigResourcesOptions())
+                .all()
+                .get()
+                .contains(new ConfigResource(ConfigResource.Type.GROUP, group)));
+        var refusal = assertThrows(
+                StatusRuntimeException.class,
+                () -> QueueServiceGrpc.newBlockingStub(node.channel)
+                        .createQueue(
+                                CreateQueueRequest.newBuilder().setQueue(group).build()));
+        assertTrue(refusal.toString().contains("configs of a consumer group"), refusal::toString);
+    }
+
+    /// KafkaJS writes the fields of version 0 under the version that its assignor names.
+    @Test
+    void classicMemberWithAVersionOfItsOwnKeepsItsSubscription() throws Exception {
+        var group = topic("versions");
+        var own = topic("own");
+        var subscription = ConsumerProtocol.serializeSubscription(
+                        new ConsumerPartitionAssignor.Subscription(List.of(own)), (short) 0)
+                .putShort(0, (short) 1);
+        var join = new JoinGroupRequestData()
+                .setGroupId(group)
+                .setProtocolType("consumer")
+                .setSessionTimeoutMs(60_000);
+        join.protocols()
+                .add(new JoinGroupRequestData.JoinGroupRequestProtocol()
+                        .setName("own")
+                        .setMetadata(Utils.toArray(subscription)));
+        try (var members = members(group);
+                var wire = Wire.to(node)) {
+            members.add(group, Map.of());
+            members.untilShared(1);
+            wire.ask(ApiKeys.JOIN_GROUP, 0, join);
+            assertEquals(
+                    Set.of(group, own),
+                    describe(group).members().stream()
+                            .flatMap(member -> member.assignment().topicPartitions().stream())
+                            .map(TopicPartition::topic)
+                            .collect(Collectors.toSet()));
         }
     }
 }

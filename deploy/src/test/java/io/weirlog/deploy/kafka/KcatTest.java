@@ -3,6 +3,7 @@ package io.weirlog.deploy.kafka;
 import static io.weirlog.testing.Await.await;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.client.Acknowledgement;
@@ -22,10 +23,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.GroupState;
+import org.apache.kafka.common.GroupType;
+import org.apache.kafka.common.serialization.StringDeserializer;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -159,6 +164,42 @@ class KcatTest {
         // Members of one protocol keep those of others out. On a busy machine the coordinator may hear late of a leave.
         await("the group is empty", () -> nodes.group("kcat-readers").groupState() == GroupState.EMPTY);
         assertEquals(lines(21, 30), readInGroup());
+    }
+
+    /// librdkafka's sticky assignor adds data to the assignment of a member that has had one before.
+    @Test
+    @Tag("long")
+    void cooperativeGroupConvertsBothWays() throws Exception {
+        var name = "kcat-converts";
+        nodes.create(name, 6);
+        var reading = "-X partition.assignment.strategy=cooperative-sticky -X heartbeat.interval.ms=200 -G " + name
+                + " " + name;
+        var configs = Map.<String, Object>of(
+                "bootstrap.servers", nodes.bootstrap(), "group.id", name, "group.protocol", "consumer");
+        try (var first = kcat(reading)) {
+            first.line(line -> line.contains("incremental assignment of 6"));
+            try (var second = kcat(reading)) {
+                await(second::output, () -> shares(name).equals(List.of(3, 3)));
+                try (var consumer = new KafkaConsumer<>(configs, new StringDeserializer(), new StringDeserializer())) {
+                    consumer.subscribe(List.of(name));
+                    await(
+                            first::output,
+                            () -> consumer.poll(Duration.ofMillis(100)).isEmpty()
+                                    && consumer.assignment().size() == 2);
+                }
+                await(
+                        first::output,
+                        () -> nodes.group(name).type() == GroupType.CLASSIC
+                                && shares(name).equals(List.of(3, 3)));
+                assertFalse((first.output() + second.output()).contains("lost"));
+            }
+        }
+    }
+
+    private static List<Integer> shares(String group) throws Exception {
+        return nodes.group(group).members().stream()
+                .map(member -> member.assignment().topicPartitions().size())
+                .toList();
     }
 
     private static void write(int from, int to) throws InterruptedException {

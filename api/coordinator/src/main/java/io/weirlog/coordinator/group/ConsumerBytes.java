@@ -58,6 +58,10 @@ public final class ConsumerBytes {
         return member.protocols().stream()
                 .findFirst()
                 .filter(_ -> member.protocolType().equals(PROTOCOL_TYPE))
+                // One unreadable protocol leaves the member's topics unknown.
+                .filter(_ -> member.protocols().stream()
+                        .skip(1)
+                        .allMatch(other -> owned(other.metadata(), topics).isPresent()))
                 .flatMap(protocol -> owned(protocol.metadata(), topics));
     }
 

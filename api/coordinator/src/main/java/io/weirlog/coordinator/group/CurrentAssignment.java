@@ -35,8 +35,8 @@ public record CurrentAssignment(
         return new CurrentAssignment(newEpoch, newEpoch, since(assigned, newEpoch), since(revoking, newEpoch));
     }
 
-    CurrentAssignment inNextEpoch() {
-        return new CurrentAssignment(Math.incrementExact(epoch), joinEpoch, assigned, revoking);
+    CurrentAssignment inEpoch(int newEpoch) {
+        return new CurrentAssignment(newEpoch, joinEpoch, assigned, revoking);
     }
 
     CurrentAssignment withRevoking(NavigableMap<TopicPartition, Integer> left) {

@@ -147,6 +147,17 @@ final class Group {
         return members.values().stream().anyMatch(MemberMetadata::isClassic);
     }
 
+    boolean hasOnlyClassicMembers() {
+        return members.values().stream().allMatch(MemberMetadata::isClassic);
+    }
+
+    int memberEpochMax() {
+        return members.keySet().stream()
+                .mapToInt(member -> assignment(member).epoch())
+                .max()
+                .orElse(0);
+    }
+
     boolean hasGrpcMembers() {
         return members.values().stream().anyMatch(metadata -> metadata.kafka().isEmpty());
     }

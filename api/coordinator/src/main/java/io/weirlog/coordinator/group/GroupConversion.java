@@ -4,7 +4,6 @@ import io.weirlog.common.TopicPartition;
 import io.weirlog.coordinator.assignment.AssignorKind;
 import io.weirlog.coordinator.assignment.MemberId;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -24,11 +23,15 @@ import java.util.stream.Stream;
 /// | From | Event | To |
 /// |---|---|---|
 /// | a stable [ClassicGroup] | a member of the new protocol joins | a group of [MixedGroups] |
-/// | a group of [MixedGroups] | all members are classic and know their epochs | a rebalancing [ClassicGroup] |
+/// | a group of [MixedGroups] | all members are classic and in one epoch | a rebalancing [ClassicGroup] |
 final class GroupConversion {
+    /// librdkafka copies a member's own data into the assignments of this protocol, and never reads them there.
+    private static final String COOPERATIVE_STICKY = "cooperative-sticky";
+
     private final GroupConfig config;
     private final GroupStore store;
     private final GroupMemory memory;
+    private final JoinLimits limits;
     private final SubscribedTopics topics;
     private final ClassicGroups classic;
     private final HeartbeatTracker heartbeats;
@@ -43,6 +46,7 @@ final class GroupConversion {
         this.config = config;
         this.store = store;
         this.memory = memory;
+        this.limits = new JoinLimits(config, topics, memory);
         this.topics = topics;
         this.classic = classic;
         this.heartbeats = heartbeats;
@@ -68,7 +72,7 @@ final class GroupConversion {
     Optional<GroupReply.Refused> prepareFor(GroupRequest.Join join, Changes changes) {
         var id = join.group();
         if (join.metadata().kafka().isPresent()) {
-            return classic.living(id).flatMap(group -> obstacle(group).or(() -> upgrade(group, changes)));
+            return classic.living(id).flatMap(group -> obstacle(group).or(() -> upgrade(group, join, changes)));
         }
         return classic.isLiving(id)
                         || store.group(id).filter(Group::hasClassicMembers).isPresent()
@@ -84,8 +88,7 @@ final class GroupConversion {
                     GroupError.COORDINATOR_LOADING,
                     "the classic members of group '%s' rebalance: try again".formatted(id)));
         }
-        if (!group.members()
-                .all(member -> assigned(member).isPresent() && owned(member).isPresent())) {
+        if (!group.members().all(member -> isConvertible(member, group.protocol()))) {
             return Optional.of(RequestChecks.refused(
                     GroupError.INCONSISTENT_PROTOCOL,
                     "the classic members of group '%s' are no consumers, or their assignor adds data: stop them first"
@@ -115,18 +118,30 @@ final class GroupConversion {
     }
 
     private Optional<ConsumerBytes.Assignment> assigned(ClassicMember member) {
-        return ConsumerBytes.assignment(member.assignment(), topics.topics()::topic)
-                .filter(assignment -> !assignment.hasUserData());
+        return ConsumerBytes.assignment(member.assignment(), topics.topics()::topic);
+    }
+
+    private boolean isConvertible(ClassicMember member, String protocol) {
+        return owned(member).isPresent()
+                && assigned(member)
+                        .filter(assignment -> !assignment.hasUserData() || protocol.equals(COOPERATIVE_STICKY))
+                        .isPresent();
     }
 
     private Optional<NavigableSet<TopicPartition>> owned(ClassicMember member) {
         return ConsumerBytes.owned(member.metadata(), topics.topics());
     }
 
-    private Optional<GroupReply.Refused> upgrade(ClassicGroup group, Changes changes) {
+    /// Converts only if the newcomer fits too, because each of its retries would otherwise rebalance the group.
+    private Optional<GroupReply.Refused> upgrade(ClassicGroup group, GroupRequest.Join join, Changes changes) {
         var id = group.id();
+        if (group.members().size() >= limits.membersMax(id)
+                && join.metadata().instance().flatMap(group.members()::named).isEmpty()) {
+            return Optional.of(ClassicRefusals.full(id));
+        }
         var currents = currents(group);
-        long bytes = -group.members().bytes();
+        long bytes = limits.growth(store.existing(id), join.member(), join.member(), join.metadata())
+                - group.members().bytes();
         for (var member : currents.entrySet()) {
             bytes += Footprints.member(
                             id, member.getKey().id(), stored(member.getKey().metadata()))
@@ -186,17 +201,19 @@ final class GroupConversion {
     }
 
     /// Makes the group classic again if it is ready for that, and returns whether it did. The members then rejoin as
-    /// after a change of coordinators. Each can commit in its last epoch until the next generation begins.
+    /// after a change of coordinators. They can commit in their last epoch until the next generation begins.
     boolean downgrade(Group group, Changes changes) {
+        if (!group.hasOnlyClassicMembers()) {
+            return false;
+        }
+        int epoch = group.memberEpochMax();
         var id = group.id();
         var present = new ArrayList<ClassicRequest.Ref>();
         var epochs = new TreeMap<MemberId, Integer>();
         int sessionMillis = 0;
         for (var member : group.members().keySet()) {
             var metadata = group.metadata(member);
-            int epoch = group.assignment(member).epoch();
-            if (!metadata.isClassic()
-                    || !heartbeats.knownEpoch(new MemberKey(id, member)).equals(OptionalInt.of(epoch))) {
+            if (!heartbeats.knownEpoch(new MemberKey(id, member)).equals(OptionalInt.of(epoch))) {
                 return false;
             }
             present.add(new ClassicRequest.Ref(member, epoch, metadata.instance()));
@@ -204,7 +221,7 @@ final class GroupConversion {
             sessionMillis = Math.max(sessionMillis, metadata.sessionMillis());
         }
         epochs.keySet().forEach(member -> HeartbeatTracker.remove(id, member, changes));
-        int generation = Math.incrementExact(Math.max(group.meta().epoch(), Collections.max(epochs.values())));
+        int generation = Math.incrementExact(Math.max(group.meta().epoch(), epoch));
         changes.put(new GroupRecord.GroupChanged(
                 id, group.meta().inGeneration(generation, OptionalLong.empty(), epochs.size(), sessionMillis, epochs)));
         classic.awaitReturn(group, present, changes.now());

@@ -21,18 +21,27 @@ final class JoinLimits {
     /// @param former the member that it replaces; its own id if it replaces no other
     Optional<GroupReply.Refused> admit(
             Group group, MemberId former, MemberId member, MemberMetadata metadata, Changes changes) {
-        var before = group.member(former);
-        int membersMax = Math.min(config.membersMax(), GroupIdChecks.repetitionsMax(group.id()));
-        if (before.isEmpty() && group.members().size() >= membersMax) {
+        int membersMax = membersMax(group.id());
+        if (group.member(former).isEmpty() && group.members().size() >= membersMax) {
             return Optional.of(RequestChecks.limit("members of a group", membersMax));
         }
+        return memory.claimTransient(group.id(), growth(group, former, member, metadata), changes);
+    }
+
+    int membersMax(GroupId group) {
+        return Math.min(config.membersMax(), GroupIdChecks.repetitionsMax(group));
+    }
+
+    /// Returns the bytes that [#admit] claims.
+    long growth(Group group, MemberId former, MemberId member, MemberMetadata metadata) {
+        var before = group.member(former);
         long more = Footprints.member(group.id(), member, metadata)
                 - before.map(known -> Footprints.member(group.id(), former, known))
                         .orElse(0L);
         if (!before.map(MemberMetadata::subscription).equals(Optional.of(metadata.subscription()))) {
             more += 2 * Footprints.PARTITION_BYTES * newPartitions(group, metadata);
         }
-        return memory.claimTransient(group.id(), more, changes);
+        return more;
     }
 
     /// The partitions of subscribed topics that the group does not assign yet.

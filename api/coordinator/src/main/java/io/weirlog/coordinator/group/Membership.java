@@ -149,7 +149,16 @@ final class Membership {
         var acknowledged = rules.acknowledges(current, heartbeat.epoch())
                 && left.size() < current.revoking().size();
         if (acknowledged) {
-            changes.put(new GroupRecord.CurrentChanged(group.id(), member, current.withRevoking(left)));
+            var next = current.withRevoking(left);
+            if (group.metadata(member).kafka().isPresent()) {
+                // G3: Kafka's members may commit any partition in their newest epoch. A new epoch fences the commits
+                // that are still in flight for the released partitions.
+                next = next.inEpoch(Math.incrementExact(next.epoch()));
+                heartbeats
+                        .session(new MemberKey(group.id(), member), changes.now())
+                        .knows(next.epoch());
+            }
+            changes.put(new GroupRecord.CurrentChanged(group.id(), member, next));
         }
         var metadata = heartbeat.metadata().filter(one -> !group.member(member).equals(Optional.of(one)));
         if (metadata.isPresent()) {

@@ -112,8 +112,9 @@ final class MixedGroups {
         if (noRoom.isPresent()) {
             return noRoom.get();
         }
-        changes.put(new GroupRecord.CurrentChanged(
-                group.id(), member, group.assignment(member).inNextEpoch()));
+        var current = group.assignment(member);
+        int epoch = Math.max(Math.incrementExact(current.epoch()), group.memberEpochMax());
+        changes.put(new GroupRecord.CurrentChanged(group.id(), member, current.inEpoch(epoch)));
         if (!metadata.equals(group.metadata(member))) {
             changes.put(new GroupRecord.MemberChanged(group.id(), member, metadata));
             rebalance.regroup(group, changes);
@@ -167,9 +168,16 @@ final class MixedGroups {
         var current = group.assignment(ref.member());
         return current.epoch() != ref.generation()
                         || !current.revoking().isEmpty()
+                        || lagsBeforeDowngrade(group, current)
                         || conversion.downgrade(group, changes)
                 ? ClassicRefusals.rebalancing(group.id())
                 : new GroupReply.Done();
+    }
+
+    /// G1: the members must reach one epoch before a leader assigns again. Older Java clients' cooperative assignor
+    /// treats the partitions of a member with a lower generation as free.
+    private static boolean lagsBeforeDowngrade(Group group, CurrentAssignment current) {
+        return group.hasOnlyClassicMembers() && current.epoch() < group.memberEpochMax() && group.isStable();
     }
 
     /// Renews the sender's session, or returns a refusal if it is no classic member in that generation.

@@ -278,7 +278,7 @@ final class Offsets {
     }
 
     /// Kafka's members may commit any partition in their newest epoch, unless a gRPC member owns it. Epochs rise
-    /// between heartbeats here, so the newest is the last one that the member has named.
+    /// between heartbeats here, so the newest is the last one that the member has named or begun.
     private boolean mayCommit(Group group, GroupRequest.MemberRef by, TopicPartition partition) {
         var current = group.assignment(by.member());
         return rules.mayCommit(current, partition, by.epoch())

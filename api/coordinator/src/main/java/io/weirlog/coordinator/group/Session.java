@@ -18,7 +18,7 @@ final class Session {
     private final SessionExpiry sessionExpiry;
     private Optional<Waiter> waiter = Optional.empty();
 
-    /// The newest epoch that the member has shown this coordinator to know.
+    /// The newest epoch that the member has named to this coordinator, or has begun by a join or a release.
     private OptionalInt knownEpoch = OptionalInt.empty();
 
     private Optional<Report> report = Optional.empty();

@@ -42,10 +42,12 @@ final class Administration {
     QueueReply create(QueueRequest.Create create, Topics topics, Changes changes) {
         var existing = queues.get(create.queue());
         if (existing != null) {
+            var hint =
+                    existing.meta().settings().isOfConsumerGroup() ? ": it stores the configs of a consumer group" : "";
             return existing.meta().applied(create.request()).isPresent()
                     ? Descriptions.describe(existing, topics)
                     : new QueueReply.Refused(
-                            QueueError.QUEUE_EXISTS, "queue '%s' already exists".formatted(create.queue()));
+                            QueueError.QUEUE_EXISTS, "queue '%s' already exists%s".formatted(create.queue(), hint));
         }
         if (create.settings().needsControls() && !topics.hasQueueControls()) {
             return Upgrade.NOT_YET;

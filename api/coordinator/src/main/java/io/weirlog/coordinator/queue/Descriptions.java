@@ -32,7 +32,10 @@ final class Descriptions {
                 .iterator();
         var page = new ArrayList<QueueDescription>();
         while (rest.hasNext() && page.size() < list.countMax()) {
-            page.add(description(rest.next(), topics, List.of(), Optional.empty()));
+            var queue = rest.next();
+            if (list.withGroupConfigs() || !queue.meta().settings().isOfConsumerGroup()) {
+                page.add(description(queue, topics, List.of(), Optional.empty()));
+            }
         }
         return new QueueReply.Listed(page, rest.hasNext());
     }

@@ -6,8 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.coordinator.assignment.MemberId;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.IntConsumer;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /// Classic members and those of Kafka's new protocol in one group.
@@ -130,5 +134,90 @@ class GroupConversionTest {
         bench.failOver();
         assertTrue(classic.joinAgain("newcomer", holding()).waits());
         assertEquals(Optional.empty(), commit(1, 0));
+    }
+
+    @Test
+    void formerOwnerCannotCommitInTheEpochOfTheRevocation() {
+        var first = bench.ask(GroupReply.Membership.class, NEW);
+        var heir = bench.ask(
+                GroupReply.Membership.class,
+                new GroupRequest.Join(GROUP, new MemberId("heir"), GRPC.with(KafkaMember.consumer(""))));
+        var revoking = bench.beat("new", first.epoch(), first.assigned());
+        var released = bench.beat("new", revoking.epoch(), revoking.assigned());
+        int moved = bench.settle(heir).assigned().first().partition();
+        int kept = released.assigned().first().partition();
+        var late = GroupBench.commit("new", revoking.epoch(), moved, 1);
+        assertEquals(Optional.of(GroupError.PARTITION_NOT_OWNED), bench.result(late));
+        bench.failOver();
+        assertEquals(Optional.of(GroupError.PARTITION_NOT_OWNED), bench.result(late));
+        assertEquals(Optional.empty(), bench.result(GroupBench.commit("new", revoking.epoch(), kept, 1)));
+        assertEquals(Optional.empty(), bench.result(GroupBench.commit("new", released.epoch(), moved, 1)));
+    }
+
+    @Test
+    void membersShareAGenerationWhenTheLastNewMemberHasExpired() {
+        begin(holding(), assignment(0, 1, 2, 3));
+        bench.ask(GroupReply.Membership.class, NEW);
+        var generations = new TreeMap<>(
+                Map.of("second", classic.join("second", holding()).joined().generation()));
+        for (int joins = 0; joins < 5; joins++) {
+            generations.put("old", rejoin());
+        }
+        for (int seconds = 0; seconds < 30 && classic.state() == ClassicReply.State.EMPTY; seconds++) {
+            bench.pass(1_000);
+            generations.replaceAll(this::follow);
+        }
+        assertEquals(ClassicReply.State.PREPARING_REBALANCE, classic.state());
+        assertEquals(generations.get("old"), generations.get("second"));
+    }
+
+    /// Sends a heartbeat, rejoins if a mixed group asks for it, and returns the member's generation.
+    private int follow(String member, int generation) {
+        if (classic.beat(member, generation).reply() instanceof GroupReply.Done
+                || classic.state() != ClassicReply.State.EMPTY) {
+            return generation;
+        }
+        int next = classic.joinAgain(member, holding()).joined().generation();
+        classic.sync(member, next).assignment();
+        return next;
+    }
+
+    @Test
+    void refusedMemberLeavesTheGroupAsItIs() {
+        var tight = new ClassicBench(GroupBench.withMemory(100_000));
+        tight.join("old", holding());
+        tight.machine.pass(3_000);
+        tight.sync("old", 1, Map.of("old", assignment(0, 1, 2, 3))).assignment();
+        var names = IntStream.range(0, 1_000)
+                .mapToObj(number -> "t".repeat(200) + number)
+                .toList();
+        var large = GroupBench.metadata(Optional.empty(), new Subscription(names, Optional.empty()));
+        tight.machine.assertRefused(
+                GroupError.LIMIT_REACHED,
+                new GroupRequest.Join(GROUP, new MemberId("new"), large.with(KafkaMember.consumer(""))));
+        tight.beat("old", 1).done();
+    }
+
+    @Test
+    void openTransactionOutlastsBothConversions() {
+        begin(holding(), assignment(0, 1, 2, 3));
+        var transaction = new GroupRequest.Transaction(7, 1);
+        IntConsumer commit = partition -> assertEquals(
+                List.of(Optional.empty()),
+                classic.ask(new ClassicRequest.Commit(
+                                GROUP,
+                                Optional.of(ClassicBench.ref("old", 1)),
+                                GroupBench.commit("old", 1, partition, 5).offsets(),
+                                Optional.of(transaction)))
+                        .results());
+        commit.accept(0);
+        bench.ask(GroupReply.Membership.class, NEW);
+        commit.accept(3);
+        classic.leave("new");
+        assertEquals(GroupError.REBALANCING, classic.beat("old", rejoin()).refused());
+        bench.failOver();
+        assertEquals(Map.of(), bench.committed());
+        bench.ask(new GroupRequest.EndTransaction(7, 1, true));
+        assertEquals(Map.of(0, 5L, 3, 5L), bench.committed());
     }
 }

@@ -90,7 +90,7 @@ public final class GroupCalls {
                 ? GroupError.INCONSISTENT_PROTOCOL
                 : GroupError.UNKNOWN_GROUP;
         var refusal = new Answer.Given<GroupReply>(
-                new GroupReply.Refused(error, "a share group or queue has this name: choose another group id"));
+                new GroupReply.Refused(error, "a share group has this name: choose another group id"));
         return names.orElseThrow()
                 .isTaken(group.value())
                 .thenComposeAsync(

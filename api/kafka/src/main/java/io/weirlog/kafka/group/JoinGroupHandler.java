@@ -127,10 +127,10 @@ public final class JoinGroupHandler extends GroupHandler<JoinGroupRequestData, J
         return topics;
     }
 
+    /// Reads only the fields of version 0, as Kafka does: KafkaJS writes no others, whichever version it names.
     private static ConsumerProtocolSubscription subscription(JoinGroupRequestProtocol protocol) {
         var metadata = ByteBuffer.wrap(protocol.metadata());
-        var version = ConsumerProtocol.deserializeVersion(metadata);
-        return new ConsumerProtocolSubscription(new BoundedReader(metadata), (short)
-                Math.min(version, ConsumerProtocolSubscription.HIGHEST_SUPPORTED_VERSION));
+        var _ = ConsumerProtocol.deserializeVersion(metadata);
+        return new ConsumerProtocolSubscription(new BoundedReader(metadata), (short) 0);
     }
 }

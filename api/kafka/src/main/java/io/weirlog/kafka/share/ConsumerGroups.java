@@ -35,10 +35,11 @@ public final class ConsumerGroups {
         return queues.concernsConsumerGroups();
     }
 
-    /// Completes with false if the coordinator of queues does not answer.
+    /// Completes with false if the coordinator of queues does not answer. A queue that was created over gRPC does not
+    /// count: it is often named after its topic, as a group may be.
     public CompletableFuture<Boolean> isTaken(String group) {
         return queues.load(group)
-                .thenApply(QueueView::isGroup)
+                .thenApply(view -> view.kind() == QueueView.Kind.SHARE_GROUP)
                 .orTimeout(NAME_WAIT_MILLIS, TimeUnit.MILLISECONDS)
                 .exceptionally(_ -> false);
     }

@@ -30,7 +30,7 @@ public final class GroupConfigs {
 
     /// Returns the groups that have a config.
     public Stream<String> groups() {
-        return queues.all(true).stream()
+        return queues.all(true, true).stream()
                 .map(QueueSummary::getQueue)
                 .filter(group -> GroupConfigKey.anyIsSet(queues.current(group).settings()));
     }

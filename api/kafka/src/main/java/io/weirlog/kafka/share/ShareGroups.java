@@ -126,7 +126,7 @@ public final class ShareGroups {
     /// @param mustBeComplete whether an unavailable coordinator of queues fails the call
     public Map<String, GroupState> list(boolean mustBeComplete) {
         var states = new TreeMap<String, GroupState>();
-        for (var queue : queues.all(mustBeComplete)) {
+        for (var queue : queues.all(mustBeComplete, false)) {
             var group = queue.getQueue();
             if (coordinates(group).orElseGet(() -> broker.topics().isSelf(queue.getCoordinator()))
                     && (queue.getTopicsCount() > 0 || queues.current(group).isGroup())) {

@@ -118,9 +118,10 @@ final class ShareQueues {
     /// Returns all queues of the cluster.
     ///
     /// @param mustBeComplete whether an unavailable coordinator fails the call; otherwise its queues are left out
-    List<QueueSummary> all(boolean mustBeComplete) {
+    /// @param withGroupConfigs whether to include those that only store the configs of consumer groups
+    List<QueueSummary> all(boolean mustBeComplete, boolean withGroupConfigs) {
         var all = new ArrayList<QueueSummary>();
-        var request = ListQueuesRequest.newBuilder();
+        var request = ListQueuesRequest.newBuilder().setWithGroupConfigs(withGroupConfigs);
         for (boolean hasMore = areAvailable();
                 hasMore;
                 hasMore = !request.getPageToken().isEmpty()) {

@@ -72,7 +72,7 @@ public abstract class CoordinatorListing<M, A, T, Q, R> {
 
     protected abstract A response(Page<T> page);
 
-    protected abstract Q listRequest(String after, int countMax);
+    protected abstract Q listRequest(M request, int countMax);
 
     /// @param reply a successful reply to a [#listRequest]
     protected abstract List<T> items(R reply, Leader coordinator);
@@ -123,7 +123,7 @@ public abstract class CoordinatorListing<M, A, T, Q, R> {
     }
 
     private CompletableFuture<Page<T>> own(M request) {
-        var list = listRequest(query(request).after(), PAGE_SIZE_MAX);
+        var list = listRequest(request, PAGE_SIZE_MAX);
         List<CompletableFuture<Page<T>>> parts = new ArrayList<>();
         coordinators.kind().topic().in(topics.image()).ifPresent(topic -> {
             for (var partition : topic.partitions()) {

@@ -55,8 +55,8 @@ public final class GroupListing
     }
 
     @Override
-    protected GroupRequest listRequest(String after, int countMax) {
-        return new GroupRequest.ListGroups(after, countMax);
+    protected GroupRequest listRequest(ListGroupsRequest request, int countMax) {
+        return new GroupRequest.ListGroups(query(request).after(), countMax);
     }
 
     @Override

@@ -1,5 +1,8 @@
 package io.weirlog.server.queue;
 
+import static io.weirlog.coordinator.queue.message.QueueSettings.KAFKA_CONFIGS;
+import static io.weirlog.coordinator.queue.message.QueueSettings.KAFKA_LABEL;
+
 import io.weirlog.v1.CreateQueueRequest;
 import io.weirlog.v1.QueueSettings;
 import io.weirlog.v1.QueueTopic;
@@ -8,9 +11,9 @@ import java.util.List;
 /// Recognizes the queues in which the Kafka port stores the configs of a group, which may be a consumer group.
 public final class ConfigQueues {
     /// The entry of `share_configs` that marks the queues which the Kafka port has created. Its values are stored.
-    public static final String MARK = "kafka.resource";
+    public static final String MARK = KAFKA_LABEL;
 
-    public static final String MARK_CONFIGS = "configs";
+    public static final String MARK_CONFIGS = KAFKA_CONFIGS;
 
     private ConfigQueues() {}
 

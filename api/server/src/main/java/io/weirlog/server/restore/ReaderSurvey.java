@@ -54,8 +54,10 @@ final class ReaderSurvey {
     /// Blocks, and returns a reason if the result is incomplete.
     Optional<String> run() {
         pages(token -> {
-            var page = queues.listQueues(
-                    ListQueuesRequest.newBuilder().setPageToken(token).build());
+            var page = queues.listQueues(ListQueuesRequest.newBuilder()
+                    .setWithGroupConfigs(true)
+                    .setPageToken(token)
+                    .build());
             add(page.getQueuesList(), page.getProblemsList(), one -> queue(one.getQueue()));
             return page.getNextPageToken();
         });

@@ -65,8 +65,8 @@ public final class TransactionListing
     }
 
     @Override
-    protected TransactionRequest listRequest(String after, int countMax) {
-        return new TransactionRequest.ListIds(after, countMax);
+    protected TransactionRequest listRequest(ListTransactionsRequest request, int countMax) {
+        return new TransactionRequest.ListIds(query(request).after(), countMax);
     }
 
     @Override

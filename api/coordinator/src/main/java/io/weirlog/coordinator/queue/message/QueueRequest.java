@@ -45,7 +45,13 @@ public sealed interface QueueRequest {
     record Describe(String queue) implements ToQueue {}
 
     /// Replies [QueueReply.Listed], in the order of names.
-    record ListQueues(Optional<String> after, int countMax) implements QueueRequest {}
+    ///
+    /// @param withGroupConfigs whether to list the queues that only store the configs of consumer groups
+    record ListQueues(Optional<String> after, int countMax, boolean withGroupConfigs) implements QueueRequest {
+        public ListQueues(Optional<String> after, int countMax) {
+            this(after, countMax, false);
+        }
+    }
 
     /// Moves the queue in some partitions, forgets their open records and voids their receipts. Replies
     /// [QueueReply.Described].

@@ -41,6 +41,11 @@ public record QueueSettings(
         int crashesMax,
         boolean jitter,
         Map<String, Configurer> configurers) {
+    /// The label of the queues that the Kafka port has created, and its value for those that only store configs.
+    public static final String KAFKA_LABEL = "kafka.resource";
+
+    public static final String KAFKA_CONFIGS = "configs";
+
     public static final QueueSettings DEFAULT = new QueueSettings(
             Map.of(),
             Start.EARLIEST,
@@ -226,5 +231,14 @@ public record QueueSettings(
                     jitter,
                     configurers);
         }
+    }
+
+    /// Returns whether the queue exists only to store the configs of a Kafka consumer group.
+    public boolean isOfConsumerGroup() {
+        return topics.isEmpty()
+                && KAFKA_CONFIGS.equals(labels.get(KAFKA_LABEL))
+                && labels.entrySet().stream()
+                        .anyMatch(label -> label.getKey().startsWith("consumer.")
+                                && !label.getValue().isEmpty());
     }
 }

@@ -53,8 +53,11 @@ public final class QueueListing
     }
 
     @Override
-    protected QueueRequest listRequest(String after, int countMax) {
-        return new QueueRequest.ListQueues(Optional.of(after).filter(name -> !name.isEmpty()), countMax);
+    protected QueueRequest listRequest(ListQueuesRequest request, int countMax) {
+        return new QueueRequest.ListQueues(
+                Optional.of(request.getPageToken()).filter(name -> !name.isEmpty()),
+                countMax,
+                request.getWithGroupConfigs());
     }
 
     @Override
