@@ -8,6 +8,7 @@ import io.weirlog.client.NewTopic;
 import io.weirlog.client.QuotaKey;
 import io.weirlog.client.StartAt;
 import io.weirlog.client.WeirlogClient;
+import io.weirlog.testing.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -80,7 +81,7 @@ class MoveFromKafkaTest {
                         "transaction.state.log.min.isr", "1",
                         "group.initial.rebalance.delay.ms", "0",
                         "log.cleaner.backoff.ms", "100"));
-        kafkaPort = Ports.free(1).getFirst();
+        kafkaPort = FreePorts.next();
         weirlog = new WeirlogNodes(
                 Files.createDirectory(folder.resolve("weirlog")),
                 List.of("controller,broker"),

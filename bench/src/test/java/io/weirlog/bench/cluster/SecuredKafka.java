@@ -1,5 +1,6 @@
 package io.weirlog.bench.cluster;
 
+import io.weirlog.testing.FreePorts;
 import io.weirlog.testing.Kdc;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,7 +30,7 @@ final class SecuredKafka implements AutoCloseable {
     private static final String OAUTH = SECURITY + "oauthbearer.OAuthBearerLoginModule required";
 
     private final TokenIssuer issuer = new TokenIssuer("mover");
-    private final List<Integer> ports = Ports.free(3);
+    private final List<Integer> ports = List.of(FreePorts.next(), FreePorts.next(), FreePorts.next());
     private final Map<String, String> tls;
     private final Kdc kdc;
     private final String kerberosLogin;

@@ -11,8 +11,10 @@ import io.weirlog.client.PartitionRef;
 import io.weirlog.client.ProducerRecord;
 import io.weirlog.client.StartAt;
 import io.weirlog.client.WeirlogClient;
+import io.weirlog.kafka.migrate.SourceBatches;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.testing.Await;
+import io.weirlog.testing.ImportedBatches;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -187,6 +189,40 @@ class MigrateProofTest {
                         .getFirst()
                         .offset());
         assertEquals("true", config(clusters.target, "tiered", "remote.storage.enable"));
+    }
+
+    @Test
+    void aCopyWithGapsAndALateStartIsReadBackFromTheArchive() {
+        long start = 5_000_000_000L;
+        var partition = new PartitionRef("sparse", 0);
+        clusters.source.create("sparse", 1, Map.of("importing", "true", "retention.ms", "-1"));
+        try (var writer = original.importTo(partition, 0)) {
+            while (writer.position() < start) {
+                writer.append(SourceBatches.gap(writer.position(), start));
+            }
+            for (long base = start; base < start + 1_000; base += 10) {
+                writer.append(ImportedBatches.of(base, base + 10, 1_700_000_000_000L, base + 3));
+            }
+            writer.flush();
+        }
+        original.admin().deleteRecords(Map.of(partition, start));
+        clusters.migrate(0, "sparse", "-c", "remote.storage.enable=true", "-c", "local.retention.bytes=0");
+        Await.await(
+                "the copy has left the disk",
+                () -> copy.admin()
+                                .describeTopic("sparse")
+                                .partitions()
+                                .getFirst()
+                                .sizeBytes()
+                                .orElseThrow()
+                        == 0);
+        clusters.migrate(0, "sparse", "--finish");
+        assertEquals(
+                OptionalLong.of(start),
+                copy.admin()
+                        .listOffsets("sparse", StartAt.earliest())
+                        .getFirst()
+                        .offset());
     }
 
     @Test
