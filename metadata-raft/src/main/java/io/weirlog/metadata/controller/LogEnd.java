@@ -35,10 +35,16 @@ public record LogEnd(
     public static List<LogEnd> ranked(List<LogEnd> logs) {
         return logs.stream()
                 .sorted(LATEST_FIRST)
-                .map(wanted -> Comparator.comparing((LogEnd log) -> !log.covers(wanted)))
+                .map(wanted ->
+                        Comparator.comparing((LogEnd log) -> !log.covers(wanted) || log.mayBeOverruledBy(wanted)))
                 .reduce(Comparator::thenComparing)
                 .map(order -> logs.stream().sorted(order).toList())
                 .orElse(List.of());
+    }
+
+    /// An emptied log shows only its last epoch, which may have replaced this log's records before the deletion.
+    private boolean mayBeOverruledBy(LogEnd other) {
+        return other.startOffset == other.endOffset && startOffset < other.endOffset && lastEpoch() < other.lastEpoch();
     }
 
     int lastEpoch() {

@@ -71,6 +71,15 @@ class LogEndTest {
         assertEquals(List.of(longer, emptied, stale), LogEnd.ranked(List.of(stale, emptied, longer)));
     }
 
+    @Test
+    void aLogThatRetentionHasEmptiedBeatsTheTailOfAnEarlierEpoch() {
+        var emptied = new LogEnd(new BrokerId(2), 3, 3, 0, List.of(new LogEnd.EpochEnd(5, 3)));
+        var overruled = end(List.of(1, 1, 1, 1));
+        var longer = end(List.of(1, 5, 5, 5));
+        assertEquals(List.of(emptied, overruled), LogEnd.ranked(List.of(overruled, emptied)));
+        assertEquals(List.of(longer, emptied), LogEnd.ranked(List.of(emptied, longer)));
+    }
+
     private static int common(List<Integer> one, List<Integer> other) {
         int common = 0;
         while (common < Math.min(one.size(), other.size()) && one.get(common).equals(other.get(common))) {
