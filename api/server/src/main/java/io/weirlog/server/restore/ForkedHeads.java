@@ -13,7 +13,8 @@ import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 
 /// Shortens the newer heads whose last records contradict the log. If the other history has deleted the log's front,
-/// only such a head still has the records that both histories share. It blocks.
+/// or has replaced the own head's objects, only such a head still has the records that both histories share.
+/// It blocks.
 ///
 /// @param nextFolder the folder for the new manifests
 record ForkedHeads(NewerHeads search, String nextFolder) {
@@ -36,7 +37,8 @@ record ForkedHeads(NewerHeads search, String nextFolder) {
         var head = found.head();
         var known = Math.max(found.own().end().value(), head.start().value());
         var start = search.logOf(found).firstOffset(known, search.commonEnd(found));
-        if (start == known || start >= head.end().value()) {
+        if (start >= head.end().value()
+                || (start == known && !(found.own().end().isAfter(head.start()) && search.isSwept(found.own())))) {
             return Optional.empty();
         }
         var topic = search.image().topic(found.id().topicId()).orElseThrow();
@@ -49,6 +51,7 @@ record ForkedHeads(NewerHeads search, String nextFolder) {
                         .in(path));
         try {
             return search.read(prefix.write(head, new Offset(start)), head.start(), head.version())
+                    .filter(shorter -> start > known || NewerHeads.endAlike(shorter, found.own()))
                     .map(shorter -> new NewerHeads.Found(
                             found.id(), found.topic(), found.own(), shorter, found.keyVersion(), Optional.empty()));
         } catch (IOException e) {

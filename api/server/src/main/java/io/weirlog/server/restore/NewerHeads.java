@@ -7,6 +7,7 @@ import io.weirlog.log.archive.ArchiveKey;
 import io.weirlog.log.archive.DamagedObjectException;
 import io.weirlog.log.archive.Loss;
 import io.weirlog.log.archive.Manifest;
+import io.weirlog.log.archive.ManifestDraft;
 import io.weirlog.log.archive.ObjectReader;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.command.ArchiveRequest;
@@ -97,9 +98,12 @@ record NewerHeads(BackupFolder folder, ClusterCalls calls, MetadataImage image, 
         long endMin = own.end().value() + (beganAnew ? 0 : 1);
         var candidates = new ArrayList<Map.Entry<Long, ArchiveHead>>();
         for (var key : newestManifests(path, versionsEnd)) {
-            read(key.in(path), start, own.version())
-                    .filter(head -> head.end().value() >= endMin)
-                    .ifPresent(head -> candidates.add(Map.entry(key.version(), head)));
+            var head = read(key.in(path), start, own.version()).orElse(null);
+            if (head != null
+                    && (head.end().value() >= endMin
+                            || (key.version() >= own.version() && endAlike(head, own) && isSwept(own)))) {
+                candidates.add(Map.entry(key.version(), head));
+            }
         }
         candidates.sort(Map.Entry.<Long, ArchiveHead>comparingByKey()
                 .thenComparing(one -> one.getValue().end()));
@@ -107,6 +111,18 @@ record NewerHeads(BackupFolder folder, ClusterCalls calls, MetadataImage image, 
             best = Optional.of(new Found(id, topic.name(), own, one.getValue(), one.getKey(), best));
         }
         return best;
+    }
+
+    /// Whether the own head cannot be rebuilt. A repair in the other history copies objects, and its sweep then deletes
+    /// the originals.
+    boolean isSwept(ArchiveHead own) throws IOException {
+        return !ManifestDraft.open(folder.store(), own, false, System.currentTimeMillis())
+                .holes()
+                .isEmpty();
+    }
+
+    static boolean endAlike(ArchiveHead one, ArchiveHead other) {
+        return one.end().equals(other.end()) && one.lastEpoch().equals(other.lastEpoch());
     }
 
     private List<ArchiveKey> newestManifests(String path, long versionsEnd) throws IOException {

@@ -244,6 +244,29 @@ class LaterHistoryTest extends RivalScene {
     }
 
     @Test
+    void aHeadWhoseObjectsTheOtherHistoryHasReplacedTakesTheirCopies() throws Exception {
+        archiveTen("x");
+        copy("old", "copy");
+        var replaced = scene.files("/topics/", ".records");
+        for (var manifest : scene.files("/topics/", ".manifest")) {
+            Files.delete(manifest);
+        }
+        archiveMore(A_DAY);
+        for (var object : replaced) {
+            Files.delete(object);
+        }
+        try (var node = start("copy", A_DAY)) {
+            write(node.client(), "x", 0, 5);
+            awaitStopped(node, "another history");
+
+            assertEquals(1, node.client().backups().resume(true, TIMEOUT).getTakenCount());
+
+            awaitAccepted(() -> node.client().recoveries().end());
+            assertEquals(15, records(node.client(), "x").size());
+        }
+    }
+
+    @Test
     void aLogThatBeginsAfterItsHeadKeepsTheRecoveryOpen() throws Exception {
         archiveBeyondCopiedMetadata();
         // The lost history leaves only its uploads, so the folder does not count as taken.
