@@ -141,9 +141,7 @@ final class SimLastFault {
                 for (var event : metadata.eventsOf(position)) {
                     if (event instanceof MetadataEvent.PartitionChanged change
                             && change.topicId().equals(ClusterSim.TOPIC)
-                            && (late instanceof MetadataCommand.AlterIsr
-                                    || late instanceof MetadataCommand.ElectLeaders
-                                    || elects(late, change.partition()))) {
+                            && (late instanceof MetadataCommand.AlterIsr || elects(late, change.partition()))) {
                         changed.add(change.partition());
                     }
                 }
@@ -153,6 +151,11 @@ final class SimLastFault {
     }
 
     private static boolean elects(MetadataCommand command, PartitionImage image) {
+        if (command instanceof MetadataCommand.ElectLeaders election) {
+            // Only a comparison of logs names a candidate. A preferred election must keep the in-sync set.
+            var candidate = election.candidates().get(new TopicPartition(ClusterSim.TOPIC, image.partition()));
+            return candidate != null && image.leader().equals(Optional.of(candidate));
+        }
         return command instanceof MetadataCommand.UnfenceBroker unfence
                 && image.leader().equals(Optional.of(unfence.brokerId()));
     }

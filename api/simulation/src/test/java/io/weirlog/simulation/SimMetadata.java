@@ -142,7 +142,8 @@ final class SimMetadata {
         return proposals;
     }
 
-    /// How many of the proposals were generations or uploads.
+    /// How many of the proposals were generations, uploads or blocks of producer ids. An idle coordinator repeats a
+    /// failed request for a block only at its next event.
     long trailingProposals() {
         return trailingProposals;
     }
@@ -151,6 +152,7 @@ final class SimMetadata {
         proposals++;
         trailingProposals += command instanceof MetadataCommand.RecordGeneration
                         || command instanceof MetadataCommand.AssignDirectories
+                        || command instanceof MetadataCommand.AllocateProducerIds
                         || command instanceof MetadataCommand.AlterArchive
                 ? 1
                 : 0;

@@ -22,6 +22,7 @@ final class SimRest {
     private final SimPlan plan;
     private final SimWorld world;
     private final SimMetadata metadata;
+    private int visits;
 
     SimRest(ClusterSim cluster) {
         this.cluster = cluster;
@@ -32,6 +33,7 @@ final class SimRest {
 
     /// What an operator does. Whoever waits for room comes back without help.
     void restartWhereDisksFailed() {
+        visits++;
         cluster.nodes().stream().filter(this::needsOperator).forEach(node -> {
             world.count("node restarted by its operator");
             var restore = cluster.losses.remedyFor(node);
@@ -44,7 +46,10 @@ final class SimRest {
     /// An operator is needed after a failed write, a journal's replay on a full disk, or a loss in the last complete
     /// replica. Brokers repair all else.
     private boolean needsOperator(SimNode node) {
-        return (cluster.plan.has(Fault.FAILING_DISK) && failures(node).findAny().isPresent())
+        // A restart begins a repair anew, and a repair from the archive can take longer than the time between visits.
+        boolean interruptsRepairs = visits % 4 == 1;
+        return (cluster.plan.has(Fault.FAILING_DISK)
+                        && failures(node).anyMatch(why -> interruptsRepairs || !why.contains("until it is repaired")))
                 || hasDirectoryToRestart(node)
                 || cluster.losses.needsRemedy(node)
                 || cluster.damage.needsRemedy(node);
