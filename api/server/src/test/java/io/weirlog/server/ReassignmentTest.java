@@ -3,9 +3,12 @@ package io.weirlog.server;
 import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import io.weirlog.client.WeirlogException;
+import io.weirlog.common.BrokerId;
 import io.weirlog.server.config.ConfigKeys;
 import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.v1.AlterReassignmentsRequest;
@@ -141,12 +144,7 @@ class ReassignmentTest {
                 bytes[bytes.length - 2] ^= 1;
                 Files.write(segment, bytes, StandardOpenOption.WRITE);
             }
-            assertTrue(cluster.node(1).fetch("orders", 0, 0).hasProblem());
-            await(() -> cluster.node(1)
-                    .cluster()
-                    .checkHealth(CheckHealthRequest.getDefaultInstance())
-                    .toString()
-                    .contains("offsets 0 to 0"));
+            awaitDamageOfFirstRecord(cluster);
 
             var request =
                     AlterReassignmentsRequest.newBuilder().setRequestId(ByteString.copyFromUtf8("one id, repeated"));
@@ -162,6 +160,44 @@ class ReassignmentTest {
             assertEquals(List.of(1), describe(cluster, "orders").getReplicasList());
             assertEquals(damaged == 2, cluster.node(1).fetch("orders", 0, 0).hasProblem());
         }
+    }
+
+    @Test
+    @Tag("long")
+    void aRebalanceStaysWhileItsPartialCopyMayBeTheLastGoodOne() throws Exception {
+        try (var cluster = new TestCluster(folder, 2, 1).with(ConfigKeys.REASSIGNMENT_BYTES_PER_SECOND, "65536")) {
+            cluster.start(1, 2);
+            create(cluster, "orders", 1);
+            for (int i = 0; i < 2 * VALUES; i++) {
+                append(cluster, "orders", "x".repeat(VALUE_BYTES));
+            }
+            var rebalances = cluster.node(1).client().rebalances();
+            rebalances.start(List.of(new BrokerId(1)));
+            await(() -> replicas(cluster, 2, "orders").stream().anyMatch(replica -> replica.getLogEndOffset() > 0));
+            rebalances.pause();
+            cluster.stop(2);
+            var segment = cluster.config(1).dataDir().resolve("partitions/orders-0/00000000000000000000.log");
+            var bytes = Files.readAllBytes(segment);
+            bytes[VALUE_BYTES / 2] ^= 1;
+            Files.write(segment, bytes, StandardOpenOption.WRITE);
+            awaitDamageOfFirstRecord(cluster);
+
+            var refusal = assertThrows(WeirlogException.class, rebalances::cancel);
+            assertTrue(refusal.toString().contains("last good copy"), refusal::toString);
+
+            cluster.start(2);
+            await(() -> !cluster.node(1).fetch("orders", 0, 0).hasProblem());
+            rebalances.cancel();
+        }
+    }
+
+    private static void awaitDamageOfFirstRecord(TestCluster cluster) {
+        assertTrue(cluster.node(1).fetch("orders", 0, 0).hasProblem());
+        await(() -> cluster.node(1)
+                .cluster()
+                .checkHealth(CheckHealthRequest.getDefaultInstance())
+                .toString()
+                .contains("offsets 0 to 0"));
     }
 
     private static void create(TestCluster cluster, String topic, Integer... replicas) {

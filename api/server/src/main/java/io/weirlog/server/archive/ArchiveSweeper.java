@@ -45,6 +45,9 @@ public final class ArchiveSweeper {
     private final MetadataClient metadata;
     private final Supplier<MetadataImage> image;
 
+    /// The absent brokers that stopped the last sweep.
+    private volatile List<BrokerImage> awaited = List.of();
+
     public ArchiveSweeper(ObjectStore store, MetadataClient metadata, Supplier<MetadataImage> image) {
         this.store = store;
         this.metadata = metadata;
@@ -85,16 +88,26 @@ public final class ArchiveSweeper {
     /// A lost history's uploads look abandoned until a broker reports that history, and they may be the only copy.
     private boolean awaitsBrokers(MetadataImage floor, MetadataImage current) throws IOException {
         if (current.archivePrefix().isEmpty() || current.brokers().stream().noneMatch(BrokerImage::fenced)) {
+            awaited = List.of();
             return false;
         }
         var absent =
                 OwnerNotes.read(store, current.archivePrefix().orElseThrow()).absentSinceEraOf(floor, current);
-        if (!absent.isEmpty()) {
-            LOG.warn(
-                    "the archive's unused objects stay, because the absent brokers {} may know newer metadata: start or unregister them",
-                    absent);
-        }
+        awaited = absent.stream().flatMap(id -> current.broker(id).stream()).toList();
+        notices().forEach(LOG::warn);
         return !absent.isEmpty();
+    }
+
+    /// Returns one sentence for each broker that stopped the last sweep and is still absent. Thread-safe.
+    public List<String> notices() {
+        return awaited.stream()
+                .filter(absent -> image.get()
+                        .broker(absent.id())
+                        .filter(now -> now.fenced() && now.epoch().equals(absent.epoch()))
+                        .isPresent())
+                .map(absent -> "The archive keeps expired objects, because the absent broker " + absent.id()
+                        + " may know newer metadata. Start it, or unregister it if it is gone.")
+                .toList();
     }
 
     /// Removes from the metadata the topics deleted before `floor`, the oldest kept checkpoint. Their objects are swept

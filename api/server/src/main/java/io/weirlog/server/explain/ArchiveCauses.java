@@ -71,13 +71,13 @@ public final class ArchiveCauses {
                 .map(broker -> "Broker " + broker.getBrokerId()
                         + " has a shorter archive.keep.ms than another one, whose "
                         + FindingTexts.time(Duration.ofMillis(ProtoTimes.millis(broker.getLongerKeep()))) + " apply.");
-        var marks = snapshot.answers().reports().stream()
-                .flatMap(report -> report.vitals().archive().getForgottenMarksList().stream())
+        var sweeps = snapshot.answers().reports().stream()
+                .flatMap(report -> report.vitals().archive().getSweepNoticesList().stream())
                 .distinct();
         return Stream.concat(
                         of(snapshot.answers()).stream()
                                 .map(finding -> ArchiveTexts.of(finding).what()),
-                        Stream.concat(keeps, marks))
+                        Stream.concat(keeps, sweeps))
                 .toList();
     }
 

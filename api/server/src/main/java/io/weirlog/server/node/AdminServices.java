@@ -4,7 +4,6 @@ import io.grpc.ServerServiceDefinition;
 import io.micrometer.core.instrument.Gauge;
 import io.weirlog.metadata.MetadataListener;
 import io.weirlog.server.NodeStartException;
-import io.weirlog.server.archive.ArchiveSweeper;
 import io.weirlog.server.balance.BalanceCalls;
 import io.weirlog.server.balance.MoveRate;
 import io.weirlog.server.grpc.admin.AccessApi;
@@ -48,7 +47,8 @@ final class AdminServices implements BrokerPart {
         var brokers = new BalanceCalls(broker.identity, broker.fanOut);
         var own = List.of(
                 topicApi(broker, status).definition(),
-                new BalanceApi(topics, metadata.requests(), brokers, metadata.liveConfig(), executor).definition(),
+                new BalanceApi(topics, metadata.requests(), brokers, status.reports, metadata.liveConfig(), executor)
+                        .definition(),
                 new SettingsApi(topics, metadata.requests(), metadata.liveConfig(), nodes, propagation, executor)
                         .definition(),
                 new AccessApi(topics, metadata.requests(), propagation, broker.access, capacity, executor)
@@ -95,7 +95,7 @@ final class AdminServices implements BrokerPart {
                     metadata,
                     broker.openings,
                     local);
-            var sweeper = new ArchiveSweeper(context.store(), metadata, broker.topics::image);
+            var sweeper = archive.get().sweeper();
             var checkpointer =
                     broker.resources.opened(new Checkpointer(context, sweeper::sweep, devices.clock()::trustedMillis));
             Gauge.builder("weirlog.archive.checkpoint.age", checkpointer, Checkpointer::ageSeconds)

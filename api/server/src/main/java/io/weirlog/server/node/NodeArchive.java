@@ -13,6 +13,7 @@ import io.weirlog.replication.execution.ReplicationClock;
 import io.weirlog.scheduler.Scheduler;
 import io.weirlog.server.NodeStartException;
 import io.weirlog.server.Timers;
+import io.weirlog.server.archive.ArchiveSweeper;
 import io.weirlog.server.archive.ArchiveUploader;
 import io.weirlog.server.archive.ArchiveVerifier;
 import io.weirlog.server.config.ArchiveConfig;
@@ -38,6 +39,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /// Opens a broker's object store and owns the threads that use it. It exists only if `archive.url` is set.
 ///
@@ -53,6 +55,7 @@ final class NodeArchive implements AutoCloseable {
     private final FolderOwnership ownership;
     private final ObjectStore store;
     private final MarkWatch marks;
+    private final ArchiveSweeper sweeper;
     private final ScheduledExecutorService probes;
     private final List<ExecutorService> threads = new ArrayList<>();
     private final ScheduledExecutorService timer;
@@ -89,6 +92,7 @@ final class NodeArchive implements AutoCloseable {
         store = new GuardedStore(
                 metered, marker, ownership::require, config.location() instanceof StoreLocation.Folder);
         marks = new MarkWatch(store, ownership, metadata.feed()::image, config.verifyInterval());
+        sweeper = new ArchiveSweeper(store, metadata.requests(), metadata.feed()::image);
         probes = owned(Timers.named("weirlog-archive-probe"));
         timer = owned(Timers.named("weirlog-archive"));
         uploads = pool("weirlog-upload-", config.uploadThreads());
@@ -179,6 +183,10 @@ final class NodeArchive implements AutoCloseable {
                 marks::tick);
     }
 
+    ArchiveSweeper sweeper() {
+        return sweeper;
+    }
+
     ArchiveReporter.Source status() {
         return new ArchiveReporter.Source(
                 config,
@@ -186,7 +194,8 @@ final class NodeArchive implements AutoCloseable {
                 ownership::status,
                 uploading().uploader()::lags,
                 verifier.orElseThrow()::health,
-                marks::notices,
+                () -> Stream.concat(marks.notices().stream(), sweeper.notices().stream())
+                        .toList(),
                 uploading().risk());
     }
 

@@ -55,7 +55,7 @@ public final class ArchiveReporter implements AutoCloseable {
             Supplier<BrokerArchiveStatus> folder,
             Supplier<List<ArchiveLag>> lags,
             Supplier<List<ArchiveHealth>> health,
-            Supplier<List<String>> forgottenMarks,
+            Supplier<List<String>> sweepNotices,
             ArchiveRisk risk) {
         VerificationReport verification() {
             return new VerificationReport(config, health);
@@ -145,8 +145,8 @@ public final class ArchiveReporter implements AutoCloseable {
                         .setDownloadProblem(missing.getProblem()))
                 .addAllTopics(source.map(this::ledTopics).orElse(List.of()))
                 .setAwaitsNewerHead(awaitsNewerHead())
-                .addAllForgottenMarks(
-                        source.map(archive -> archive.forgottenMarks().get()).orElse(List.of()))
+                .addAllSweepNotices(
+                        source.map(archive -> archive.sweepNotices().get()).orElse(List.of()))
                 .build();
     }
 

@@ -246,11 +246,14 @@ class ArchiveSweeperTest {
                 scene.image().broker(UploadScene.BROKER).orElseThrow().epoch());
         scene.apply(new MetadataCommand.FenceBrokers(scene.request(), List.of(life)));
 
-        assertEquals(0, scene.sweep(scene.image()));
+        var sweeper = scene.sweeper();
+        assertEquals(0, sweeper.sweep(scene.image(), Set.of()));
         assertEquals(List.of("a", "b"), scene.records(lost));
+        assertTrue(sweeper.notices().getFirst().contains("absent broker " + UploadScene.BROKER));
 
         OwnerNotes.Writer.of("own", UploadScene.BROKER, 0, scene.image().position())
                 .put(scene.store);
-        assertTrue(scene.sweep(scene.image()) > 0);
+        assertTrue(sweeper.sweep(scene.image(), Set.of()) > 0);
+        assertEquals(List.of(), sweeper.notices());
     }
 }

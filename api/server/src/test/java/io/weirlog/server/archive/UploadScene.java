@@ -192,7 +192,11 @@ final class UploadScene implements ReplicationClock {
     }
 
     long sweep(MetadataImage floor) throws IOException {
-        return new ArchiveSweeper(store, this::propose, this::image).sweep(floor, Set.of());
+        return sweeper().sweep(floor, Set.of());
+    }
+
+    ArchiveSweeper sweeper() {
+        return new ArchiveSweeper(store, this::propose, this::image);
     }
 
     /// Appends one batch for each `key=value`, or `key` alone for a tombstone.

@@ -1,5 +1,6 @@
 package io.weirlog.server.grpc.admin;
 
+import io.grpc.Context;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.weirlog.common.BrokerId;
@@ -9,9 +10,11 @@ import io.weirlog.metadata.balance.BalancePlan;
 import io.weirlog.metadata.balance.BalancePlanner;
 import io.weirlog.metadata.balance.ClusterLoad;
 import io.weirlog.metadata.balance.Survey;
+import io.weirlog.metadata.command.ItemResult;
 import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.command.MetadataReply;
 import io.weirlog.metadata.command.RebalanceRequest;
+import io.weirlog.metadata.command.ReplicaMove;
 import io.weirlog.metadata.command.RequestId;
 import io.weirlog.metadata.image.RebalanceImage;
 import io.weirlog.metadata.image.RebalanceImage.State;
@@ -23,6 +26,8 @@ import io.weirlog.server.config.LiveConfig;
 import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.server.request.ProblemException;
 import io.weirlog.server.request.ServiceBuilder;
+import io.weirlog.server.status.BrokerReports;
+import io.weirlog.server.topic.LastGoodCopies;
 import io.weirlog.v1.AlterRebalanceRequest;
 import io.weirlog.v1.AlterRebalanceResponse;
 import io.weirlog.v1.BalanceServiceGrpc;
@@ -33,6 +38,7 @@ import io.weirlog.v1.StartRebalanceRequest;
 import io.weirlog.v1.StartRebalanceResponse;
 import io.weirlog.wire.Problems;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
@@ -45,6 +51,7 @@ public final class BalanceApi {
     private final TopicLookup topics;
     private final MetadataRequests requests;
     private final BalanceCalls brokers;
+    private final BrokerReports reports;
     private final LiveConfig config;
     private final Executor executor;
     /// Allows one plan at a time, because the plan of a large cluster takes seconds and much memory.
@@ -54,10 +61,16 @@ public final class BalanceApi {
 
     /// @param executor runs blocking tasks
     public BalanceApi(
-            TopicLookup topics, MetadataClient metadata, BalanceCalls brokers, LiveConfig config, Executor executor) {
+            TopicLookup topics,
+            MetadataClient metadata,
+            BalanceCalls brokers,
+            BrokerReports reports,
+            LiveConfig config,
+            Executor executor) {
         this.topics = topics;
         this.requests = new MetadataRequests(metadata, executor);
         this.brokers = brokers;
+        this.reports = reports;
         this.config = config;
         this.executor = executor;
     }
@@ -102,12 +115,38 @@ public final class BalanceApi {
             case REBALANCE_ACTION_UNSPECIFIED, UNRECOGNIZED ->
                 throw ProblemException.invalid("`action` must be pause, resume or cancel");
         };
-        return requests.propose(
-                new MetadataCommand.AlterRebalance(
-                        MetadataRequests.id(request.getRequestId()), new RebalanceRequest.ChangeState(state)),
-                index -> AlterRebalanceResponse.newBuilder()
-                        .setMetadataIndex(index)
-                        .build());
+        var command = new MetadataCommand.AlterRebalance(
+                MetadataRequests.id(request.getRequestId()), new RebalanceRequest.ChangeState(state));
+        var checked = state == State.CANCELLED ? checkCancel() : CompletableFuture.<Void>completedFuture(null);
+        return checked.thenComposeAsync(
+                _ -> requests.propose(
+                        command,
+                        index -> AlterRebalanceResponse.newBuilder()
+                                .setMetadataIndex(index)
+                                .build()),
+                Context.current().fixedContextExecutor(Runnable::run));
+    }
+
+    /// Fails if a move in flight may have the last good copy of damaged records (L3).
+    private CompletableFuture<Void> checkCancel() {
+        var image = topics.image();
+        var cancels = image.state().rebalance().stream()
+                .flatMap(rebalance -> rebalance.inFlight().stream())
+                .filter(move -> image.partition(move.partition())
+                        .filter(move::isRunningAt)
+                        .isPresent())
+                .map(move -> new ReplicaMove(move.partition(), Optional.empty()))
+                .toList();
+        return LastGoodCopies.refusals(image, cancels, reports).thenAccept(refusals -> {
+            for (var cancel : cancels) {
+                if (refusals.get(cancel) instanceof ItemResult.Refused(var reason, var why)) {
+                    var topic = image.topicName(cancel.partition().topicId());
+                    var message = topic + "-" + cancel.partition().partition() + ": " + why
+                            + ". You can pause the rebalance meanwhile";
+                    throw new ProblemException(Rejections.problem(new MetadataReply.Rejected(reason, message), topic));
+                }
+            }
+        });
     }
 
     private static List<BrokerId> removed(MetadataImage image, List<Integer> numbers) {
