@@ -7,6 +7,7 @@ import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.weirlog.common.BrokerId;
+import io.weirlog.kafka.auth.LoginPolicy;
 import io.weirlog.kafka.auth.LoginSession;
 import io.weirlog.kafka.network.HandlerRegistry;
 import io.weirlog.kafka.network.KafkaListener;
@@ -18,7 +19,9 @@ import io.weirlog.metadata.access.CapacityQuotas;
 import io.weirlog.replication.execution.ReplicationClock;
 import io.weirlog.server.ListenerNames;
 import io.weirlog.server.config.AuthMode;
+import io.weirlog.server.config.ListenerConfig;
 import io.weirlog.server.config.NodeConfig;
+import io.weirlog.server.config.TlsMode;
 import io.weirlog.server.metrics.RequestMonitor;
 import io.weirlog.server.metrics.UserMeters;
 import io.weirlog.server.network.ClientConnections;
@@ -26,13 +29,17 @@ import io.weirlog.server.quota.ConnectionQuotas;
 import io.weirlog.server.request.RequestMemory;
 import io.weirlog.server.request.Throttle;
 import io.weirlog.server.security.Authorizer;
+import io.weirlog.server.tls.ListenerTls;
 import io.weirlog.server.tls.NodeTls;
+import io.weirlog.tls.TlsFileException;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
@@ -71,7 +78,11 @@ final class OpenPort implements AutoCloseable {
                         executor,
                         new PortMeters(apis, requests, registry, ListenerNames.KAFKA),
                         new LoginSession.Dependencies(
-                                NoLogins.NONE, AuthMode.OFF, () -> AccessImage.EMPTY, ReplicationClock.SYSTEM)),
+                                NoLogins.NONE,
+                                LoginPolicy.OF_NODE,
+                                AuthMode.OFF,
+                                () -> AccessImage.EMPTY,
+                                ReplicationClock.SYSTEM)),
                 new KafkaListener.Limits(
                         new ClientConnections(limits, registry),
                         new ConnectionQuotas(() -> CapacityQuotas.EMPTY, new UserMeters(registry)),
@@ -80,7 +91,7 @@ final class OpenPort implements AutoCloseable {
                         new RequestSizes(REQUEST_BYTES_MAX, REQUEST_BYTES_MAX),
                         throttle,
                         timing),
-                NodeTls.off(registry).listener(ListenerNames.KAFKA));
+                plainText(registry));
         listener.serve();
     }
 
@@ -90,6 +101,21 @@ final class OpenPort implements AutoCloseable {
 
     int connections() {
         return (int) registry.get("weirlog.kafka.connections.open").gauge().value();
+    }
+
+    private static ListenerTls plainText(MeterRegistry registry) throws IOException {
+        var address = new ListenerConfig.Address("127.0.0.1", 0, Optional.empty(), OptionalInt.empty());
+        try {
+            return NodeTls.off(registry)
+                    .listener(new ListenerConfig(
+                            ListenerNames.KAFKA,
+                            address,
+                            TlsMode.OFF,
+                            Optional.empty(),
+                            new ListenerConfig.Logins.OfNode()));
+        } catch (TlsFileException e) {
+            throw new IOException(e);
+        }
     }
 
     @Override

@@ -7,6 +7,8 @@ import io.weirlog.server.config.ConfigKey;
 import io.weirlog.server.config.ConfigKeys;
 import io.weirlog.server.config.ConfigResult;
 import io.weirlog.server.config.ConfigSources.Flag;
+import io.weirlog.server.config.ListenerConfig;
+import io.weirlog.server.config.ListenerKeys;
 import io.weirlog.server.config.NodeConfig;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -169,7 +171,11 @@ public final class DevCommand extends NodeCommand {
             flags.add(flag(ConfigKeys.CONTROLLER_QUORUM, cluster.quorum()));
             flags.add(port(ConfigKeys.HTTP_PORT, base.network().httpPort(), number, taken));
             flags.add(port(ConfigKeys.KAFKA_PORT, kafkaPort, number, taken));
-            flags.add(flag(ConfigKeys.KAFKA_EXTERNAL_PORT, "off"));
+            // The nodes cannot share the ports of further listeners.
+            ListenerConfig.of(base).stream()
+                    .skip(1)
+                    .map(listener -> ListenerKeys.ofEndpoint(listener.endpoint(), "port"))
+                    .forEach(key -> flags.add(new Flag(key, "off", key)));
             switch (options.load(defaults, flags)) {
                 case ConfigResult.Valid(var config, var _) -> configs.add(config);
                 case ConfigResult.Invalid invalid -> {

@@ -10,6 +10,7 @@ import io.weirlog.server.request.ClientIdentity.Principal;
 import io.weirlog.server.security.Authenticator;
 import io.weirlog.server.security.Authorizer;
 import io.weirlog.server.security.LoginRefused;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -52,7 +53,11 @@ public final class LoginSession {
     ///
     /// @param access supplies this broker's latest access metadata
     public record Dependencies(
-            Authenticator logins, AuthMode mode, Supplier<AccessImage> access, ReplicationClock clock) {}
+            Authenticator logins,
+            LoginPolicy policy,
+            AuthMode mode,
+            Supplier<AccessImage> access,
+            ReplicationClock clock) {}
 
     /// The kind of message that the client sends next.
     public sealed interface State {
@@ -113,6 +118,9 @@ public final class LoginSession {
     ///
     /// @param authorizer records the login
     public void secured(SSLSession session, Authorizer authorizer) {
+        if (!dependencies.policy().acceptsCertificates()) {
+            return;
+        }
         var proved = client.provedBy(session);
         if (dependencies.mode() == AuthMode.OFF) {
             client = dependencies.logins().recognizeIfPossible(proved);
@@ -141,7 +149,7 @@ public final class LoginSession {
             certificateRefusal.ifPresent(refused -> authorizer.refused(client, refused));
             var why = certificateRefusal
                     .map(refused -> String.valueOf(refused.getMessage()))
-                    .orElse("auth.mode is on, so clients need a security.protocol with SASL");
+                    .orElseGet(dependencies.policy()::requirement);
             throw new InvalidRequestException("it asks for " + api.name + " and has not logged in: " + why);
         }
         checkStillHolds();
@@ -208,9 +216,13 @@ public final class LoginSession {
         return needsLogin() && dependencies.clock().nanoTime() - beganNanos > LOGIN_NANOS_MAX;
     }
 
+    public List<SaslMechanism> offered() {
+        return dependencies.policy().offered(tls);
+    }
+
     public void begin(SaslMechanism mechanism, boolean bare) {
         state = new State.Exchanging(
-                mechanism.begin(dependencies.logins()),
+                mechanism.begin(dependencies.logins(), dependencies.policy()),
                 bare,
                 dependencies.access().get());
     }

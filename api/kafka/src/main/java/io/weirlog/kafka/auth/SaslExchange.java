@@ -22,6 +22,11 @@ public interface SaslExchange {
     /// @throws MalformedLoginException if the message is not valid for the mechanism
     Step answer(byte[] message) throws LoginRefused;
 
+    /// Returns whether a client that sends bare messages expects an answer to its last one.
+    default boolean answersLastMessage() {
+        return true;
+    }
+
     /// @param message the reply to the client
     /// @param proof present once the client is authenticated
     record Step(ByteString message, Optional<Proof> proof) {}

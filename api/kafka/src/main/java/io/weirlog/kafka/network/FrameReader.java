@@ -201,7 +201,7 @@ final class FrameReader {
     }
 
     private Optional<String> lengthProblem() {
-        var bytesMin = expected == Expected.BARE_MESSAGE ? 1 : FRAME_BYTES_MIN;
+        var bytesMin = expected == Expected.BARE_MESSAGE ? 0 : FRAME_BYTES_MIN;
         if (frameBytes < bytesMin || frameBytes > sizes.produceBytesMax()) {
             return Optional.of(ForeignProtocols.describe(frameBytes, sizes.bytesMax()));
         }

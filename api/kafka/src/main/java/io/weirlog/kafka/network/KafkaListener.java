@@ -10,6 +10,7 @@ import io.netty.handler.stream.ChunkedWriteHandler;
 import io.netty.util.concurrent.GlobalEventExecutor;
 import io.weirlog.common.SafeText;
 import io.weirlog.kafka.api.RequestContext;
+import io.weirlog.kafka.auth.LoginPolicy;
 import io.weirlog.kafka.auth.LoginSession;
 import io.weirlog.replication.execution.ReplicationClock;
 import io.weirlog.server.LogRateLimiter;
@@ -60,11 +61,16 @@ public final class KafkaListener implements ClientListener {
             Executor executor,
             PortMeters meters,
             LoginSession.Dependencies login) {
-        /// @param mode whether clients have to log in
-        public static Dependencies of(ServedBroker broker, HandlerRegistry apis, AuthMode mode) {
+        /// @param mode the node's mode, which the listener may override
+        public static Dependencies of(ServedBroker broker, HandlerRegistry apis, AuthMode mode) throws IOException {
+            var policy = LoginPolicy.of(broker.listenerConfig(), broker.authenticator());
             var node = broker.dependencies();
             var login = new LoginSession.Dependencies(
-                    broker.authenticator(), mode, () -> broker.topics().image().access(), node.clock());
+                    broker.authenticator(),
+                    policy,
+                    policy.mode(mode),
+                    () -> broker.topics().image().access(),
+                    node.clock());
             var meters = new PortMeters(apis, node.requests(), node.meters(), broker.listener());
             return new Dependencies(broker.listener(), apis, node.executor(), meters, login);
         }
@@ -159,7 +165,9 @@ public final class KafkaListener implements ClientListener {
             Runnable keepPlace = dependencies.login().mode() == AuthMode.ON
                     ? limits.connections().awaitLogin(client, channel)
                     : () -> {};
-            tls.accept(channel, encrypted -> begin(channel, client, encrypted, keepPlace));
+            tls.accept(
+                    channel,
+                    encrypted -> begin(channel, dependencies.login().policy().identify(client), encrypted, keepPlace));
         }
 
         private void begin(Channel channel, ClientIdentity client, boolean encrypted, Runnable keepPlace) {
@@ -177,6 +185,9 @@ public final class KafkaListener implements ClientListener {
                 config.setRecvByteBufAllocator(frames.memory(config.getRecvByteBufAllocator()));
             }
             var session = new LoginSession(dependencies.login(), encrypted, client);
+            if (client.principal() instanceof ClientIdentity.Principal.User) {
+                apis().authorizer().loggedIn(client);
+            }
             if (session.needsLogin()) {
                 session.onLogin(keepPlace);
                 frames.countLoginsIn(limits.connections().loginMemory().enter(client, () -> {

@@ -37,7 +37,10 @@ public final class SaslAuthenticateHandler
                 var client = context.client().provedToBe(proof.login().user());
                 context.connection().authorizer().loggedIn(client);
             });
-            return Reply.now(answer);
+            boolean silent = inFlight.bare()
+                    && step.proof().isPresent()
+                    && !inFlight.exchange().answersLastMessage();
+            return silent ? CompletableFuture.completedFuture(new Reply.None()) : Reply.now(answer);
         } catch (MalformedLoginException e) {
             return refused(e);
         } catch (LoginRefused e) {

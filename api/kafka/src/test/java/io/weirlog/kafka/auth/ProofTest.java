@@ -60,7 +60,8 @@ class ProofTest {
                 AuthMode.ON, Set.of(), Optional.empty(), List.of(), List.of(), Optional.empty(), false);
         var logins = new BrokerAuthenticator(config, access::get, Clock.systemUTC(), Optional.empty());
         var session = new LoginSession(
-                new LoginSession.Dependencies(logins, AuthMode.ON, access::get, ReplicationClock.SYSTEM),
+                new LoginSession.Dependencies(
+                        logins, LoginPolicy.OF_NODE, AuthMode.ON, access::get, ReplicationClock.SYSTEM),
                 false,
                 ClientIdentity.at("kafka", Optional.empty()));
         session.begin(SaslMechanism.OAUTHBEARER, false);

@@ -109,6 +109,7 @@ final class ConfigFile {
     private static boolean hasKeysBelow(String key) {
         return ConfigKeys.TOPIC_DEFAULTS_PREFIX.startsWith(key + ".")
                 || ConfigKeys.OIDC_PROVIDERS_PREFIX.startsWith(key + ".")
+                || ListenerKeys.PREFIX.startsWith(key + ".")
                 || ConfigKeys.ALL.stream().anyMatch(known -> known.name().startsWith(key + "."));
     }
 

@@ -44,7 +44,7 @@ final class ConfigTypes {
     }
 
     static ConfigType<Boolean> trueOrFalse() {
-        return new ConfigType<>("true or false", text -> switch (text) {
+        return new ConfigType<>("true or false", text -> switch (text.toLowerCase(Locale.ROOT)) {
             case "true" -> true;
             case "false" -> false;
             default -> throw new IllegalArgumentException(text);
@@ -224,7 +224,7 @@ final class ConfigTypes {
         }
     }
 
-    private static List<String> items(String text) {
+    static List<String> items(String text) {
         return Arrays.stream(text.split(",", -1))
                 .map(item -> given(item.strip()))
                 .toList();
@@ -238,7 +238,7 @@ final class ConfigTypes {
     }
 
     /// Accepts the names of the constants, in lower case.
-    private static <E extends Enum<E>> ConfigType<E> oneOf(E[] constants, String expected) {
+    static <E extends Enum<E>> ConfigType<E> oneOf(E[] constants, String expected) {
         return new ConfigType<>(
                 expected,
                 text -> Arrays.stream(constants)
@@ -300,7 +300,7 @@ final class ConfigTypes {
         return "a size from " + Units.showBytes(min) + " to " + Units.showBytes(max) + ", such as 8388608 or 8MiB";
     }
 
-    private static String matching(Pattern pattern, String text) {
+    static String matching(Pattern pattern, String text) {
         if (!pattern.matcher(text).matches()) {
             throw new IllegalArgumentException("malformed");
         }

@@ -29,6 +29,7 @@ final class EnvironmentVariables {
 
     private static final String TOPIC_DEFAULTS_PREFIX = "WEIRLOG_TOPIC_DEFAULTS_";
     private static final String LOGGER_PREFIX = "WEIRLOG_LOGGING_LEVEL_";
+    private static final String LISTENERS_PREFIX = "WEIRLOG_KAFKA_LISTENERS_";
     private static final String OIDC_PROVIDERS_PREFIX = "WEIRLOG_AUTH_OIDC_PROVIDERS_";
     private static final Map<String, String> KEYS =
             ConfigKeys.ALL.stream().collect(Collectors.toUnmodifiableMap(ConfigKey::environmentName, ConfigKey::name));
@@ -56,6 +57,7 @@ final class EnvironmentVariables {
                 settings.add(new Setting(key, value, origin));
             } else if (variable.startsWith(TOPIC_DEFAULTS_PREFIX)
                     || variable.startsWith(OIDC_PROVIDERS_PREFIX)
+                    || variable.startsWith(LISTENERS_PREFIX)
                     || variable.startsWith(LOGGER_PREFIX)) {
                 var name = variable.substring(ConfigKey.ENVIRONMENT_PREFIX.length());
                 settings.add(new Setting(name.toLowerCase(Locale.ROOT).replace('_', '.'), value, origin));
@@ -75,6 +77,11 @@ final class EnvironmentVariables {
     }
 
     private static String unknown(String variable) {
+        var name = variable.substring(ConfigKey.ENVIRONMENT_PREFIX.length());
+        var advice = KafkaKeys.advice(name.toLowerCase(Locale.ROOT).replace('_', '.'));
+        if (advice.isPresent()) {
+            return "there is no such variable, only a key of Kafka's; " + advice.get();
+        }
         var known = new TreeSet<>(KEYS.keySet());
         known.addAll(RESERVED);
         return Spelling.nearest(variable, known)

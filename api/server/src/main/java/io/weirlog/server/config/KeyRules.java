@@ -10,8 +10,8 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Finds keys by name, and validates single values. Besides [ConfigKeys#ALL] there are three families of keys: the
-/// defaults of topics, loggers, and OpenID providers.
+/// Finds keys by name, and validates single values. Besides [ConfigKeys#ALL] there are four families of keys: the
+/// defaults of topics, loggers, Kafka listeners and OpenID providers.
 public final class KeyRules {
     static final Map<String, ConfigKey<?>> DECLARED =
             ConfigKeys.ALL.stream().collect(Collectors.toUnmodifiableMap(ConfigKey::name, Function.identity()));
@@ -27,7 +27,9 @@ public final class KeyRules {
             return Optional.of(new ConfigKey<>(
                     name, ConfigTypes.logLevel(), Optional.empty(), "The level of this logger.", ConfigKey.Scope.NODE));
         }
-        return OidcSettings.providerKey(name).or(() -> Optional.ofNullable(DECLARED.get(name)));
+        return OidcSettings.providerKey(name)
+                .or(() -> ListenerKeys.find(name))
+                .or(() -> Optional.ofNullable(DECLARED.get(name)));
     }
 
     /// Returns the declared keys and the defaults of topics.
@@ -56,6 +58,7 @@ public final class KeyRules {
     /// Returns whether `SettingsService` omits the key's value, because it names users or leads to credentials.
     public static boolean isHidden(String name) {
         return name.equals(ConfigKeys.TLS_KEY.name())
+                || ListenerKeys.isHidden(name)
                 || name.equals(ConfigKeys.ARCHIVE_S3_CREDENTIALS_FILE.name())
                 || (name.startsWith("auth.") && !name.equals(ConfigKeys.AUTH_MODE.name()));
     }
@@ -84,6 +87,13 @@ public final class KeyRules {
     public static String unknown(String name) {
         if (name.startsWith(ConfigKeys.OIDC_PROVIDERS_PREFIX)) {
             return OidcSettings.unknown(name);
+        }
+        if (name.startsWith(ListenerKeys.PREFIX)) {
+            return ListenerKeys.unknown(name);
+        }
+        var advice = KafkaKeys.advice(name).filter(_ -> !TopicConfigs.keys().containsKey(name));
+        if (advice.isPresent()) {
+            return "there is no such key, except in Kafka; " + advice.get();
         }
         var meant = TopicConfigs.keys().containsKey(name)
                 ? Optional.of(ConfigKeys.TOPIC_DEFAULTS_PREFIX + name)

@@ -116,9 +116,7 @@ public final class NodeConfigLoader {
             ports.put(key, value(settings, key));
         }
         value(settings, ConfigKeys.HTTP_PORT).ifPresent(port -> ports.put(ConfigKeys.HTTP_PORT, port));
-        value(settings, ConfigKeys.KAFKA_PORT).ifPresent(port -> ports.put(ConfigKeys.KAFKA_PORT, port));
-        value(settings, ConfigKeys.KAFKA_EXTERNAL_PORT)
-                .ifPresent(port -> ports.put(ConfigKeys.KAFKA_EXTERNAL_PORT, port));
+        ports.putAll(ListenerSettings.ports(settings));
         var taken = new HashMap<Integer, ConfigKey<?>>();
         ports.forEach((key, port) -> {
             var earlier = port == 0 ? null : taken.putIfAbsent(port, key);
@@ -126,29 +124,13 @@ public final class NodeConfigLoader {
                 problems.add(problem(settings, key, port + " is " + earlier.name() + " too"));
             }
         });
-        problems.addAll(externalPortProblems(settings));
+        problems.addAll(ListenerSettings.problems(settings));
         problems.addAll(TlsSettings.problems(settings));
         problems.addAll(HttpSettings.problems(settings));
         problems.addAll(OidcSettings.problems(settings));
         problems.addAll(ArchiveSettings.problems(settings));
         problems.addAll(directoryProblems(settings));
         problems.addAll(quorumProblems(settings));
-        return problems;
-    }
-
-    private static List<ConfigProblem> externalPortProblems(Map<String, Setting> settings) {
-        var problems = new ArrayList<ConfigProblem>();
-        if (value(settings, ConfigKeys.KAFKA_EXTERNAL_PORT).isPresent()) {
-            if (value(settings, ConfigKeys.KAFKA_PORT).isEmpty()) {
-                problems.add(problem(settings, ConfigKeys.KAFKA_EXTERNAL_PORT, "needs kafka.port too"));
-            }
-            if (optional(settings, ConfigKeys.KAFKA_EXTERNAL_ADVERTISED_HOST).isEmpty()) {
-                problems.add(problem(
-                        settings,
-                        ConfigKeys.KAFKA_EXTERNAL_PORT,
-                        "needs kafka.external.advertised.host, where clients at this port reach the broker"));
-            }
-        }
         return problems;
     }
 

@@ -1,5 +1,6 @@
 package io.weirlog.server.config;
 
+import io.weirlog.metadata.core.TopicConfigs;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -51,6 +52,10 @@ public final class Units {
     public static String plainConfig(String key, String value) {
         if (PLAIN.matcher(value).matches()) {
             return value;
+        }
+        var config = TopicConfigs.keys().get(key);
+        if (config != null && config.defaultValue().matches("true|false") && value.matches("(?i)true|false")) {
+            return value.toLowerCase(Locale.ROOT);
         }
         try {
             if (key.endsWith(".ms")) {

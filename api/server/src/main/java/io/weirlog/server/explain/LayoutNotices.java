@@ -5,6 +5,7 @@ import io.weirlog.metadata.image.BrokerImage;
 import io.weirlog.metadata.image.Endpoint;
 import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.server.InternalTopics;
+import io.weirlog.server.config.AdvertisedHosts;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
@@ -36,6 +37,7 @@ public final class LayoutNotices {
             notices.add("these brokers have no rack, so the replicas of a partition can share a zone: "
                     + FindingTexts.names(brokers) + ". Set broker.rack, or rack.lookup.enabled in the chart");
         }
+        image.brokers().forEach(broker -> notices.addAll(AdvertisedHosts.warnings(broker.id(), broker.endpoints())));
         return notices;
     }
 

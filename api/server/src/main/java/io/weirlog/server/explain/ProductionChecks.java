@@ -182,6 +182,10 @@ public final class ProductionChecks {
                         "Nodes that accept plain text",
                         "Take tls.mode through allow and prefer to on: see docs/tls.md.")
                 .failFor(nodesWith(nodes, NodeReport::plaintextHttp), "Nodes with plain HTTP", "Set http.tls=true.")
+                .failFor(
+                        nodesWith(nodes, NodeReport::plaintextListener),
+                        "Nodes with a Kafka listener without TLS",
+                        "Set the listener's tls.mode=on: see docs/listeners.md.")
                 .orPass("Each node has tls.mode=on, and TLS on its HTTP port, if any.");
     }
 

@@ -6,6 +6,7 @@ import io.weirlog.metadata.core.Feature;
 import io.weirlog.metadata.image.BrokerImage;
 import io.weirlog.metadata.image.PartitionImage;
 import io.weirlog.server.ListenerNames;
+import io.weirlog.server.config.ListenerKeys;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -34,9 +35,12 @@ final class SetupCauses {
     }
 
     private static Stream<SetupFinding> missingListeners(MetadataImage image) {
-        return Stream.concat(
-                missing(image, ListenerNames.KAFKA, "kafka.port"),
-                missing(image, ListenerNames.KAFKA_EXTERNAL, "kafka.external.port"));
+        return image.brokers().stream()
+                .flatMap(broker -> broker.endpoints().keySet().stream())
+                .filter(name -> name.startsWith(ListenerNames.KAFKA))
+                .distinct()
+                .sorted()
+                .flatMap(name -> missing(image, name, ListenerKeys.ofEndpoint(name, "port")));
     }
 
     private static Stream<SetupFinding> missing(MetadataImage image, String listener, String key) {

@@ -14,4 +14,17 @@ public interface ClientPort {
     ///
     /// @param address the address to bind; port 0 selects any free port
     ClientListener open(InetSocketAddress address, ServedBroker broker) throws IOException;
+
+    /// Thrown if a listener's settings or files cannot be used.
+    final class SetupException extends IOException {
+        private static final long serialVersionUID = 1;
+
+        public SetupException(String message) {
+            super(message);
+        }
+
+        public SetupException(String subject, Exception cause) {
+            super(subject + ": " + cause.getMessage(), cause);
+        }
+    }
 }

@@ -6,6 +6,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.weirlog.replication.ReplicaManager;
 import io.weirlog.replication.execution.ReplicationClock;
 import io.weirlog.server.NodeFacts;
+import io.weirlog.server.config.ListenerConfig;
 import io.weirlog.server.config.LiveConfig;
 import io.weirlog.server.config.NodeConfig;
 import io.weirlog.server.group.LocalGroups;
@@ -27,8 +28,10 @@ import io.weirlog.server.security.Authorizer;
 import io.weirlog.server.tls.ListenerTls;
 import io.weirlog.server.tls.NodeTls;
 import io.weirlog.server.transaction.LocalTransactions;
+import io.weirlog.tls.TlsFileException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
+import javax.net.ssl.SSLException;
 
 /// The parts of a broker that a [ClientPort] may use. They stay valid until the listener has closed.
 ///
@@ -55,9 +58,20 @@ public record ServedBroker(
         return liveConfig.current();
     }
 
-    /// Applies `tls.mode` to the connections of this port.
-    public ListenerTls tls() {
-        return dependencies.tls().listener(listener);
+    public ListenerConfig listenerConfig() {
+        return ListenerConfig.of(config()).stream()
+                .filter(one -> one.endpoint().equals(listener))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    /// Opens the listener's TLS setup. Call it once.
+    public ListenerTls tls() throws ClientPort.SetupException {
+        try {
+            return dependencies.tls().listener(listenerConfig());
+        } catch (TlsFileException | SSLException e) {
+            throw new ClientPort.SetupException("TLS", e);
+        }
     }
 
     /// Returns the throttle, which decides how long a client's next request has to wait.

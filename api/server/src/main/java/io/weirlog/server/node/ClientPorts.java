@@ -8,6 +8,7 @@ import io.weirlog.metadata.image.Endpoint;
 import io.weirlog.replication.execution.ReplicationClock;
 import io.weirlog.server.NodeFacts;
 import io.weirlog.server.NodeStartException;
+import io.weirlog.server.config.AdvertisedHosts;
 import io.weirlog.server.config.LiveConfig;
 import io.weirlog.server.config.NodeConfig;
 import io.weirlog.server.grpc.ConnectionQuotaInterceptor;
@@ -20,6 +21,7 @@ import io.weirlog.server.grpc.RpcTable;
 import io.weirlog.server.grpc.UserMetricsInterceptor;
 import io.weirlog.server.grpc.auth.AccessControl;
 import io.weirlog.server.listener.ClientListener;
+import io.weirlog.server.listener.ClientPort;
 import io.weirlog.server.listener.ServedBroker;
 import io.weirlog.server.metrics.RequestMonitor;
 import io.weirlog.server.network.ClientConnections;
@@ -201,23 +203,28 @@ final class ClientPorts implements AutoCloseable {
 
     /// Binds the port. From then on its listener serves, drains and closes with the others.
     private <L extends ClientListener> L open(ClientProtocols.Port port, Binding<L> binding) throws NodeStartException {
-        var host = config.network().clientHost();
+        var host = port.address().host();
         try {
-            var opened = binding.open(new InetSocketAddress(host, port.number()));
-            listeners.opened(port.listener(), endpoint(port, opened), opened);
+            var opened = binding.open(new InetSocketAddress(host, port.address().port()));
+            var endpoint = endpoint(port, opened);
+            listeners.opened(port.listener(), endpoint, opened);
+            AdvertisedHosts.warnings(config.nodeId(), Map.of(port.listener(), endpoint))
+                    .forEach(LOG::warn);
             return opened;
+        } catch (ClientPort.SetupException e) {
+            throw new NodeStartException(port.title() + " cannot be opened: " + e.getMessage(), e);
         } catch (IOException e) {
             throw new NodeStartException(
-                    "cannot listen on " + host + ":" + port.number() + ": is the port in use? Give another with "
-                            + port.setting() + " (" + e.getMessage() + ")",
+                    "cannot listen on " + host + ":" + port.address().port()
+                            + ": is the port in use? Give another with " + port.setting() + " (" + e.getMessage() + ")",
                     e);
         }
     }
 
     private Endpoint endpoint(ClientProtocols.Port port, ClientListener listener) {
         return new Endpoint(
-                port.advertisedHost().orElseGet(() -> Node.advertisedHost(config)),
-                port.advertisedPort().orElseGet(listener::port));
+                port.address().advertisedHost().orElseGet(() -> Node.advertisedHost(config)),
+                port.address().advertisedPort().orElseGet(listener::port));
     }
 
     void serve() {

@@ -2,6 +2,8 @@ package io.weirlog.server.node;
 
 import io.weirlog.server.ListenerNames;
 import io.weirlog.server.NodeStartException;
+import io.weirlog.server.config.ListenerConfig;
+import io.weirlog.server.config.ListenerKeys;
 import io.weirlog.server.config.NodeConfig;
 import io.weirlog.server.config.Role;
 import io.weirlog.server.listener.ClientPort;
@@ -17,17 +19,8 @@ final class ClientProtocols {
     ///
     /// @param listener the name of its endpoint in the broker's registration
     /// @param title the port's name in log messages
-    /// @param number the port number, or 0 for any free port
-    /// @param setting where the number is configured, for messages
-    /// @param advertisedHost the host advertised to clients; if empty, the node's advertised host
-    /// @param advertisedPort the port advertised to clients; if empty, the bound port
-    record Port(
-            String listener,
-            String title,
-            int number,
-            String setting,
-            Optional<String> advertisedHost,
-            OptionalInt advertisedPort) {}
+    /// @param setting where the port's number is configured, for messages
+    record Port(String listener, String title, String setting, ListenerConfig.Address address) {}
 
     /// A configured protocol, and the module that speaks it.
     ///
@@ -45,10 +38,12 @@ final class ClientProtocols {
         return new Port(
                 ListenerNames.CLIENT,
                 "the port for gRPC clients",
-                config.network().clientPort(),
                 "--port or client.port",
-                Optional.empty(),
-                OptionalInt.empty());
+                new ListenerConfig.Address(
+                        config.network().clientHost(),
+                        config.network().clientPort(),
+                        Optional.empty(),
+                        OptionalInt.empty()));
     }
 
     /// The protocols besides gRPC that the node serves, in the order in which they open.
@@ -60,7 +55,7 @@ final class ClientProtocols {
             return List.of();
         }
         var protocols = new ArrayList<Protocol>();
-        for (var row : rows(config.network())) {
+        for (var row : rows(config)) {
             var module = modules.stream()
                     .filter(one -> one.name().equals(row.name()))
                     .findFirst()
@@ -70,30 +65,21 @@ final class ClientProtocols {
         return List.copyOf(protocols);
     }
 
-    private static List<Row> rows(NodeConfig.Network network) {
-        var rows = new ArrayList<Row>();
-        network.kafka().ifPresent(settings -> rows.add(kafka(settings)));
-        return rows;
+    private static List<Row> rows(NodeConfig config) {
+        var kafka =
+                ListenerConfig.of(config).stream().map(ClientProtocols::kafka).toList();
+        return kafka.isEmpty() ? List.of() : List.of(new Row(ListenerNames.KAFKA, "Kafka", kafka));
     }
 
-    private static Row kafka(NodeConfig.KafkaPort settings) {
-        var ports = new ArrayList<Port>();
-        ports.add(new Port(
-                ListenerNames.KAFKA,
-                "the port for Kafka's clients",
-                settings.port(),
-                "kafka.port or --kafka",
-                settings.advertisedHost(),
-                settings.advertisedPort()));
-        settings.external()
-                .ifPresent(external -> ports.add(new Port(
-                        ListenerNames.KAFKA_EXTERNAL,
-                        "the external port for Kafka's clients",
-                        external.port(),
-                        "kafka.external.port",
-                        Optional.of(external.advertisedHost()),
-                        external.advertisedPort())));
-        return new Row(ListenerNames.KAFKA, "Kafka", List.copyOf(ports));
+    private static Port kafka(ListenerConfig listener) {
+        var name = listener.endpoint();
+        var title = switch (name) {
+            case ListenerNames.KAFKA -> "the port for Kafka's clients";
+            case ListenerNames.KAFKA_EXTERNAL -> "the external port for Kafka's clients";
+            default -> "the listener " + name;
+        };
+        var flag = name.equals(ListenerNames.KAFKA) ? " or --kafka" : "";
+        return new Port(name, title, ListenerKeys.ofEndpoint(name, "port") + flag, listener.address());
     }
 
     private static NodeStartException missing(Row row) {

@@ -6,7 +6,9 @@ import io.weirlog.common.BrokerId;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.image.Endpoint;
 import io.weirlog.server.BuildInfo;
+import io.weirlog.server.ListenerNames;
 import io.weirlog.server.NodeStartException;
+import io.weirlog.server.config.AdvertisedHosts;
 import io.weirlog.server.config.HttpConfig;
 import io.weirlog.server.config.LiveConfig;
 import io.weirlog.server.config.NodeConfig;
@@ -132,6 +134,10 @@ public final class Node implements AutoCloseable {
                 serveHttp(broker.get());
                 broker.get().start(new Endpoint(internalName(), internal.port()));
             }
+            AdvertisedHosts.warnings(
+                            config.nodeId(),
+                            Map.of(ListenerNames.INTERNAL, new Endpoint(internalName(), internal.port())))
+                    .forEach(LOG::warn);
             OpenPorts.notices(config).forEach(notice -> LOG.info("{}", notice));
             if (tls.mode().isTransitional()) {
                 LOG.warn(
@@ -283,16 +289,16 @@ public final class Node implements AutoCloseable {
 
     /// Returns the address at which a node reaches itself: the bound host, or loopback if that is a wildcard.
     private static String reachable(String boundHost) {
-        return isWildcard(boundHost) ? InetAddress.getLoopbackAddress().getHostAddress() : boundHost;
+        return AdvertisedHosts.isWildcard(boundHost)
+                ? InetAddress.getLoopbackAddress().getHostAddress()
+                : boundHost;
     }
 
     static String advertisedHost(NodeConfig config) {
         var bound = config.network().clientHost();
-        return config.network().advertisedHost().orElseGet(() -> isWildcard(bound) ? localHostName() : bound);
-    }
-
-    private static boolean isWildcard(String host) {
-        return host.equals("0.0.0.0") || host.equals("::");
+        return config.network()
+                .advertisedHost()
+                .orElseGet(() -> AdvertisedHosts.isWildcard(bound) ? localHostName() : bound);
     }
 
     private static String localHostName() {

@@ -14,6 +14,9 @@ public enum LoginMethod {
     /// The client authenticated by a token of an OpenID provider.
     OPENID,
     CERTIFICATE,
+    KERBEROS,
+    /// The client did not log in, and acts as its listener's user.
+    LISTENER,
     /// The client authenticated at another broker, which has also authorized the request.
     FORWARDED
 }

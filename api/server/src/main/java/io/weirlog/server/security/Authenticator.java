@@ -59,6 +59,9 @@ public interface Authenticator {
     /// @param bearer a token that Weirlog gave out, or a JWT of the configured issuer
     Login token(String bearer) throws LoginRefused;
 
+    /// Validates the name of a user whom Weirlog has not authenticated by its own passwords or tokens.
+    default void checkName(String user) throws LoginRefused {}
+
     /// Maps the client's certificate to a user by `auth.certificate.rules`. Returns other clients unchanged.
     ///
     /// @throws LoginRefused if no rule fits the certificate

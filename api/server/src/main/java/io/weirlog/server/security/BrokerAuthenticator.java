@@ -135,11 +135,13 @@ public final class BrokerAuthenticator implements Authenticator {
                 .orElseThrow(BrokerAuthenticator::unknownToken);
     }
 
-    /// Refuses an OpenID or certificate login as `admin`, which would share the admin's producer ids and tokens.
-    private void checkName(String user) throws LoginRefused {
+    /// Refuses an external login as `admin`, which would share the admin's producer ids and tokens.
+    @Override
+    public void checkName(String user) throws LoginRefused {
         if (adminToken.isPresent() && user.equals(ADMIN) && !config.superUsers().contains(ADMIN)) {
-            throw new LoginRefused("with auth.admin.token.file, no certificate or OpenID token stands for '" + ADMIN
-                    + "': give the user another name, or put it into auth.super.users");
+            throw new LoginRefused(
+                    "with auth.admin.token.file, no certificate, principal, listener or OpenID token stands for '"
+                            + ADMIN + "': give the user another name, or put it into auth.super.users");
         }
     }
 

@@ -1,6 +1,7 @@
 package io.weirlog.server.security;
 
 import io.weirlog.server.config.AuthMode;
+import io.weirlog.server.config.ListenerConfig;
 import io.weirlog.server.config.NodeConfig;
 import io.weirlog.server.config.TlsMode;
 import java.net.InetAddress;
@@ -26,6 +27,16 @@ public final class OpenPorts {
             notices.add("any client that reaches the ports for nodes at "
                     + config.cluster().internalHost()
                     + " needs no rights, as tls.mode is " + network.tlsMode().value() + ": let only nodes reach them");
+        }
+        for (var listener : ListenerConfig.of(config)) {
+            var host = listener.address().host();
+            var clients = "any client that reaches the listener " + listener.endpoint() + " at " + host;
+            if (listener.logins() instanceof ListenerConfig.Logins.AsUser(var user)) {
+                notices.add(clients + " acts as the user '" + user + "' without a login");
+            }
+            if (network.auth().mode() != AuthMode.ON && !host.equals(network.clientHost()) && isReachable(host)) {
+                notices.add(clients + " needs no rights: auth.mode is not on");
+            }
         }
         return notices;
     }

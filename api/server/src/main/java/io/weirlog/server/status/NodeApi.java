@@ -45,6 +45,7 @@ public final class NodeApi {
                 .setAuthMode(network.auth().mode().name().toLowerCase(Locale.ROOT))
                 .setPlaintextHttp(
                         network.httpPort().isPresent() && !network.http().tls())
+                .setPlaintextListener(tls.hasPlaintextListener())
                 .putAllPlaintextConnections(tls.plaintextConnections())
                 .build();
     }

@@ -11,19 +11,21 @@ import java.util.Optional;
 /// @param consoleUrl empty without a console
 /// @param authMode the value of `auth.mode`; empty for versions before 0.4.0
 /// @param plaintextHttp whether `http.port` is open without `http.tls`
+/// @param plaintextListener whether a Kafka listener switches off the TLS of its node
 public record NodeReport(
         String version,
         Optional<TlsMode> tlsMode,
         Map<String, Integer> plaintextConnections,
         String consoleUrl,
         String authMode,
-        boolean plaintextHttp) {
+        boolean plaintextHttp,
+        boolean plaintextListener) {
     public NodeReport {
         plaintextConnections = Map.copyOf(plaintextConnections);
     }
 
     /// Returns the report of a node that names only its version.
     public static NodeReport ofVersion(String version) {
-        return new NodeReport(version, Optional.empty(), Map.of(), "", "", false);
+        return new NodeReport(version, Optional.empty(), Map.of(), "", "", false, false);
     }
 }

@@ -120,6 +120,7 @@ public final class NodeReports {
                 answer.getPlaintextConnectionsMap(),
                 answer.getConsoleUrl(),
                 answer.getAuthMode(),
-                answer.getPlaintextHttp());
+                answer.getPlaintextHttp(),
+                answer.getPlaintextListener());
     }
 }

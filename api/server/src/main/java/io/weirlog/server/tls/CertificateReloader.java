@@ -22,9 +22,12 @@ import org.slf4j.LoggerFactory;
 /// Polls the certificate files, loads new certificates, and reports when they expire. It compares contents, not
 /// modification times, because Kubernetes replaces a secret by changing a symbolic link.
 final class CertificateReloader implements AutoCloseable {
+    static final String NODE = "node";
+
     private static final Logger LOG = LoggerFactory.getLogger(CertificateReloader.class);
     private static final Duration RENEWAL_DUE = Duration.ofDays(7);
 
+    private final String title;
     private final TlsKeys keys;
     private final InstantSource clock;
     private final MeterRegistry meters;
@@ -42,14 +45,16 @@ final class CertificateReloader implements AutoCloseable {
         EXPIRED
     }
 
-    CertificateReloader(TlsKeys keys, Duration interval, InstantSource clock, MeterRegistry meters) {
+    /// @param owner [#NODE], or a listener's name
+    CertificateReloader(String owner, TlsKeys keys, Duration interval, InstantSource clock, MeterRegistry meters) {
+        this.title = owner.equals(NODE) ? "the node's TLS certificate" : "the TLS certificate of " + owner;
         this.keys = keys;
         this.clock = clock;
         this.meters = meters;
         this.changed = reloads("ok");
         this.failed = reloads("failed");
-        expiry("node", () -> keys.current().own().stream().map(mine -> mine.certificate()));
-        expiry("authority", () -> keys.current().authorities().stream());
+        expiry(owner, () -> keys.current().own().stream().map(mine -> mine.certificate()));
+        expiry(owner.equals(NODE) ? "authority" : owner + "-authority", () -> keys.current().authorities().stream());
         logged = logLifetime();
         var _ = Scheduler.every(interval, timer, "tls-reload", this::look);
     }
@@ -114,13 +119,13 @@ final class CertificateReloader implements AutoCloseable {
     private Lifetime logLifetime() {
         var lifetime = lifetime();
         switch (lifetime) {
-            case VALID -> LOG.info("the node's TLS certificate expires at {}", end());
-            case RENEWAL_DUE ->
-                LOG.warn("the node's TLS certificate expires at {}: replace the file; no restart is needed", end());
+            case VALID -> LOG.info("{} expires at {}", title, end());
+            case RENEWAL_DUE -> LOG.warn("{} expires at {}: replace the file; no restart is needed", title, end());
             case EXPIRED ->
                 LOG.error(
-                        "the node's TLS certificate expired at {}, so clients and nodes refuse new connections:"
+                        "{} expired at {}, so clients and nodes refuse new connections:"
                                 + " replace the file; no restart is needed",
+                        title,
                         end());
         }
         return lifetime;

@@ -18,6 +18,7 @@ import io.weirlog.metadata.image.Endpoint;
 import io.weirlog.server.ListenerNames;
 import io.weirlog.server.MeterSet;
 import io.weirlog.server.NodeStartException;
+import io.weirlog.server.config.ListenerConfig;
 import io.weirlog.server.config.NodeConfig;
 import io.weirlog.server.config.TlsMode;
 import io.weirlog.server.network.ClientConnections;
@@ -26,8 +27,10 @@ import io.weirlog.tls.TlsContext;
 import io.weirlog.tls.TlsFileException;
 import io.weirlog.tls.TlsKeys;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.X509ExtendedTrustManager;
 import org.slf4j.Logger;
@@ -48,6 +51,9 @@ public final class NodeTls implements AutoCloseable {
     private final TlsMode mode;
     private final PlaintextConnections plaintext;
     private final MeterSet meters;
+    private final MeterRegistry registry;
+    private final List<CertificateReloader> listenerWatches = new CopyOnWriteArrayList<>();
+    private volatile boolean plaintextListener;
 
     /// @param clients the TLS context for gRPC, which negotiates HTTP/2 in the handshake
     /// @param otherClients the context for other protocols
@@ -69,6 +75,7 @@ public final class NodeTls implements AutoCloseable {
     private NodeTls(RefusedConnections refusals, Optional<Active> active, MeterRegistry registry) {
         this.refusals = refusals;
         this.active = active;
+        this.registry = registry;
         this.mode = active.map(tls -> tls.config().mode()).orElse(TlsMode.OFF);
         this.plaintext = new PlaintextConnections(mode, registry);
         this.meters = new MeterSet(registry);
@@ -102,7 +109,8 @@ public final class NodeTls implements AutoCloseable {
             var raw = negotiating(keys, client(tls, keys, refusals), RawStreams.PROTOCOL);
             LOG.info("TLS uses {} for clients and {} for replication", engine(clients), engine(raw));
             raw.jdkSetting().ifPresent(setting -> LOG.info("TLS does not use BoringSSL, because {}", setting));
-            var watch = new CertificateReloader(keys, tls.reloadInterval(), InstantSource.system(), meters);
+            var watch = new CertificateReloader(
+                    CertificateReloader.NODE, keys, tls.reloadInterval(), InstantSource.system(), meters);
             return new NodeTls(
                     refusals,
                     Optional.of(new Active(tls, keys, own, clients, others, incoming, outgoing, raw, watch)),
@@ -202,10 +210,20 @@ public final class NodeTls implements AutoCloseable {
     }
 
     /// Returns the TLS setup of a client port with a protocol other than gRPC.
-    ///
-    /// @param listener its name in the log and in metrics
-    public ListenerTls listener(String listener) {
-        return new ListenerTls(active.map(Active::otherClients), policy(listener));
+    public ListenerTls listener(ListenerConfig listener) throws TlsFileException, SSLException {
+        var policy = new PortPolicy(listener.endpoint(), listener.tlsMode(), plaintext, refusals);
+        if (active.isPresent() && listener.tlsMode() == TlsMode.OFF) {
+            plaintextListener = true;
+        }
+        if (listener.ownTls().isEmpty()) {
+            return new ListenerTls(
+                    active.filter(_ -> listener.tlsMode() != TlsMode.OFF).map(Active::otherClients), policy);
+        }
+        var tls = listener.ownTls().get();
+        var keys = TlsKeys.open(tls.files());
+        listenerWatches.add(new CertificateReloader(
+                listener.endpoint(), keys, tls.reloadInterval(), InstantSource.system(), registry));
+        return new ListenerTls(Optional.of(withoutNegotiation(tls, keys, clientAuth(tls.clientAuth()))), policy);
     }
 
     /// Returns the server credentials of the internal port.
@@ -218,6 +236,11 @@ public final class NodeTls implements AutoCloseable {
                 PortNegotiator.Gate.OPEN,
                 limiter,
                 Optional.of(streams));
+    }
+
+    /// Returns whether a listener switches off the node's TLS.
+    public boolean hasPlaintextListener() {
+        return plaintextListener;
     }
 
     public TlsMode mode() {
@@ -291,6 +314,7 @@ public final class NodeTls implements AutoCloseable {
     public void close() {
         meters.close();
         plaintext.close();
+        listenerWatches.forEach(CertificateReloader::close);
         active.ifPresent(tls -> tls.watch().close());
     }
 }

@@ -44,7 +44,7 @@ class ProductionChecksTest {
 
     private final TopicArchiveStatus.Builder archive =
             TopicArchiveStatus.newBuilder().setTopic("orders").setVerifiedPartitions(1);
-    private NodeReport node = new NodeReport("0.4.0", Optional.of(TlsMode.ON), Map.of(), "", "on", false);
+    private NodeReport node = new NodeReport("0.4.0", Optional.of(TlsMode.ON), Map.of(), "", "on", false, false);
     private List<String> racks = List.of("a", "b", "c");
     private List<Integer> voters = List.of(1, 2, 3);
     private List<Integer> offsetsReplicas = List.of(1, 2, 3);
@@ -58,19 +58,25 @@ class ProductionChecksTest {
 
     @Test
     void olderNodesAreUnknown() {
-        node = new NodeReport("0.3.0", Optional.of(TlsMode.ON), Map.of(), "", "", false);
+        node = new NodeReport("0.3.0", Optional.of(TlsMode.ON), Map.of(), "", "", false, false);
         assertEquals(Map.of(UNKNOWN, "logins tls heap open-files backup"), unmet());
     }
 
     @Test
     void transitionalModesFail() {
-        node = new NodeReport("0.4.0", Optional.of(TlsMode.PREFER), Map.of(), "", "observe", false);
+        node = new NodeReport("0.4.0", Optional.of(TlsMode.PREFER), Map.of(), "", "observe", false, false);
         assertEquals(Map.of(FAIL, "logins tls"), unmet());
     }
 
     @Test
+    void aListenerWithoutTlsFails() {
+        node = new NodeReport("0.4.0", Optional.of(TlsMode.ON), Map.of(), "", "on", false, true);
+        assertEquals(Map.of(FAIL, "tls"), unmet());
+    }
+
+    @Test
     void plainHttpFails() {
-        node = new NodeReport("0.4.0", Optional.of(TlsMode.ON), Map.of(), "", "on", true);
+        node = new NodeReport("0.4.0", Optional.of(TlsMode.ON), Map.of(), "", "on", true, false);
         assertEquals(Map.of(FAIL, "tls"), unmet());
     }
 

@@ -40,6 +40,7 @@ class CertificateReloaderTest {
         var now = new AtomicReference<>(Instant.now().minus(Duration.ofDays(30)));
         var readings = new AtomicInteger();
         try (var _ = new CertificateReloader(
+                CertificateReloader.NODE,
                 keys,
                 Duration.ofMillis(1),
                 () -> {

@@ -157,7 +157,7 @@ final class SelfServiceCalls {
                         Status.Code.UNAUTHENTICATED,
                         ErrorReason.ERROR_REASON_LOGIN_EXPIRED,
                         "this needs a login by password within the last minute: log in again"));
-            case TOKEN, ADMIN_TOKEN, OPENID, CERTIFICATE, FORWARDED -> throw needsPassword();
+            case TOKEN, ADMIN_TOKEN, OPENID, CERTIFICATE, KERBEROS, LISTENER, FORWARDED -> throw needsPassword();
         };
     }
 
@@ -170,7 +170,7 @@ final class SelfServiceCalls {
         var user = caller();
         var isExternal = switch (user.method()) {
             case PASSWORD, SESSION, TOKEN, ADMIN_TOKEN -> false;
-            case OPENID, CERTIFICATE, FORWARDED -> true;
+            case OPENID, CERTIFICATE, KERBEROS, LISTENER, FORWARDED -> true;
         };
         if (isExternal && metadata.image().access().user(user.name()).isPresent()) {
             throw notAllowed("the tokens of a user with a password need a login by that password or by one of them");

@@ -7,12 +7,12 @@ import {Live, nothing} from '../js/live.js';
 import {contains, finder, page, pager, table} from '../js/table.js';
 
 const PAGE = 100;
-const PROTOCOLS = {client: 'gRPC', kafka: 'Kafka', 'kafka-external': 'Kafka'};
+const PROTOCOLS = {client: 'gRPC', kafka: 'Kafka'};
 
 const columns = [
   {title: 'Client', cell: one => one.client_id || span({class: 'faint'}, 'without a name')},
   {title: 'Host', cell: one => one.host},
-  {title: 'Protocol', cell: one => (PROTOCOLS[one.listener] ?? one.listener) + (one.plaintext ? ', plain text' : '')},
+  {title: 'Protocol', cell: one => (PROTOCOLS[one.listener.split('-')[0]] ?? one.listener) + (one.plaintext ? ', plain text' : '')},
   {title: 'User', cell: one => one.principal || span({class: 'faint'}, 'not known'), wide: true},
   {title: 'Broker', cell: one => one.broker_id ?? 0, number: true},
   {title: 'Connections', cell: one => count(one.connections), number: true, wide: true},

@@ -1,0 +1,70 @@
+package io.weirlog.server.config;
+
+import java.io.IOException;
+import java.io.StringReader;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Properties;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// The keys of a Kafka broker's `server.properties`. It remembers which of them were used.
+final class ServerProperties {
+    private static final Pattern EDGES = Pattern.compile("^[\\h\\x{FEFF}\\x{200B}]+|(?<!\\h)\\h+$");
+
+    private final Map<String, String> values = new HashMap<>();
+    private final Set<String> unused = new TreeSet<>();
+
+    ServerProperties(byte[] file) throws IOException {
+        var properties = new Properties();
+        // Editors add byte order marks, and copied text brings no-break spaces.
+        var lines = decode(file).lines().map(ServerProperties::trim);
+        properties.load(new StringReader(lines.collect(Collectors.joining("\n"))));
+        properties.stringPropertyNames().forEach(name -> values.put(trim(name), trim(properties.getProperty(name))));
+        unused.addAll(values.keySet());
+    }
+
+    private static String trim(String text) {
+        return EDGES.matcher(text).replaceAll("");
+    }
+
+    private static String decode(byte[] file) {
+        int mark = file.length < Character.BYTES ? 0 : ByteBuffer.wrap(file).getChar();
+        if (mark == 0xFEFF || mark == 0xFFFE) {
+            return new String(file, StandardCharsets.UTF_16);
+        }
+        try {
+            return StandardCharsets.UTF_8
+                    .newDecoder()
+                    .decode(ByteBuffer.wrap(file))
+                    .toString();
+        } catch (CharacterCodingException _) {
+            return new String(file, StandardCharsets.ISO_8859_1);
+        }
+    }
+
+    Optional<String> use(String name) {
+        unused.remove(name);
+        return Optional.ofNullable(values.get(name)).filter(value -> !value.isEmpty());
+    }
+
+    List<String> useList(String name) {
+        return use(name).stream()
+                .flatMap(value -> Stream.of(value.split(",", -1)))
+                .map(ServerProperties::trim)
+                .filter(item -> !item.isEmpty())
+                .toList();
+    }
+
+    List<String> unused() {
+        return List.copyOf(unused);
+    }
+}
