@@ -107,7 +107,8 @@ export class Consumer implements AsyncIterable<ConsumedRecord> {
 
   /**
    * Commits all records that were returned, including the current one, unless the consumer is closing. If some have
-   * lost their partition meanwhile, it commits the others and throws `PARTITION_NOT_OWNED`, once.
+   * lost their partition meanwhile, it commits the others and throws `PARTITION_NOT_OWNED`, once. With `autoCommit`, or
+   * after an orderly rebalance, it only warns.
    */
   async commit(): Promise<void> {
     const { membership } = this.#subscription;

@@ -5,10 +5,24 @@ import type { Settings } from './consumer-options';
 import type { Assigned, ConsumeResponse } from './contract';
 import { failure, type WeirlogError } from './errors';
 import { keyOf, Reading } from './reading';
-import { toStart } from './records';
+import { type TopicPartition, toStart } from './records';
 import type { Routes } from './routes';
 import { within } from './waiting';
 import { fromMillis, toMillis } from './wire';
+
+/** Returned records whose partition went away before they were committed. */
+interface Dropped {
+  place: TopicPartition;
+  end: number;
+  /** The program had the chance to commit in `onRevoked`. */
+  orderly: boolean;
+}
+
+function notOwned(dropped: Dropped[]): WeirlogError {
+  const names = dropped.map(({ place }) => keyOf(place)).join(', ');
+  const message = `this member lost ${names} before their records were committed: keep reading, the group gets them again`;
+  return failure('PARTITION_NOT_OWNED', message, { metadata: { partitions: names } });
+}
 
 /**
  * A consumer's part in its group: assignments, the program's listeners, and commits. A new stream continues as the same
@@ -27,8 +41,8 @@ export class Membership {
   readonly #numbered = new Map<number, Reading>();
   /** The partitions that `onAssigned` got, and no other listener since. */
   readonly #announced = new Set<Reading>();
-  /** The partitions that went away with returned records uncommitted, until the program has heard of it. */
-  readonly #dropped = new Set<string>();
+  /** The dropped records by partition, until the program has heard of them. */
+  readonly #dropped = new Map<string, Dropped>();
   #listenersRunning = 0;
   #leaving = false;
 
@@ -92,7 +106,7 @@ export class Membership {
 
   /** Gives up partitions whose offsets can no longer be committed. */
   async lose(readings = this.assignment.readings): Promise<void> {
-    this.#drop(readings, false);
+    this.#drop(readings, { orderly: false, moved: false });
     await this.reportLost(readings);
   }
 
@@ -100,11 +114,14 @@ export class Membership {
     await this.#call('onLost', readings.filter((reading) => this.#announced.delete(reading)));
   }
 
-  /** Commits the processed records. Throws once if others were returned whose partitions are gone. */
+  /** Commits the processed records. Reports once if others were dropped, and have not been read again. */
   async commit(): Promise<void> {
-    const loss = this.#takeLoss();
+    const missed = this.#takeDropped().filter(({ place, end }) => (this.assignment.get(place)?.processed ?? 0) < end);
     await this.#commits?.send(this.assignment.readings, this.cluster.timeoutMs);
-    if (loss) throw loss;
+    if (missed.length === 0) return;
+    // Rebalances and restarts are routine, and a program with automatic commits expects repetitions.
+    if (!this.settings.autoCommit && missed.some(({ orderly }) => !orderly)) throw notOwned(missed);
+    this.cluster.warn(`a commit of group ${this.settings.group} left records out`, notOwned(missed));
   }
 
   async autoCommit(): Promise<void> {
@@ -117,10 +134,10 @@ export class Membership {
 
   /** Returns the offsets for a transaction. It must fail after a loss, because the lost records come again. */
   offsets() {
-    const loss = this.#takeLoss();
-    if (loss) {
+    const dropped = this.#takeDropped();
+    if (dropped.length > 0) {
       this.rewind();
-      throw loss;
+      throw notOwned(dropped);
     }
     const readings = this.assignment.readings.filter(({ position }) => position !== undefined);
     for (const reading of readings) reading.committed = undefined;
@@ -173,12 +190,13 @@ export class Membership {
   async #release(readings: Reading[], moved: boolean): Promise<void> {
     await this.#call('onRevoked', readings.filter((reading) => this.#announced.delete(reading)));
     await this.autoCommit();
-    this.#drop(readings, moved);
+    this.#drop(readings, { orderly: true, moved });
   }
 
-  #drop(readings: Reading[], moved: boolean): void {
+  #drop(readings: Reading[], { orderly, moved }: { orderly: boolean; moved: boolean }): void {
     for (const reading of readings) {
-      if (reading.uncommittedEnd !== undefined) this.#dropped.add(keyOf(reading.place));
+      const { place, uncommittedEnd: end } = reading;
+      if (end !== undefined) this.#dropped.set(keyOf(place), { place, end, orderly });
       this.#numbered.delete(reading.assignment);
       this.assignment.delete(reading, moved);
       this.#routes?.remove(reading);
@@ -186,13 +204,11 @@ export class Membership {
   }
 
   /** The caller commits or throws, so the program learns the fate of all records that were returned so far. */
-  #takeLoss(): WeirlogError | undefined {
+  #takeDropped(): Dropped[] {
     for (const reading of this.assignment.readings) reading.uncommittedEnd = undefined;
-    const names = [...this.#dropped].join(', ');
+    const dropped = [...this.#dropped.values()];
     this.#dropped.clear();
-    if (!names) return undefined;
-    const message = `this member lost ${names} before their records were committed: keep reading, the group gets them again`;
-    return failure('PARTITION_NOT_OWNED', message, { metadata: { partitions: names } });
+    return dropped;
   }
 
   async #call(listener: 'onAssigned' | 'onRevoked' | 'onLost', readings: Reading[]): Promise<void> {

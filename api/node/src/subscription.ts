@@ -27,6 +27,8 @@ export class Subscription {
   #opening?: Promise<void>;
   #openingError?: WeirlogError;
   #losses = 0;
+  /** The reason why the end is out of reach, until an unfinished partition moves or the program has heard of it. */
+  #stall?: WeirlogError;
 
   constructor(private readonly cluster: Cluster, readonly settings: Settings) {
     if (settings.group) {
@@ -35,6 +37,7 @@ export class Subscription {
     }
     this.#repeat(cluster.metadataMaxAgeMs, () => this.#refresh());
     this.#repeat(LAG_INTERVAL_MS, () => this.#measureLag());
+    if (settings.untilEnd) this.#repeat(Math.min(LAG_INTERVAL_MS, cluster.timeoutMs), () => this.#detectStall());
     this.#reopen(0);
   }
 
@@ -64,7 +67,11 @@ export class Subscription {
       if (this.membership?.hasChanges) return this.membership.step(routes);
       if (this.#unverified().length > 0) return this.#verifyEnds();
       const arrival = routes.next();
-      return arrival ? this.#handle(routes, arrival) : false;
+      if (arrival) return this.#handle(routes, arrival);
+      const stall = this.#stall;
+      this.#stall = undefined;
+      if (stall) throw stall;
+      return false;
     }
     const error = this.#openingError;
     this.#openingError = undefined;
@@ -131,6 +138,7 @@ export class Subscription {
     const [call, answer] =
       await cluster.retry((broker, limits) => broker.open('ConsumerService/Consume', { initial }, limits), { signal });
     const routes = (this.#routes = new Routes(cluster, settings, call, answer.initial?.brokerId, this.changed));
+    this.#stall = undefined;
     membership?.joined(routes, answer.initial?.memberId ?? '');
     for (const reading of assignment.readings) routes.add(reading);
     call.listen((message) => {
@@ -177,6 +185,22 @@ export class Subscription {
     }
   }
 
+  /** A stream waits for a leader without a deadline, so a lookup of the unfinished partitions provides one. */
+  async #detectStall(): Promise<void> {
+    const unfinished = () => this.assignment.readings.filter(({ paused, reachedEnd }) => !paused && !reachedEnd);
+    const before = unfinished().map((reading) => ({ reading, position: reading.position }));
+    try {
+      if (before.length > 0) await this.#locate(before.map(({ reading }) => reading.place), 'latest');
+      this.#stall = undefined;
+    } catch (thrown) {
+      const error = asFailure(thrown);
+      const waiting = new Set(unfinished());
+      const stuck = before.every(({ reading, position }) => waiting.has(reading) && reading.position === position);
+      this.#stall = stuck && isTransient(error) ? error : undefined;
+      this.changed.notify();
+    }
+  }
+
   /** Returns the partitions that may have ended only at a follower, once all have ended. */
   #unverified(): Reading[] {
     if (!this.settings.rack || !this.settings.untilEnd || !this.assignment.reachedEnd) return [];
@@ -205,6 +229,7 @@ export class Subscription {
 
   async #handle(routes: Routes, { reading, message }: Arrival): Promise<void> {
     if (message?.problem) return this.#recover(routes, reading, fromProblem(message.problem.problem));
+    if (!reading.reachedEnd) this.#stall = undefined;
     try {
       if (message?.batch) reading.load(message.batch);
     } catch (cause) {

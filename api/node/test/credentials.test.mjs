@@ -24,6 +24,11 @@ test('a token function that keeps failing gives an AccessError with its cause', 
   await assert.rejects(writeOne(client), { name: 'AccessError', outcome: 'NOT_APPENDED', message: /the issuer is down/ });
 });
 
+test('a token function that hangs ends a call at its deadline', async (t) => {
+  const client = connect(t, (await FakeBroker.start(t)).address, { token: () => new Promise(() => {}), timeoutMs: 200 });
+  await assert.rejects(writeOne(client), { reason: 'TIMED_OUT', outcome: 'NOT_APPENDED' });
+});
+
 brokerTest('a worker outlasts a failing token function', {}, async ({ t, client, topic, fill }) => {
   await client.queues.create(topic, { deadTopic: '' });
   await fill(numbers(2));

@@ -78,6 +78,13 @@ for (const group of [undefined, 'g']) {
     }, ({ reason }) => ['UNREACHABLE', 'TIMED_OUT'].includes(reason));
   });
 
+  scripted(`${who} stops waiting for the end of a partition without a leader`, async ({ cluster, open }) => {
+    cluster.change({ leader: undefined, log: [0] });
+    const consumer = open({ group, untilEnd: true }, { timeoutMs: 500 });
+    await assert.rejects(consumer.poll({ waitMs: 10_000 }), ({ reason }) => ['NO_LEADER', 'TIMED_OUT'].includes(reason));
+    assert.equal(consumer.reachedEnd, false);
+  });
+
   scripted(`${who} outlasts a failure of the token function`, async ({ cluster, open }) => {
     let failures = 0;
     const consumer = open({ group }, { token: () => (failures-- > 0 ? Promise.reject(new Error('no token yet')) : 'token') });
@@ -127,11 +134,15 @@ scripted('a member reads elsewhere only while it has a lease and the partition',
 const LOSSES = {
   'a broken stream': (cluster) => cluster.disconnect(),
   'a silent coordinator': (cluster) => cluster.tellMember({ revoking: { assignments: [1] } }),
+};
+const RELEASES = {
+  'a stop of the broker': (cluster) => cluster.tellMember({ draining: {} }),
   'a rebalance': (cluster) => cluster.tellMember({ revoking: { assignments: [1], deadline: { seconds: 60 } } }),
 };
-for (const [cause, lose] of Object.entries(LOSSES)) {
+for (const [cause, lose] of Object.entries({ ...LOSSES, ...RELEASES })) {
   for (const committed of [false, true]) {
-    scripted(`commit reports uncommitted records once after ${cause}, committed: ${committed}`, async ({ cluster, open }) => {
+    scripted(`commit reports uncommitted records once after ${cause}, committed: ${committed}`, async (given) => {
+      const { cluster, open, warnings } = given;
       cluster.append(10);
       const consumer = open({ group: 'g', autoCommit: false });
       await next(consumer, 10);
@@ -140,11 +151,24 @@ for (const [cause, lose] of Object.entries(LOSSES)) {
       cluster.change({ leader: undefined });
       lose(cluster);
       await idleUntil(consumer, () => consumer.assignment[0] !== place);
-      if (!committed) await assert.rejects(consumer.commit(), { reason: 'PARTITION_NOT_OWNED' });
+      if (!committed && cause in LOSSES) await assert.rejects(consumer.commit(), { reason: 'PARTITION_NOT_OWNED' });
       await consumer.commit();
       assert.equal(cluster.committed.nextOffset, committed ? 10 : 0);
+      assert.deepEqual(warnings, !committed && cause in RELEASES ? ['PARTITION_NOT_OWNED'] : []);
     });
   }
+}
+
+for (const [autoCommit, readAgain] of [[false, 10], [true, 1]]) {
+  scripted(`commit succeeds once lost records came again, autoCommit: ${autoCommit}`, async ({ cluster, open }) => {
+    cluster.append(10);
+    const consumer = open({ group: 'g', autoCommit });
+    await next(consumer, 10);
+    cluster.disconnect();
+    await next(consumer, readAgain);
+    await consumer.commit();
+    assert.equal(cluster.committed.nextOffset, readAgain);
+  });
 }
 
 scripted('a pause outlasts a lost connection', async ({ cluster, open }) => {

@@ -60,7 +60,9 @@ class ScriptedCluster {
       brokers: this.addresses.map((_, brokerId) => this.#broker(brokerId)),
       topics: [{ ...PLACE, topicId, partitions: [{ leader: this.#broker(this.leader) }] }],
     }));
-    serve('ConsumerService', 'ListOffsets', 'unary', (_, answer) => answer(null, { offsets: [{ offset: this.log.length }] }));
+    serve('ConsumerService', 'ListOffsets', 'unary', (_, answer) => answer(null, {
+      offsets: [this.leader === undefined ? { problem: { reason: 'ERROR_REASON_NO_LEADER' } } : { offset: this.log.length }],
+    }));
     serve('ConsumerService', 'Consume', 'bidi', (call) => {
       const stream = { id, call, cursors: new Map(), last: 0 };
       call.on('data', (request) => this.#receive(stream, request));
