@@ -1,6 +1,7 @@
 package io.weirlog.cli;
 
 import static io.weirlog.testing.Await.await;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
@@ -14,13 +15,18 @@ import io.weirlog.client.StartAt;
 import io.weirlog.client.WeirlogClient;
 import io.weirlog.client.WeirlogException;
 import io.weirlog.server.fixture.TestNode;
+import io.weirlog.testing.LossyProxy;
 import io.weirlog.v1.ErrorReason;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -216,6 +222,33 @@ class UnfinishedLoopsTest {
     }
 
     @Test
+    void aSearchBeforeAnUnwatchedLoopRepeatsNothing() {
+        try (var consumer = consumer(options().maxPollRecords(10))) {
+            var first = consumer.poll(WAIT);
+            leave(Loop.BREAK, first, 0);
+            CompletableFuture.runAsync(() -> first.forEach(_ -> {}), Thread::startVirtualThread)
+                    .join();
+            var second = consumer.poll(WAIT);
+            assertEquals(10, second.getFirst().offset());
+            leave(Loop.BREAK, second, 10);
+            second.reversed().forEach(_ -> {});
+        }
+        assertEquals(20, committed());
+    }
+
+    @Test
+    void aHandlerThatReturnsFromItsLoopHasHandledAllRecords() throws Exception {
+        var starts = new LinkedBlockingQueue<Long>();
+        try (var _ = node.client().process(options().maxPollRecords(50).build(), (records, _) -> {
+            starts.add(records.getFirst().offset());
+            leave(Loop.BREAK, records, 3);
+        })) {
+            assertEquals(List.of(0L, 50L), List.of(starts.take(), starts.take()));
+        }
+        assertEquals(100, committed());
+    }
+
+    @Test
     void aHandlerThatEmptiesItsListAndThrowsCommitsNothing() {
         var processor = node.client().process(options().build(), (records, _) -> {
             records.clear();
@@ -243,17 +276,41 @@ class UnfinishedLoopsTest {
 
     @Test
     @Tag("long")
-    void aCommitReportsOnceThatItsRecordsWereLost(@TempDir Path folder) throws Exception {
+    void aBrokersOrderlyStopFailsNoCommit(@TempDir Path folder) throws Exception {
         var stopping = TestNode.start(folder);
         try (var client = WeirlogClient.connect(stopping.clientAddress());
                 var consumer = client.groupConsumer(options().manualCommits().build())) {
-            try (stopping) {
-                stopping.create(topic, 1);
-                stopping.append(topic, 0, "v");
-                assertEquals(1, consumer.poll(WAIT).size());
+            stopping.create(topic, 1);
+            stopping.append(topic, 0, "v");
+            assertEquals(1, consumer.poll(WAIT).size());
+            var stopped = CompletableFuture.runAsync(stopping::close);
+            awaitNoPartitions(consumer);
+            stopped.join();
+            assertDoesNotThrow(() -> consumer.commit());
+        }
+    }
+
+    private static void awaitNoPartitions(GroupConsumer consumer) {
+        await(() -> consumer.poll(Duration.ofMillis(20)).isEmpty()
+                && consumer.assignment().isEmpty());
+    }
+
+    @Test
+    @Tag("long")
+    void aCommitReportsOnceThatItsRecordsWereLost() throws Exception {
+        var port = node.clientPort();
+        var proxy = new LossyProxy(
+                new InetSocketAddress(InetAddress.ofLiteral("127.0.0.2"), port),
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
+        try (var client = WeirlogClient.builder()
+                        .bootstrap("127.0.0.2:" + port)
+                        .bootstrapOnly(true)
+                        .build();
+                var consumer = client.groupConsumer(options().manualCommits().build())) {
+            try (proxy) {
+                assertEquals(100, consumer.poll(WAIT).size());
             }
-            await(() -> consumer.poll(Duration.ofMillis(20)).isEmpty()
-                    && consumer.assignment().isEmpty());
+            awaitNoPartitions(consumer);
             assertEquals(
                     ErrorReason.ERROR_REASON_PARTITION_NOT_OWNED,
                     assertThrows(WeirlogException.class, consumer::commit).reason());

@@ -37,8 +37,8 @@ final class GroupAssignments {
     private final Map<Integer, Owned> owned = new LinkedHashMap<>();
     private final Map<PartitionRef, Owned> byPartition = new HashMap<>();
     private final Set<PartitionRef> lost = new LinkedHashSet<>();
-    /// The end of the returned records that were not committed when their partition was lost.
-    private final Map<PartitionRef, Long> uncommitted = new HashMap<>();
+    /// The returned records that were not committed when their partition went away.
+    private final Map<PartitionRef, Uncommitted> uncommitted = new HashMap<>();
     /// The partitions that were paused when the stream ended. The next stream, for the same member, pauses them again.
     private final Set<PartitionRef> paused = new HashSet<>();
     /// The deadline for releasing all partitions; present while the member is leaving this stream.
@@ -148,14 +148,17 @@ final class GroupAssignments {
     private void lose(int assignment, Owned one) {
         if (one.told) {
             lost.add(one.reading.partition());
-            noteUncommitted(one);
+            noteUncommitted(one, false);
         }
         remove(assignment);
     }
 
-    private void noteUncommitted(Owned one) {
+    /// @param orderly whether the program had the chance to commit in `onRevoked`
+    record Uncommitted(long end, boolean orderly) {}
+
+    private void noteUncommitted(Owned one, boolean orderly) {
         if (Math.min(one.reading.returnedEnd(), one.reading.position()) > one.handledOffset) {
-            uncommitted.put(one.reading.partition(), one.reading.returnedEnd());
+            uncommitted.put(one.reading.partition(), new Uncommitted(one.reading.returnedEnd(), orderly));
         }
     }
 
@@ -213,10 +216,7 @@ final class GroupAssignments {
     }
 
     void letGo(Collection<Integer> assignments) {
-        if (isLeaving()) {
-            // The broker stops, so the group has not asked for these partitions.
-            assignments.stream().map(owned::get).filter(Objects::nonNull).forEach(this::noteUncommitted);
-        }
+        assignments.stream().map(owned::get).filter(Objects::nonNull).forEach(one -> noteUncommitted(one, true));
         assignments.forEach(this::remove);
     }
 
@@ -230,14 +230,14 @@ final class GroupAssignments {
         return lost.contains(partition);
     }
 
-    /// Returns, once, the lost partitions with returned records that no commit can cover, as they were not read again.
-    Set<PartitionRef> takeUncommittable() {
+    /// Returns, once, the partitions with returned records that no commit can cover, as they were not read again.
+    Map<PartitionRef, Uncommitted> takeUncommittable() {
         uncommitted
                 .entrySet()
                 .removeIf(end -> reading(end.getKey())
-                        .filter(again -> again.position() >= end.getValue())
+                        .filter(again -> again.position() >= end.getValue().end())
                         .isPresent());
-        var partitions = Set.copyOf(uncommitted.keySet());
+        var partitions = Map.copyOf(uncommitted);
         uncommitted.clear();
         return partitions;
     }

@@ -127,7 +127,13 @@ final class GroupCommitter {
         if (missed.isEmpty() || options.autoCommitInterval().isPresent()) {
             return commit;
         }
-        var failure = WeirlogException.of(GroupCommits.notOwned(missed + " were lost with uncommitted records"));
+        if (missed.values().stream().allMatch(GroupAssignments.Uncommitted::orderly)) {
+            // Rebalances and restarts are routine, so they must not end a program that commits now and then.
+            LOG.warn("{} were released with uncommitted records: commit in onRevoked", missed.keySet());
+            return commit;
+        }
+        var failure =
+                WeirlogException.of(GroupCommits.notOwned(missed.keySet() + " were lost with uncommitted records"));
         return commit.thenCompose(nothing -> CompletableFuture.failedFuture(failure));
     }
 

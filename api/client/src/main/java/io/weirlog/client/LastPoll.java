@@ -5,16 +5,21 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Keeps a group's commits behind the records of the last poll that the program has not handled. Only one thread may
 /// use it at a time.
 final class LastPoll {
+    private static final Logger LOG = LoggerFactory.getLogger(LastPoll.class);
+
     private final GroupAssignments assignments;
     private final PartitionReader reader;
     /// The offsets below which the program has decided by itself, with a commit or a seek.
     private final Map<PartitionRef, Long> decided = new HashMap<>();
 
     private @Nullable PolledRecords records;
+    private boolean warned;
 
     LastPoll(GroupAssignments assignments, PartitionReader reader) {
         this.assignments = assignments;
@@ -56,6 +61,10 @@ final class LastPoll {
         var unhandled = unhandled(moment);
         if (records != null && !unhandled.isEmpty()) {
             records.withdraw();
+            if (moment == PolledRecords.Moment.POLL && !warned) {
+                warned = true;
+                LOG.warn("a loop was left early, so {} come again: to skip records, loop over a copy", unhandled);
+            }
         }
         rewind(unhandled);
     }

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
+import java.util.ListIterator;
 import java.util.Map;
 import java.util.Spliterator;
 import java.util.Spliterators;
@@ -13,7 +14,8 @@ import org.jspecify.annotations.Nullable;
 /// The result of a poll. It notes how far the polling thread's loop got, because neither the next poll nor `close` can
 /// see the exception or `break` that ended it. It also runs each turn of the loop in a span.
 ///
-/// Of several loops the latest counts, except one inside another. A copy or a sublist counts as a finished loop.
+/// Of several loops the latest counts, except one inside another. A copy, a sublist or a list iterator counts as a
+/// finished loop.
 @SuppressWarnings("serial") // Records are not serializable.
 final class PolledRecords extends ArrayList<ConsumerRecord> {
     private final Thread poller = Thread.currentThread();
@@ -22,6 +24,7 @@ final class PolledRecords extends ArrayList<ConsumerRecord> {
     private Tracing.Operation span = Tracing.Operation.UNTRACED;
     private @Nullable Loop latest;
     private boolean anyFinished;
+    private volatile boolean walkedElsewhere;
 
     /// The number of records that [#get] has returned in order.
     private int indexed;
@@ -50,7 +53,7 @@ final class PolledRecords extends ArrayList<ConsumerRecord> {
             // A loop by index shows neither its beginning nor its end, so only a stop in between is evidence.
             return moment == Moment.CLOSE && indexed > 1 ? firstOffsets(indexed - 1) : Map.of();
         }
-        if (anyFinished && !loop.failed && moment != Moment.CLOSE) {
+        if ((anyFinished || walkedElsewhere) && !loop.failed && moment != Moment.CLOSE) {
             return Map.of(); // A search through handled records must not repeat them for ever.
         }
         if (moment == Moment.CLOSE && loop.handled == loop.taken && loop.taken > 0 && loop.taken < size()) {
@@ -67,6 +70,12 @@ final class PolledRecords extends ArrayList<ConsumerRecord> {
             offsets.merge(at(i).partitionRef(), at(i).offset(), Math::min);
         }
         return offsets;
+    }
+
+    /// Counts all records as handled, however their loops ended.
+    void markHandled() {
+        latest = null;
+        indexed = 0;
     }
 
     /// Ends a suspended loop, because later polls return its remaining records again.
@@ -88,13 +97,21 @@ final class PolledRecords extends ArrayList<ConsumerRecord> {
         return Thread.currentThread().equals(poller);
     }
 
+    /// Returns whether a walk that begins on this thread can be watched, and notes one that cannot.
+    private boolean beginWalk() {
+        if (!isPoller()) {
+            walkedElsewhere = true;
+        }
+        return isPoller();
+    }
+
     private ConsumerRecord at(int index) {
         return super.get(index);
     }
 
     @Override
     public ConsumerRecord get(int index) {
-        if (isPoller()) {
+        if (beginWalk()) {
             indexed = index <= indexed ? index + 1 : 0;
             if (indexed == size() && indexed > 1) {
                 copied();
@@ -105,7 +122,7 @@ final class PolledRecords extends ArrayList<ConsumerRecord> {
 
     @Override
     public Iterator<ConsumerRecord> iterator() {
-        return isPoller() ? new Loop(super.iterator()) : super.iterator();
+        return beginWalk() ? new Loop(super.iterator()) : super.iterator();
     }
 
     @Override
@@ -115,7 +132,7 @@ final class PolledRecords extends ArrayList<ConsumerRecord> {
 
     @Override
     public Spliterator<ConsumerRecord> spliterator() {
-        return isPoller() ? new Pipeline(new Loop(super.iterator())) : super.spliterator();
+        return beginWalk() ? new Pipeline(new Loop(super.iterator())) : super.spliterator();
     }
 
     @Override
@@ -136,8 +153,19 @@ final class PolledRecords extends ArrayList<ConsumerRecord> {
         return super.subList(from, to);
     }
 
+    @Override
+    public ListIterator<ConsumerRecord> listIterator() {
+        return listIterator(0);
+    }
+
+    @Override
+    public ListIterator<ConsumerRecord> listIterator(int index) {
+        copied();
+        return super.listIterator(index);
+    }
+
     private void copied() {
-        if (isPoller()) {
+        if (beginWalk()) {
             new Loop(super.iterator()).finish();
         }
     }

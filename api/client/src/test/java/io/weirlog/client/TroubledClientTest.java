@@ -139,6 +139,19 @@ class TroubledClientTest {
     }
 
     @Test
+    void aMissingTopicFailsAtOnceAndAlone() {
+        try (var client = builder().build();
+                var producer = client.producer()) {
+            assertEquals(
+                    ErrorReason.ERROR_REASON_UNKNOWN_TOPIC,
+                    failure(producer.send("missing", "a")).reason());
+            assertEquals(0, client.metrics().retries());
+            producer.send("t", "b").join();
+            assertEquals(List.of("b"), broker.values("t", 0));
+        }
+    }
+
+    @Test
     void anOutageIsNotTheEndOfATopic() {
         try (var writer = builder().build();
                 var producer = writer.producer()) {
