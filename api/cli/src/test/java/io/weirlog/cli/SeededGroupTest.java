@@ -130,10 +130,11 @@ class SeededGroupTest {
             }
             for (var record : records) {
                 if (isMishap(random)) {
-                    // The next poll cannot notice a break at the last record, but close can.
-                    if (record.equals(records.getLast()) || random.nextBoolean()) {
+                    // The next poll confirms the record in hand, but close does not.
+                    if (random.nextBoolean()) {
                         return;
                     }
+                    handle(record, random);
                     break;
                 }
                 handle(record, random);

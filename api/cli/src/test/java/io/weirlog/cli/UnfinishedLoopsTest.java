@@ -153,10 +153,12 @@ class UnfinishedLoopsTest {
 
     @ParameterizedTest
     @EnumSource(names = {"FOR", "FOR_EACH", "BREAK", "NESTED"})
-    void theNextPollBeginsWithTheUnhandledRecord(Loop loop) {
+    void theNextPollReturnsWhatTheLoopDidNotReachOrWasSeenToFail(Loop loop) {
         try (var consumer = consumer(options().maxPollRecords(50))) {
             leave(loop, consumer.poll(WAIT), 3);
-            assertEquals(3, consumer.poll(WAIT).getFirst().offset());
+            assertEquals(
+                    loop == Loop.FOR_EACH ? 3 : 4,
+                    consumer.poll(WAIT).getFirst().offset());
         }
     }
 

@@ -33,8 +33,7 @@ final class PolledRecords extends ArrayList<ConsumerRecord> {
     enum Moment {
         /// The program vouches for that record.
         COMMIT,
-        /// That record is unhandled, unless it is the list's last. A program may take its only record by leaving a
-        /// loop.
+        /// The poll confirms that record. Otherwise a program that breaks at a certain record would never pass it.
         POLL,
         /// That record is unhandled.
         CLOSE
@@ -59,8 +58,7 @@ final class PolledRecords extends ArrayList<ConsumerRecord> {
         if (moment == Moment.CLOSE && loop.handled == loop.taken && loop.taken > 0 && loop.taken < size()) {
             return firstOffsets(loop.taken - 1); // A stage such as takeWhile drops the record at which it stops.
         }
-        var vouched = moment == Moment.COMMIT || (moment == Moment.POLL && loop.taken == size());
-        return firstOffsets(vouched && !loop.failed ? loop.taken : loop.handled);
+        return firstOffsets(moment != Moment.CLOSE && !loop.failed ? loop.taken : loop.handled);
     }
 
     /// Returns the lowest offset of each partition from this index on. The program may have sorted the list.
