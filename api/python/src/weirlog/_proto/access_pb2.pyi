@@ -510,6 +510,14 @@ class LoginResponse(_message.Message):
     token: str
     def __init__(self, message: _Optional[bytes] = ..., token: _Optional[str] = ..., expire_time: _Optional[_Union[_timestamp_pb2.Timestamp, _Mapping]] = ...) -> None: ...
 
+class PasswordTime(_message.Message):
+    __slots__ = ["mechanism", "set_time"]
+    MECHANISM_FIELD_NUMBER: _ClassVar[int]
+    SET_TIME_FIELD_NUMBER: _ClassVar[int]
+    mechanism: PasswordMechanism
+    set_time: _timestamp_pb2.Timestamp
+    def __init__(self, mechanism: _Optional[_Union[PasswordMechanism, str]] = ..., set_time: _Optional[_Union[_timestamp_pb2.Timestamp, _Mapping]] = ...) -> None: ...
+
 class PasswordVerifier(_message.Message):
     __slots__ = ["iterations", "mechanism", "salt", "server_key", "stored_key"]
     ITERATIONS_FIELD_NUMBER: _ClassVar[int]
@@ -628,12 +636,14 @@ class TokenSummary(_message.Message):
     def __init__(self, id: _Optional[str] = ..., user: _Optional[str] = ..., expire_time: _Optional[_Union[_timestamp_pb2.Timestamp, _Mapping]] = ..., description: _Optional[str] = ...) -> None: ...
 
 class UserSummary(_message.Message):
-    __slots__ = ["mechanisms", "name"]
+    __slots__ = ["mechanisms", "name", "password_times"]
     MECHANISMS_FIELD_NUMBER: _ClassVar[int]
     NAME_FIELD_NUMBER: _ClassVar[int]
+    PASSWORD_TIMES_FIELD_NUMBER: _ClassVar[int]
     mechanisms: _containers.RepeatedScalarFieldContainer[PasswordMechanism]
     name: str
-    def __init__(self, name: _Optional[str] = ..., mechanisms: _Optional[_Iterable[_Union[PasswordMechanism, str]]] = ...) -> None: ...
+    password_times: _containers.RepeatedCompositeFieldContainer[PasswordTime]
+    def __init__(self, name: _Optional[str] = ..., mechanisms: _Optional[_Iterable[_Union[PasswordMechanism, str]]] = ..., password_times: _Optional[_Iterable[_Union[PasswordTime, _Mapping]]] = ...) -> None: ...
 
 class WhoAmIRequest(_message.Message):
     __slots__ = []

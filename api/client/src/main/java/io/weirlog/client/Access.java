@@ -15,6 +15,7 @@ import io.weirlog.v1.ListRulesRequest;
 import io.weirlog.v1.ListTokensRequest;
 import io.weirlog.v1.ListUsersRequest;
 import io.weirlog.v1.RevokeTokenRequest;
+import io.weirlog.v1.UserSummary;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -22,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /// Manages users, tokens, access rules and quotas. It generates tokens and hashes passwords and tokens locally, so
 /// these calls send neither to a broker. Every call blocks for at most the client's request timeout and throws a
@@ -97,12 +99,21 @@ public final class Access {
 
     /// Lists the users who have a password.
     public List<UserListing> listUsers() {
-        var users = new ArrayList<UserListing>();
+        return users().stream().map(AccessProtos::listing).collect(Collectors.toCollection(ArrayList::new));
+    }
+
+    /// Lists when each user's password was set, for each mechanism.
+    public List<PasswordListing> listPasswords() {
+        return users().stream().flatMap(AccessProtos::passwords).toList();
+    }
+
+    private List<UserSummary> users() {
+        var users = new ArrayList<UserSummary>();
         var pageToken = "";
         do {
             var request = ListUsersRequest.newBuilder().setPageToken(pageToken).build();
             var page = calls.call(AccessServiceGrpc.getListUsersMethod(), request, timeout);
-            page.getUsersList().forEach(user -> users.add(AccessProtos.listing(user)));
+            users.addAll(page.getUsersList());
             pageToken = page.getNextPageToken();
         } while (!pageToken.isEmpty());
         return users;

@@ -4,6 +4,7 @@ import io.weirlog.v1.AclOperation;
 import io.weirlog.v1.AclResourceType;
 import io.weirlog.v1.AclRule;
 import io.weirlog.v1.ExplainAccessResponse;
+import io.weirlog.v1.PasswordMechanism;
 import io.weirlog.v1.SubjectQuota;
 import io.weirlog.v1.TokenSummary;
 import io.weirlog.v1.UserSummary;
@@ -12,6 +13,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// Converts users, tokens, rules and quotas to and from their protobuf messages.
 final class AccessProtos {
@@ -23,12 +25,22 @@ final class AccessProtos {
     static UserListing listing(UserSummary user) {
         return new UserListing(
                 user.getName(),
-                user.getMechanismsList().stream()
-                        .map(mechanism -> mechanism
-                                .name()
-                                .replace("PASSWORD_MECHANISM_", "")
-                                .replace('_', '-'))
-                        .toList());
+                user.getMechanismsList().stream().map(AccessProtos::name).toList());
+    }
+
+    static Stream<PasswordListing> passwords(UserSummary user) {
+        return user.getMechanismsList().stream()
+                .map(mechanism -> new PasswordListing(
+                        user.getName(),
+                        name(mechanism),
+                        user.getPasswordTimesList().stream()
+                                .filter(time -> time.getMechanism() == mechanism)
+                                .map(time -> FromProto.instant(time.getSetTime()))
+                                .findFirst()));
+    }
+
+    private static String name(PasswordMechanism mechanism) {
+        return mechanism.name().replace("PASSWORD_MECHANISM_", "").replace('_', '-');
     }
 
     static TokenListing listing(TokenSummary token) {

@@ -8,6 +8,7 @@ import io.weirlog.metadata.command.AccessRequest;
 import io.weirlog.storage.v1.AccessChangedEventRecord;
 import io.weirlog.storage.v1.AccessExpected;
 import io.weirlog.storage.v1.AccessRuleRecord;
+import io.weirlog.storage.v1.AddSessionKeyRecord;
 import io.weirlog.storage.v1.AlterAccessRecord;
 import io.weirlog.storage.v1.AlterQuotaRecord;
 import io.weirlog.storage.v1.AlterUserRecord;
@@ -45,6 +46,11 @@ final class AccessCodec {
                 record.setCreateOwnToken(CreateOwnTokenRecord.newBuilder()
                         .setToken(AccessRecords.record(token))
                         .setLoginKey(AccessRecords.bytes(loginKey)));
+            case AccessRequest.AddSessionKey(var user, var loginKey, var key) ->
+                record.setAddSessionKey(AddSessionKeyRecord.newBuilder()
+                        .setUser(user)
+                        .setLoginKey(AccessRecords.bytes(loginKey))
+                        .setKey(AccessRecords.record(key)));
             case AccessRequest.RevokeOwnToken(var user, var id) ->
                 record.setRevokeOwnToken(
                         RevokeOwnTokenRecord.newBuilder().setUser(user).setId(id));
@@ -76,6 +82,11 @@ final class AccessCodec {
                 new AccessRequest.CreateOwnToken(
                         AccessRecords.token(record.getCreateOwnToken().getToken()),
                         AccessRecords.secret(record.getCreateOwnToken().getLoginKey()));
+            case ADD_SESSION_KEY ->
+                new AccessRequest.AddSessionKey(
+                        record.getAddSessionKey().getUser(),
+                        AccessRecords.secret(record.getAddSessionKey().getLoginKey()),
+                        AccessRecords.sessionKey(record.getAddSessionKey().getKey()));
             case REVOKE_OWN_TOKEN ->
                 new AccessRequest.RevokeOwnToken(
                         record.getRevokeOwnToken().getUser(),

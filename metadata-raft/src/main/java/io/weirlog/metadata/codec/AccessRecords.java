@@ -15,6 +15,7 @@ import io.weirlog.metadata.access.RoleGrant;
 import io.weirlog.metadata.access.ScramCredential;
 import io.weirlog.metadata.access.ScramMechanism;
 import io.weirlog.metadata.access.SecretBytes;
+import io.weirlog.metadata.access.SessionKey;
 import io.weirlog.metadata.access.UserCredentials;
 import io.weirlog.storage.v1.AccessMechanism;
 import io.weirlog.storage.v1.AccessOperation;
@@ -29,6 +30,7 @@ import io.weirlog.storage.v1.QuotaNameRecord;
 import io.weirlog.storage.v1.QuotaRecord;
 import io.weirlog.storage.v1.RoleGrantRecord;
 import io.weirlog.storage.v1.ScramCredentialRecord;
+import io.weirlog.storage.v1.SessionKeyRecord;
 import io.weirlog.storage.v1.UserRecord;
 import java.time.Instant;
 import java.util.EnumMap;
@@ -62,14 +64,31 @@ final class AccessRecords {
 
     static List<ScramCredentialRecord> records(Map<ScramMechanism, ScramCredential> credentials) {
         return credentials.entrySet().stream()
-                .map(entry -> ScramCredentialRecord.newBuilder()
-                        .setMechanism(MECHANISMS.stored(entry.getKey()))
-                        .setSalt(bytes(entry.getValue().salt()))
-                        .setIterations(entry.getValue().iterations())
-                        .setStoredKey(bytes(entry.getValue().storedKey()))
-                        .setServerKey(bytes(entry.getValue().serverKey()))
-                        .build())
+                .map(entry -> record(entry.getKey(), entry.getValue()))
                 .toList();
+    }
+
+    private static ScramCredentialRecord record(ScramMechanism mechanism, ScramCredential credential) {
+        var record = ScramCredentialRecord.newBuilder()
+                .setMechanism(MECHANISMS.stored(mechanism))
+                .setSalt(bytes(credential.salt()))
+                .setIterations(credential.iterations())
+                .setStoredKey(bytes(credential.storedKey()))
+                .setServerKey(bytes(credential.serverKey()));
+        credential.setAt().ifPresent(time -> record.setSetAtMs(time.toEpochMilli()));
+        credential.sessionKey().ifPresent(key -> record.setSessionKey(record(key)));
+        return record.build();
+    }
+
+    static SessionKeyRecord record(SessionKey key) {
+        return SessionKeyRecord.newBuilder()
+                .setPublicKey(bytes(key.publicKey()))
+                .setWrappedPrivateKey(bytes(key.wrappedPrivateKey()))
+                .build();
+    }
+
+    static SessionKey sessionKey(SessionKeyRecord record) {
+        return new SessionKey(secret(record.getPublicKey()), secret(record.getWrappedPrivateKey()));
     }
 
     static Map<ScramMechanism, ScramCredential> credentials(List<ScramCredentialRecord> records)
@@ -82,7 +101,13 @@ final class AccessRecords {
                             secret(record.getSalt()),
                             record.getIterations(),
                             secret(record.getStoredKey()),
-                            secret(record.getServerKey())));
+                            secret(record.getServerKey()),
+                            record.hasSetAtMs()
+                                    ? Optional.of(Instant.ofEpochMilli(record.getSetAtMs()))
+                                    : Optional.empty(),
+                            record.hasSessionKey()
+                                    ? Optional.of(sessionKey(record.getSessionKey()))
+                                    : Optional.empty()));
         }
         return credentials;
     }

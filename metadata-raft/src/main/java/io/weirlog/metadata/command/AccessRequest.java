@@ -10,6 +10,7 @@ import io.weirlog.metadata.access.RoleGrant;
 import io.weirlog.metadata.access.ScramCredential;
 import io.weirlog.metadata.access.ScramMechanism;
 import io.weirlog.metadata.access.SecretBytes;
+import io.weirlog.metadata.access.SessionKey;
 import io.weirlog.metadata.access.UserCredentials;
 import java.util.Collections;
 import java.util.List;
@@ -80,6 +81,11 @@ public sealed interface AccessRequest {
     /// @param token a self-issued token
     /// @param loginKey as in [ChangeOwnPassword]
     record CreateOwnToken(AccessToken token, SecretBytes loginKey) implements AccessRequest {}
+
+    /// Does nothing if the password has a key, because tokens may already be signed with that one.
+    ///
+    /// @param loginKey the stored key of the credential that gets the key
+    record AddSessionKey(String user, SecretBytes loginKey, SessionKey key) implements AccessRequest {}
 
     /// The token of another user counts as unknown.
     record RevokeOwnToken(String user, String id) implements AccessRequest {}

@@ -28,11 +28,19 @@ final class AccessChanges {
     static Decision alter(MetadataState state, AccessRequest request) {
         var problems = new CommandProblems();
         var events = events(state.access(), request, problems).stream()
+                .map(event -> storable(state, event))
                 .<MetadataEvent>map(MetadataEvent.AccessChanged::new)
                 .toList();
         return problems.rejection()
                 .map(Decision::reject)
                 .orElseGet(() -> new Decision(events, new MetadataReply.Done(state.index())));
+    }
+
+    /// Drops the fields that older voters ignore, while the cluster may have such voters.
+    private static AccessEvent storable(MetadataState state, AccessEvent event) {
+        return event instanceof AccessEvent.UserChanged(var user) && !state.has(Feature.PASSWORD_DETAILS)
+                ? new AccessEvent.UserChanged(user.verifiers())
+                : event;
     }
 
     private static List<AccessEvent> events(AccessImage access, AccessRequest request, CommandProblems problems) {
@@ -48,6 +56,7 @@ final class AccessChanges {
             case AccessRequest.RevokeRole(var grant) -> RoleChanges.revoke(access.roles(), grant, problems);
             case AccessRequest.ChangeOwnPassword change -> changeOwnPassword(access, change, problems);
             case AccessRequest.CreateOwnToken create -> createOwnToken(access, create, problems);
+            case AccessRequest.AddSessionKey add -> addSessionKey(access, add, problems);
             case AccessRequest.RevokeOwnToken(var user, var id) ->
                 revokeToken(access.token(id).filter(token -> token.user().equals(user)), id, problems);
             case AccessRequest.AlterQuota alter -> alterQuota(access, alter, problems);
@@ -76,7 +85,11 @@ final class AccessChanges {
         var before = known.map(UserCredentials::credentials).orElse(Map.of());
         var after = new TreeMap<ScramMechanism, ScramCredential>(before);
         after.keySet().removeAll(request.delete());
-        after.putAll(request.set());
+        request.set().forEach((mechanism, given) -> {
+            var stored = before.getOrDefault(mechanism, given);
+            // An unchanged password keeps its time and its session key.
+            after.put(mechanism, stored.verifier().equals(given.verifier()) ? stored : given);
+        });
         if (after.equals(before)) {
             return List.of();
         }
@@ -122,6 +135,17 @@ final class AccessChanges {
                     MetadataLimits.TOKENS_FOR_USERS_MAX);
         }
         return createToken(access, token, problems);
+    }
+
+    private static List<AccessEvent> addSessionKey(
+            AccessImage access, AccessRequest.AddSessionKey request, CommandProblems problems) {
+        requirePassword(access, request.user(), request.loginKey(), problems);
+        var before = access.user(request.user());
+        var after = before.map(user -> user.map(one ->
+                one.storedKey().equals(request.loginKey()) && one.sessionKey().isEmpty()
+                        ? one.with(request.key())
+                        : one));
+        return after.equals(before) ? List.of() : List.of(new AccessEvent.UserChanged(after.orElseThrow()));
     }
 
     private static void requirePassword(

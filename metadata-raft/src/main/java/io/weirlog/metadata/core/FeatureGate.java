@@ -156,6 +156,7 @@ public final class FeatureGate {
             case AccessRequest.ChangeOwnPassword _, AccessRequest.CreateOwnToken _, AccessRequest.RevokeOwnToken _ ->
                 Feature.SELF_SERVICE;
             case AccessRequest.AlterQuota _ -> Feature.ACCESS;
+            case AccessRequest.AddSessionKey _ -> Feature.PASSWORD_DETAILS;
             case AccessRequest.AlterCapacityQuota _ -> Feature.CAPACITY_QUOTAS;
         };
     }

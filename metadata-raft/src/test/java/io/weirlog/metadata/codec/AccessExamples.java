@@ -17,6 +17,7 @@ import io.weirlog.metadata.access.RoleGrant;
 import io.weirlog.metadata.access.ScramCredential;
 import io.weirlog.metadata.access.ScramMechanism;
 import io.weirlog.metadata.access.SecretBytes;
+import io.weirlog.metadata.access.SessionKey;
 import io.weirlog.metadata.access.UserCredentials;
 import io.weirlog.metadata.command.AccessRequest;
 import java.time.Instant;
@@ -84,6 +85,9 @@ final class AccessExamples {
                         Set.of(CapacityKey.STORED_BYTES),
                         Optional.of("a")),
                 "b20114a201110a031a01741204080210051a0103220161");
+        golden.put(
+                new AccessRequest.AddSessionKey("ann", secret(7), new SessionKey(secret(1), secret(2))),
+                "b20113f201100a03616e6e1201071a060a0101120102");
         return golden;
     }
 
@@ -91,6 +95,17 @@ final class AccessExamples {
         return List.of(
                 new AccessEvent.UserChanged(
                         new UserCredentials("ann", Map.of(ScramMechanism.SCRAM_SHA_512, CREDENTIAL))),
+                new AccessEvent.UserChanged(new UserCredentials(
+                        "ann",
+                        Map.of(
+                                ScramMechanism.SCRAM_SHA_256,
+                                new ScramCredential(
+                                        secret(1),
+                                        4_096,
+                                        secret(2),
+                                        secret(3),
+                                        Optional.of(Instant.EPOCH),
+                                        Optional.of(new SessionKey(secret(4), secret(5))))))),
                 new AccessEvent.UserDeleted("ann"),
                 new AccessEvent.TokenCreated(TOKEN),
                 new AccessEvent.TokenRevoked(TOKEN.id()),

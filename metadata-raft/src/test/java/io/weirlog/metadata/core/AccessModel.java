@@ -41,6 +41,11 @@ final class AccessModel {
             case AccessRequest.ChangeOwnPassword(var user, var _) ->
                 alterUser(user.user(), user.credentials(), List.of(ScramMechanism.values()));
             case AccessRequest.CreateOwnToken(var token, var _) -> tokens.put(token.id(), token);
+            case AccessRequest.AddSessionKey(var user, var loginKey, var key) ->
+                Objects.requireNonNull(users.get(user))
+                        .replaceAll((_, one) -> one.storedKey().equals(loginKey)
+                                ? one.with(one.sessionKey().orElse(key))
+                                : one);
             case AccessRequest.RevokeOwnToken(var user, var id) ->
                 assertEquals(user, Objects.requireNonNull(tokens.remove(id)).user());
             case AccessRequest.CreateRole(var role) -> roles.add(role);

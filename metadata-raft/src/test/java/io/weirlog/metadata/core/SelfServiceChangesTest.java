@@ -9,6 +9,7 @@ import io.weirlog.metadata.access.AccessToken;
 import io.weirlog.metadata.access.ScramCredential;
 import io.weirlog.metadata.access.ScramMechanism;
 import io.weirlog.metadata.access.SecretBytes;
+import io.weirlog.metadata.access.SessionKey;
 import io.weirlog.metadata.access.UserCredentials;
 import io.weirlog.metadata.command.AccessRequest;
 import io.weirlog.metadata.command.MetadataCommand;
@@ -19,6 +20,7 @@ import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
@@ -136,5 +138,28 @@ class SelfServiceChangesTest {
         assertEquals(RejectReason.ACCESS_LIMIT_REACHED, ((MetadataReply.Rejected) own.reply()).reason());
         var given = new AccessRequest.CreateToken(token(0, "ann", false));
         assertEquals(1, AccessChanges.alter(state, given).events().size());
+    }
+
+    @Test
+    void timesAndSessionKeysNeedTheirLevelAndLastAsLongAsThePassword() {
+        var key = new SessionKey(OLD, OLD);
+        var detailed = Map.of(
+                ScramMechanism.SCRAM_SHA_256,
+                new ScramCredential(OLD, 4_096, OLD, OLD, Optional.of(Instant.EPOCH), Optional.of(key)));
+        raiseLevel(3);
+        accept(
+                new AccessRequest.AlterUser("ann", AccessRequest.Expected.NOTHING, detailed, Set.of()),
+                ownToken(1, "ann"));
+        var plain = new UserCredentials("ann", password(OLD));
+        assertEquals(plain, access().user("ann").orElseThrow());
+        var add = new AccessRequest.AddSessionKey("ann", OLD, key);
+        refuse(RejectReason.UNSUPPORTED_FEATURE_LEVEL, add);
+        raiseLevel(4);
+        accept(add, new AccessRequest.AddSessionKey("ann", OLD, new SessionKey(NEW, NEW)), reset("ann", OLD));
+        assertEquals(plain.map(one -> one.with(key)), access().user("ann").orElseThrow());
+        assertEquals(1, access().tokens().size());
+        accept(reset("ann", NEW));
+        refuse(RejectReason.STALE_PASSWORD, add);
+        assertEquals(password(NEW), access().user("ann").orElseThrow().credentials());
     }
 }

@@ -18,6 +18,7 @@ import io.weirlog.server.config.LoggingFormat;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
@@ -73,8 +74,21 @@ public final class Logging {
         });
     }
 
-    /// Sends the audit trail to a rolling file. A full file becomes `FILE.1.gz`, and the oldest such file is deleted.
+    /// Sends the audit trail to a file, and the changes beyond a user's budget to `FILE.excess`.
     static void trail(Path file) throws CommandFailed {
+        toRollingFile(Loggers.TRAIL, file);
+        // A pipe, a device or a link such as /dev/stdout has no place for a second file.
+        if (Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)) {
+            try {
+                toRollingFile(Loggers.TRAIL_EXCESS, Path.of(file + ".excess"));
+            } catch (CommandFailed e) {
+                LOG.warn("{}; one user's changes can therefore fill {}", e.getMessage(), file);
+            }
+        }
+    }
+
+    /// A full file becomes `FILE.1.gz`, and the oldest such file is deleted.
+    private static void toRollingFile(String logger, Path file) throws CommandFailed {
         if (!(LoggerFactory.getILoggerFactory() instanceof LoggerContext context)) {
             return;
         }
@@ -90,7 +104,7 @@ public final class Logging {
         encoder.start();
         var appender = new AuditLogAppender();
         appender.setContext(context);
-        appender.setName("TRAIL");
+        appender.setName(logger);
         appender.setFile(file.toString());
         appender.setEncoder(encoder);
         var names = new FixedWindowRollingPolicy();
@@ -108,7 +122,7 @@ public final class Logging {
         appender.setTriggeringPolicy(size);
         appender.start();
         Runtime.getRuntime().addShutdownHook(Thread.ofPlatform().unstarted(appender::drain));
-        var trail = context.getLogger(Loggers.TRAIL);
+        var trail = context.getLogger(logger);
         trail.setAdditive(false);
         trail.addAppender(appender);
     }

@@ -65,6 +65,7 @@ class AccessCommandsTest {
         var file = Files.writeString(folder.resolve("password"), "Bleistift-ü\r\n");
         assertEquals(List.of("changed the password of user ann"), done("user password ann --password-file " + file));
         assertEquals("ann    SCRAM-SHA-256, SCRAM-SHA-512", done("user list").get(1));
+        assertTrue(done("user list --ages").get(2).matches("ann +SCRAM-SHA-512 +\\d{4}-.*Z"));
         fails("user add ann --password-file " + file, "there is a user ann already");
         fails("user password bob --password-file " + file, "there is no user bob");
         fails("user add bob --password-file -", "the password is empty");

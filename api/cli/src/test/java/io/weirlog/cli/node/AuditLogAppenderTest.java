@@ -2,6 +2,7 @@ package io.weirlog.cli.node;
 
 import static io.weirlog.testing.Await.await;
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -27,6 +28,7 @@ import org.slf4j.LoggerFactory;
 @Timeout(60)
 class AuditLogAppenderTest {
     private final Logger trail = (Logger) LoggerFactory.getLogger("io.weirlog.trail");
+    private final Logger excess = (Logger) LoggerFactory.getLogger("io.weirlog.trail.excess");
     private final Logger log = (Logger) LoggerFactory.getLogger(AuditLogAppender.class);
     private final ListAppender<ILoggingEvent> logged = new ListAppender<>();
 
@@ -38,7 +40,7 @@ class AuditLogAppenderTest {
     void open(@TempDir Path folder) throws Exception {
         file = folder.resolve("trail");
         Logging.trail(file);
-        appender = (AuditLogAppender) trail.getAppender("TRAIL");
+        appender = (AuditLogAppender) trail.getAppender(trail.getName());
         level = trail.getLevel();
         trail.setLevel(Level.INFO);
         logged.start();
@@ -50,6 +52,8 @@ class AuditLogAppenderTest {
     void close() {
         trail.detachAndStopAllAppenders();
         trail.setAdditive(true);
+        excess.detachAndStopAllAppenders();
+        excess.setAdditive(true);
         trail.setLevel(level);
         log.detachAppender(logged);
         log.setAdditive(true);
@@ -92,6 +96,16 @@ class AuditLogAppenderTest {
             thawed.complete(null);
         }
         await(() -> written.toString(UTF_8).lines().toList().equals(List.of("<first {}>", "<ü>")));
+    }
+
+    @Test
+    void theExcessHasAFileOfItsOwn() throws Exception {
+        excess.info("<excess>");
+        trail.info("<main>");
+        ((AuditLogAppender) excess.getAppender(excess.getName())).drain();
+        appender.drain();
+        assertEquals(List.of("<main>"), Files.readAllLines(file));
+        assertEquals(List.of("<excess>"), Files.readAllLines(file.resolveSibling("trail.excess")));
     }
 
     private boolean isLogged(String line) {

@@ -6,6 +6,7 @@ import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
 import io.weirlog.metadata.access.AccessImage;
 import io.weirlog.metadata.access.AccessToken;
+import io.weirlog.metadata.access.UserCredentials;
 import io.weirlog.server.request.ClientIdentity.Principal;
 import io.weirlog.server.request.LoginMethod;
 import io.weirlog.server.security.Authenticator;
@@ -55,7 +56,7 @@ public interface SaslExchange {
         }
 
         static Proof byPassword(Login login) {
-            return new Proof(login, access -> access.user(login.user().name()));
+            return new Proof(login, access -> access.user(login.user().name()).map(UserCredentials::verifiers));
         }
 
         /// Ties the login to the token, or else to its user: session tokens and external ones are not stored.
@@ -63,7 +64,9 @@ public interface SaslExchange {
             var id = AccessToken.idOf(sha256(token));
             return new Proof(asSession(login), access -> {
                 var known = access.token(id);
-                return known.isPresent() ? known : access.user(login.user().name());
+                return known.isPresent()
+                        ? known
+                        : access.user(login.user().name()).map(UserCredentials::verifiers);
             });
         }
 

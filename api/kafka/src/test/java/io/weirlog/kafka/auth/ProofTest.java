@@ -10,6 +10,7 @@ import io.weirlog.metadata.access.AccessImage;
 import io.weirlog.metadata.access.ScramCredential;
 import io.weirlog.metadata.access.ScramMechanism;
 import io.weirlog.metadata.access.SecretBytes;
+import io.weirlog.metadata.access.SessionKey;
 import io.weirlog.metadata.access.UserCredentials;
 import io.weirlog.replication.execution.ReplicationClock;
 import io.weirlog.server.config.AuthMode;
@@ -42,6 +43,13 @@ class ProofTest {
         var basis = Proof.byToken(login, "wls_token").basis();
         var before = AccessImage.EMPTY.evolve(password("ann", 1));
         assertEquals(basis.apply(before), basis.apply(before.evolve(password("bob", 1))));
+        var secret = SecretBytes.of(new byte[1]);
+        var keyed = before.evolve(
+                new UserChanged(password("ann", 1).user().map(one -> one.with(new SessionKey(secret, secret)))));
+        assertEquals(basis.apply(before), basis.apply(keyed));
+        assertEquals(
+                Proof.byPassword(login).basis().apply(before),
+                Proof.byPassword(login).basis().apply(keyed));
         assertNotEquals(basis.apply(before), basis.apply(before.evolve(password("ann", 2))));
     }
 

@@ -13,6 +13,9 @@ public final class Loggers {
     /// The logger of the audit trail, whose level is fixed.
     public static final String TRAIL = "io.weirlog.trail";
 
+    /// The logger of administrative changes beyond a user's budget. Without an appender it writes to [#TRAIL].
+    public static final String TRAIL_EXCESS = TRAIL + ".excess";
+
     private static final Pattern NAME = Pattern.compile("[\\w$]++(\\.[\\w$]++)*+");
 
     private Loggers() {}
@@ -43,7 +46,7 @@ public final class Loggers {
     static Optional<String> problem(String logger) {
         return switch (logger) {
             case OWN -> Optional.of("the key for this logger is logging.level");
-            case TRAIL -> Optional.of("the level of the audit trail cannot be changed");
+            case TRAIL, TRAIL_EXCESS -> Optional.of("the level of the audit trail cannot be changed");
             default ->
                 NAME.matcher(logger).matches()
                         ? Optional.empty()

@@ -59,6 +59,7 @@ public final class Controller implements Submitter, AutoCloseable {
     private final LeaderBalancer balancer;
     private final LateReplicas late;
     private final LogElector elector;
+    private final SelfServiceRate selfService = new SelfServiceRate();
     private final Map<Long, StreamObserver<HeartbeatResponse>> streams = new HashMap<>();
     /// The term in which this node is the active controller; empty while it is not.
     private OptionalLong term = OptionalLong.empty();
@@ -162,6 +163,12 @@ public final class Controller implements Submitter, AutoCloseable {
         var refusal = FeatureGate.refusal(feed.image().featureLevel(), decoded);
         if (refusal.isPresent()) {
             return CompletableFuture.completedFuture(new Submission.Answered(refusal.get()));
+        }
+        if (decoded instanceof MetadataCommand.AlterAccess alter) {
+            var tooFast = selfService.refusal(alter.request(), nowMillis());
+            if (tooFast.isPresent()) {
+                return CompletableFuture.completedFuture(new Submission.Overloaded(tooFast.get()));
+            }
         }
         if (decoded instanceof MetadataCommand.RegisterBroker register) {
             return submitUnless(() -> barrier(register), command);

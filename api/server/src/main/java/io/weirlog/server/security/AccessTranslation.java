@@ -26,6 +26,8 @@ import io.weirlog.v1.UserSummary;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.EnumMap;
@@ -46,13 +48,16 @@ public final class AccessTranslation {
 
     public static Map<ScramMechanism, ScramCredential> credentials(List<PasswordVerifier> verifiers) {
         var credentials = new EnumMap<ScramMechanism, ScramCredential>(ScramMechanism.class);
+        var now = Instant.now().truncatedTo(ChronoUnit.MILLIS);
         for (var verifier : verifiers) {
             var mechanism = mechanism(verifier.getMechanism());
             var credential = new ScramCredential(
                     secret(verifier.getSalt()),
                     verifier.getIterations(),
                     secret(verifier.getStoredKey()),
-                    secret(verifier.getServerKey()));
+                    secret(verifier.getServerKey()),
+                    Optional.of(now),
+                    Optional.empty());
             if (credentials.put(mechanism, credential) != null) {
                 throw new IllegalArgumentException("there are two `verifiers` for one mechanism");
             }
@@ -84,10 +89,15 @@ public final class AccessTranslation {
 
     public static UserSummary summary(UserCredentials user) {
         var summary = UserSummary.newBuilder().setName(user.user());
-        user.credentials()
-                .keySet()
-                .forEach(mechanism ->
-                        summary.addMechanisms(PasswordMechanism.valueOf(MECHANISM_PREFIX + mechanism.name())));
+        user.credentials().forEach((mechanism, credential) -> {
+            var named = PasswordMechanism.valueOf(MECHANISM_PREFIX + mechanism.name());
+            summary.addMechanisms(named);
+            credential
+                    .setAt()
+                    .ifPresent(time -> summary.addPasswordTimesBuilder()
+                            .setMechanism(named)
+                            .setSetTime(ProtoTimes.timestamp(time.toEpochMilli())));
+        });
         return summary.build();
     }
 

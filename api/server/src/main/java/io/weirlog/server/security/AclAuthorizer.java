@@ -100,13 +100,31 @@ public final class AclAuthorizer implements Authorizer {
 
     /// Returns whether a topic's description, which the client is allowed to get, includes the configs.
     public boolean showsTopicConfigs(ClientIdentity client, String topic) {
-        if (mode == AuthMode.OBSERVE || fixed.isSuper(client)) {
+        if (fixed.isSuper(client)) {
             return true;
         }
         return switch (decision(access.get(), client, Operation.DESCRIBE_CONFIGS, ResourceType.TOPIC, topic)) {
             case AccessDecision.Allowed _ -> true;
-            case AccessDecision.Denied(var rule) -> rule.isEmpty() && !strictTopicConfigs;
+            case AccessDecision.Denied(var rule) ->
+                (rule.isEmpty() && !strictTopicConfigs)
+                        || observesHidden(client, RequiredPermission.topic(Operation.DESCRIBE_CONFIGS, topic));
         };
+    }
+
+    /// Returns whether an answer that the client is allowed to get includes the cluster's settings.
+    public boolean showsSettings(ClientIdentity client) {
+        var need = RequiredPermission.cluster(Operation.DESCRIBE_CONFIGS);
+        return permits(access.get(), client, need) || observesHidden(client, need);
+    }
+
+    /// Returns whether configs are shown without the right, and records that. It counts no refusal, because most
+    /// clients never read the configs in their answers.
+    private boolean observesHidden(ClientIdentity client, RequiredPermission.Right need) {
+        if (mode != AuthMode.OBSERVE) {
+            return false;
+        }
+        refusals.auditLog().hidden(client, need);
+        return true;
     }
 
     @Override

@@ -18,7 +18,9 @@ final class AuditBudget {
         ATTEMPT(256, 64),
         /// Changes that need no administrative right.
         CHANGE(8_192, 512),
-        /// Each method's reserve for short lines once [#CHANGE] is spent.
+        /// All other changes.
+        ADMINISTRATION(16_384, 256),
+        /// Each method's reserve for short lines once [#CHANGE] or [#ADMINISTRATION] is spent.
         RESERVE(16, 4);
 
         private final int burstKib;

@@ -19,6 +19,10 @@ record AuditEvent(
         ClientIdentity client,
         long heapBytes,
         Consumer<JsonObject> details) {
+    AuditEvent named(String other) {
+        return new AuditEvent(time, other, category, client, heapBytes, details);
+    }
+
     /// @param count how many equal events the line stands for
     /// @param leftOut how many events of the user were dropped since its last line
     String line(long count, long leftOut) {

@@ -16,6 +16,7 @@ import io.weirlog.v1.CreateOwnTokenRequest;
 import io.weirlog.v1.DeleteRecordsRequest;
 import io.weirlog.v1.RevokeOwnTokenRequest;
 import io.weirlog.v1.SetOffsetsRequest;
+import java.nio.charset.StandardCharsets;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.EnumSet;
@@ -29,15 +30,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Logs changes, logins and refusals as JSON lines, through a logger of its own. It never logs records, passwords or
-/// tokens. The trail's files are bounded, so each user has a share of them ([AuditShare]) for all lines but
-/// administrative changes. Thread-safe.
+/// tokens. The trail's files are bounded, so each user has a share of them ([AuditShare]). Administrative
+/// changes beyond it go to a second logger, whose files cannot displace the trail. Thread-safe.
 public final class AuditLog implements AutoCloseable {
     static final String LOGGER = Loggers.TRAIL;
 
     private static final Logger LOG = LoggerFactory.getLogger(LOGGER);
+    private static final Logger EXCESS = LoggerFactory.getLogger(Loggers.TRAIL_EXCESS);
     private static final long FLUSH_SECONDS = 5;
     private static final Duration INTERVAL = Duration.ofMinutes(1);
     private static final Duration LOGIN_INTERVAL = Duration.ofMinutes(10);
+    private static final Duration HIDDEN_INTERVAL = Duration.ofMinutes(30);
     /// This size exceeds the longest list of rules or deletions that a service accepts.
     private static final int ACCEPTED_REQUEST_BYTES_MAX = 8 << 20;
 
@@ -61,7 +64,7 @@ public final class AuditLog implements AutoCloseable {
             Status.Code.UNIMPLEMENTED,
             Status.Code.UNAUTHENTICATED);
 
-    /// The changes that need no administrative right. All others have no budget, so that no flood can hide them.
+    /// The changes that need no administrative right. All others are written in full even beyond their budget.
     private static final Set<Class<? extends Message>> BUDGETED = Set.of(
             SetOffsetsRequest.class,
             AbortTransactionRequest.class,
@@ -92,6 +95,14 @@ public final class AuditLog implements AutoCloseable {
     /// @param outcome `refused`, or `observed` if the operation was still allowed
     void missingRight(ClientIdentity client, String what, String outcome) {
         merge(new AuditShare.Key(Kind.MISSING_RIGHT, INTERVAL, List.of(what)), refusal(client, what, outcome, ""));
+    }
+
+    /// Records that `auth.mode=on` would leave configs out of an answer. All topics of a user share one line.
+    void hidden(ClientIdentity client, RequiredPermission.Right need) {
+        var what = AccessProblems.describe(need);
+        var key = new AuditShare.Key(
+                Kind.MISSING_RIGHT, HIDDEN_INTERVAL, List.of(need.type().name()));
+        merge(key, event("hidden", "hidden", client, 2L * what.length(), line -> line.addProperty("what", what)));
     }
 
     /// Records a missing or failed login. Each client gets its own line, because each has to be fixed separately.
@@ -141,7 +152,15 @@ public final class AuditLog implements AutoCloseable {
             write(shares.record(client, (share, lines) -> share.change(whole, brief, lines)));
         } else {
             int bytesMax = outcome.isOk() ? ACCEPTED_REQUEST_BYTES_MAX : REQUEST_BYTES_MAX;
-            write(List.of(change(client, call, request, outcome, bytesMax).line(1, 0)));
+            // The line may have megabytes, so it is built outside the lock of the shares.
+            var whole = change(client, call, request, outcome, bytesMax).line(1, 0);
+            int bytes = whole.getBytes(StandardCharsets.UTF_8).length;
+            var paid = shares.record(
+                    client, (share, lines) -> share.administer(whole, bytes, brief.named("excess"), lines));
+            write(paid);
+            if (!paid.contains(whole)) {
+                EXCESS.info("{}", whole);
+            }
         }
     }
 

@@ -98,10 +98,27 @@ final class AuditShare {
         if (budget.allowsNews(nowMillis)) {
             pay(budget, event, 1, lines);
         } else {
-            var reserve =
-                    reserves.computeIfAbsent(event.category(), _ -> new AuditBudget(Kind.RESERVE, parts, nowMillis));
-            writeOrOmit(reserve, brief, lines);
+            writeFromReserve(brief, lines);
         }
+    }
+
+    /// As [#change], for an administrative change whose line of `bytes` is already built.
+    void administer(String line, int bytes, AuditEvent brief, List<String> lines) {
+        long nowMillis = brief.time().toEpochMilli();
+        var budget = budget(Kind.ADMINISTRATION, nowMillis);
+        if (budget.allowsNews(nowMillis)) {
+            budget.spend(bytes + 1L);
+            lines.add(line);
+        } else {
+            writeFromReserve(brief, lines);
+        }
+    }
+
+    private void writeFromReserve(AuditEvent brief, List<String> lines) {
+        var reserve = reserves.computeIfAbsent(
+                brief.category(),
+                _ -> new AuditBudget(Kind.RESERVE, parts, brief.time().toEpochMilli()));
+        writeOrOmit(reserve, brief, lines);
     }
 
     private void writeOrOmit(AuditBudget budget, AuditEvent event, List<String> lines) {

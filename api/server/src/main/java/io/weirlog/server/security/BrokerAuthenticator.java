@@ -93,8 +93,11 @@ public final class BrokerAuthenticator implements Authenticator {
         return plain.isKnownWrong(user, password);
     }
 
-    /// As [#token], but returns empty for a JWT that is not cached, since its check is slow and may contact the issuer.
+    /// As [#token], but returns empty for a signature that is not cached: its check is slow, and may contact an issuer.
     public Optional<Login> knownToken(String bearer) throws LoginRefused {
+        if (bearer.startsWith(SessionTokens.PREFIX) && bearer.length() <= TOKEN_CHARS_MAX) {
+            return sessions.remembered(bearer);
+        }
         if (!isJwt(bearer) || config.oidc().isEmpty()) {
             return Optional.of(token(bearer));
         }

@@ -2,7 +2,6 @@ package io.weirlog.server.security;
 
 import io.grpc.Context;
 import io.weirlog.metadata.access.Operation;
-import io.weirlog.metadata.access.ResourcePattern;
 import io.weirlog.metadata.access.ResourceType;
 import io.weirlog.server.request.RequestOrigin;
 import io.weirlog.v1.Problem;
@@ -60,12 +59,7 @@ public final class CallRights {
     }
 
     public boolean seesSettings() {
-        return caller.map(by -> by.authorizer()
-                        .permits(
-                                by.origin().client(),
-                                Operation.DESCRIBE_CONFIGS,
-                                ResourceType.CLUSTER,
-                                ResourcePattern.CLUSTER_NAME))
+        return caller.map(by -> by.authorizer().showsSettings(by.origin().client()))
                 .orElse(true);
     }
 

@@ -59,7 +59,7 @@ final class KnownPasswords {
         var image = access.get();
         return image.user(user)
                 .flatMap(found -> credential(found, mechanism))
-                .map(found -> new Known(found, true))
+                .map(found -> new Known(found.verifier(), true))
                 .orElseGet(() -> new Known(invented(image, user, mechanism), false));
     }
 

@@ -1,7 +1,10 @@
 package io.weirlog.server.security;
 
 import io.weirlog.metadata.access.AccessImage;
+import io.weirlog.metadata.access.ScramCredential;
 import io.weirlog.metadata.access.ScramMechanism;
+import io.weirlog.metadata.access.SecretBytes;
+import io.weirlog.metadata.access.SessionKey;
 import io.weirlog.metadata.access.UserCredentials;
 import io.weirlog.server.request.ClientIdentity.Principal;
 import io.weirlog.server.request.LoginMethod;
@@ -14,7 +17,6 @@ import java.nio.charset.StandardCharsets;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Arrays;
 import java.util.Base64;
 import java.util.Objects;
 import java.util.Optional;
@@ -24,24 +26,66 @@ import java.util.function.Supplier;
 /// user's credentials in the metadata.
 ///
 /// ```
-/// "wls_" and in base64url: | expiry, in ms: 8 bytes | key size: 1 byte | proof: 32 or 64 bytes | user, as UTF-8 |
+/// "wls_" and in base64url: | expiry, in ms: 8 bytes | form: 1 byte | proof: 32 or 64 bytes | signature | user, as
+/// UTF-8 |
 ///
-/// proof = ClientKey XOR HMAC(StoredKey, "session" | expiry | all stored keys of the user | user)
+/// claims = expiry | all stored keys of the user | user
+///
+///           form            proof                                              signature
+/// signed    128 + key size  HMAC(StoredKey, "signed" | signature | claims)     Ed25519 of the claims: 64 bytes
+/// masked    key size        ClientKey XOR HMAC(StoredKey, "session" | claims)  none
 /// ```
-/// The proof is built like the client's in SCRAM, and is valid if it yields a ClientKey whose hash is the StoredKey. So
-/// a token cannot be made from the metadata alone, nor changed without them, and a new password ends it. A token
-/// and the metadata together yield the ClientKey, as a recorded exchange and the metadata do (RFC 5802 section 9).
+/// Neither form can be made from the metadata alone, and a new password ends both. The proof of a signed token lets a
+/// broker refuse a stranger's token without the work of checking a signature.
+///
+/// A masked token and the metadata together yield the ClientKey. So it is issued only for a password without a
+/// [SessionKey], as in a cluster that may have brokers of version 0.3.0 (ADR 58).
 public final class SessionTokens {
     static final String PREFIX = "wls_";
     static final Duration LIFETIME = Duration.ofHours(12);
     /// A token younger than this counts as a password login, and so may change the user's credentials.
     static final Duration FRESH = Duration.ofMinutes(1);
 
-    private static final byte[] PURPOSE = "session".getBytes(StandardCharsets.US_ASCII);
+    private static final int SIGNED = 0x80;
+    private static final int VERIFIED_MAX = 50_000;
     private static final int HEADER_BYTES = Long.BYTES + 1;
 
     private final Supplier<AccessImage> access;
     private final Clock clock;
+    /// The proofs of the tokens whose signature is valid, each with the key that verified it.
+    private final LruCache<SecretBytes, SessionKey> verified = new LruCache<>(VERIFIED_MAX);
+
+    private final LoginLimiter work = new LoginLimiter("session token");
+
+    /// The statement that a token proves.
+    private record Claims(UserCredentials user, ScramMechanism mechanism, long expiresMillis) {
+        ScramCredential credential() {
+            return Objects.requireNonNull(user.credentials().get(mechanism));
+        }
+
+        byte[] bytes() {
+            var bytes = new ByteArrayOutputStream();
+            bytes.writeBytes(
+                    ByteBuffer.allocate(Long.BYTES).putLong(expiresMillis).array());
+            user.credentials()
+                    .values()
+                    .forEach(one -> bytes.writeBytes(one.storedKey().toByteArray()));
+            bytes.writeBytes(user.user().getBytes(StandardCharsets.UTF_8));
+            return bytes.toByteArray();
+        }
+
+        /// @param signature empty for a masked token
+        byte[] hmac(byte[] signature) {
+            var text = new ByteArrayOutputStream();
+            text.writeBytes((signature.length == 0 ? "session" : "signed").getBytes(StandardCharsets.US_ASCII));
+            text.writeBytes(signature);
+            text.writeBytes(bytes());
+            return new ScramKeys(mechanism.keyBytes())
+                    .hmac(credential().storedKey().toByteArray(), text.toByteArray());
+        }
+    }
+
+    private record Token(Claims claims, SecretBytes proof, SecretBytes signature) {}
 
     public record Session(String token, Instant expiresAt) {}
 
@@ -53,73 +97,105 @@ public final class SessionTokens {
     /// @param known the access metadata from before the exchange; if the password has changed since, no session starts
     public Session begin(ScramProof proof, AccessImage known) throws LoginRefused {
         var user = proof.user();
-        var credentials = known.user(user).orElseThrow(BrokerAuthenticator::wrongPassword);
-        if (!access.get().user(user).equals(Optional.of(credentials))
+        var credentials = access.get().user(user).orElseThrow(BrokerAuthenticator::wrongPassword);
+        if (!known.user(user).map(UserCredentials::verifiers).equals(Optional.of(credentials.verifiers()))
                 || !credentials.credentials().containsKey(proof.mechanism())) {
             throw BrokerAuthenticator.wrongPassword();
         }
         long expiresMillis = clock.millis() + LIFETIME.toMillis();
         var name = user.getBytes(StandardCharsets.UTF_8);
-        var masked = masked(proof.clientKey().toByteArray(), proof.mechanism(), expiresMillis, credentials);
-        var token = ByteBuffer.allocate(HEADER_BYTES + masked.length + name.length)
+        var claims = new Claims(credentials, proof.mechanism(), expiresMillis);
+        var key = claims.credential().sessionKey();
+        var signature = key.isPresent() ? SessionKeys.sign(key.get(), proof.clientKey(), claims.bytes()) : new byte[0];
+        var hmac = claims.hmac(signature);
+        var token = ByteBuffer.allocate(HEADER_BYTES + hmac.length + signature.length + name.length)
                 .putLong(expiresMillis)
-                .put((byte) masked.length)
-                .put(masked)
+                .put((byte) (key.isPresent() ? SIGNED + hmac.length : hmac.length))
+                .put(
+                        key.isPresent()
+                                ? hmac
+                                : SessionKeys.xor(hmac, proof.clientKey().toByteArray()))
+                .put(signature)
                 .put(name);
         return new Session(
                 PREFIX + Base64.getUrlEncoder().withoutPadding().encodeToString(token.array()),
                 Instant.ofEpochMilli(expiresMillis));
     }
 
-    Login check(String token) throws LoginRefused {
-        var bytes = decoded(token.substring(PREFIX.length()));
-        if (bytes.length <= HEADER_BYTES) {
-            throw invalid();
+    Login check(String text) throws LoginRefused {
+        var token = parsed(text);
+        var claims = token.claims();
+        var key = pendingKey(token);
+        if (key.isPresent()) {
+            if (!work.run(() -> SessionKeys.verifies(
+                    key.get(), claims.bytes(), token.signature().toByteArray()))) {
+                throw invalid();
+            }
+            verified.put(token.proof(), key.get());
         }
-        var parts = ByteBuffer.wrap(bytes);
-        long expiresMillis = parts.getLong();
-        int keyBytes = parts.get();
-        var mechanism = Arrays.stream(ScramMechanism.values())
-                .filter(known -> known.keyBytes() == keyBytes && keyBytes < parts.remaining())
-                .findFirst()
-                .orElseThrow(SessionTokens::invalid);
-        var proof = new byte[keyBytes];
-        parts.get(proof);
-        var user = StandardCharsets.UTF_8.decode(parts).toString();
-        var credentials = access.get().user(user).orElseThrow(SessionTokens::invalid);
-        var credential = credentials.credentials().get(mechanism);
-        var expiresAt = Instant.ofEpochMilli(expiresMillis);
-        // The issuing broker's clock may be ahead. A token from the far future must not last until then.
-        var age = Duration.between(expiresAt.minus(LIFETIME), clock.instant()).abs();
-        if (credential == null || age.compareTo(LIFETIME) >= 0) {
-            throw invalid();
-        }
-        var clientKey = masked(proof, mechanism, expiresMillis, credentials);
-        if (!credential.storedKey().isEqualTo(new ScramKeys(keyBytes).hash(clientKey))) {
-            throw invalid();
-        }
-        var principal = age.compareTo(FRESH) < 0
-                ? Principal.User.byPassword(user, credential.storedKey())
-                : new Principal.User(user, LoginMethod.SESSION);
-        return new Login(principal, Optional.of(expiresAt));
+        return login(claims);
     }
 
-    /// Turns a ClientKey into a proof, and a proof into its ClientKey.
-    private static byte[] masked(byte[] key, ScramMechanism mechanism, long expiresMillis, UserCredentials user) {
-        var signed = new ByteArrayOutputStream();
-        signed.writeBytes(PURPOSE);
-        signed.writeBytes(ByteBuffer.allocate(Long.BYTES).putLong(expiresMillis).array());
-        user.credentials()
-                .values()
-                .forEach(credential -> signed.writeBytes(credential.storedKey().toByteArray()));
-        signed.writeBytes(user.user().getBytes(StandardCharsets.UTF_8));
-        var storedKey =
-                Objects.requireNonNull(user.credentials().get(mechanism)).storedKey();
-        var mask = new ScramKeys(mechanism.keyBytes()).hmac(storedKey.toByteArray(), signed.toByteArray());
-        for (int i = 0; i < mask.length; i++) {
-            mask[i] ^= key[i];
+    /// As [#check], but returns empty if a signature remains to be checked, which may wait.
+    Optional<Login> remembered(String text) throws LoginRefused {
+        var token = parsed(text);
+        return pendingKey(token).isPresent() ? Optional.empty() : Optional.of(login(token.claims()));
+    }
+
+    /// Validates the proof, and returns the key if the token's signature remains to be checked with it.
+    private Optional<SessionKey> pendingKey(Token token) throws LoginRefused {
+        var credential = token.claims().credential();
+        var hmac = token.claims().hmac(token.signature().toByteArray());
+        if (token.signature().length() == 0) {
+            var clientKey = SessionKeys.xor(hmac, token.proof().toByteArray());
+            if (!credential.storedKey().isEqualTo(new ScramKeys(hmac.length).hash(clientKey))) {
+                throw invalid();
+            }
+            return Optional.empty();
         }
-        return mask;
+        var key = credential.sessionKey();
+        if (!token.proof().isEqualTo(hmac) || key.isEmpty()) {
+            throw invalid();
+        }
+        return verified.get(token.proof()).equals(key) ? Optional.empty() : key;
+    }
+
+    private Token parsed(String text) throws LoginRefused {
+        var parts = ByteBuffer.wrap(decoded(text.substring(PREFIX.length())));
+        if (parts.remaining() <= HEADER_BYTES) {
+            throw invalid();
+        }
+        long expiresMillis = parts.getLong();
+        int form = Byte.toUnsignedInt(parts.get());
+        var proof = new byte[form & ~SIGNED];
+        var signature = new byte[form < SIGNED ? 0 : SessionKeys.SIGNATURE_BYTES];
+        if (parts.remaining() <= proof.length + signature.length
+                || age(expiresMillis).compareTo(LIFETIME) >= 0) {
+            throw invalid();
+        }
+        parts.get(proof).get(signature);
+        var user = access.get()
+                .user(StandardCharsets.UTF_8.decode(parts).toString())
+                .orElseThrow(SessionTokens::invalid);
+        var mechanism = user.credentials().keySet().stream()
+                .filter(known -> known.keyBytes() == proof.length)
+                .findFirst()
+                .orElseThrow(SessionTokens::invalid);
+        return new Token(new Claims(user, mechanism, expiresMillis), SecretBytes.of(proof), SecretBytes.of(signature));
+    }
+
+    /// The issuing broker's clock may be ahead. A token from the far future must not last until then.
+    private Duration age(long expiresMillis) {
+        return Duration.between(Instant.ofEpochMilli(expiresMillis).minus(LIFETIME), clock.instant())
+                .abs();
+    }
+
+    private Login login(Claims claims) {
+        var user = claims.user().user();
+        var principal = age(claims.expiresMillis()).compareTo(FRESH) < 0
+                ? Principal.User.byPassword(user, claims.credential().storedKey())
+                : new Principal.User(user, LoginMethod.SESSION);
+        return new Login(principal, Optional.of(Instant.ofEpochMilli(claims.expiresMillis())));
     }
 
     private static byte[] decoded(String text) throws LoginRefused {

@@ -24,6 +24,7 @@ import io.weirlog.server.request.LoginMethod;
 import io.weirlog.v1.LoginRequest;
 import io.weirlog.v1.LoginResponse;
 import io.weirlog.v1.PasswordMechanism;
+import io.weirlog.wire.ScramKeys;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
@@ -34,6 +35,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -187,6 +189,30 @@ class AuthenticatorTest {
         return authenticator.sessions().begin(exchange.proof().orElseThrow(), image);
     }
 
+    private void addSessionKeys() {
+        image = image.evolve(new AccessEvent.UserChanged(image.user(ANN)
+                .orElseThrow()
+                .map(one -> {
+                    var keys = new ScramKeys(one.storedKey().length());
+                    var salted = keys.salted("pencil".toCharArray(), one.salt().toByteArray(), one.iterations());
+                    return one.with(SessionKeys.generate(SecretBytes.of(keys.clientKey(salted))));
+                })));
+    }
+
+    @ParameterizedTest
+    @EnumSource(ScramMechanism.class)
+    void aSessionKeyEndsNoLoginAndASignatureIsCheckedOnce(ScramMechanism mechanism) throws Exception {
+        var masked = session(mechanism).token();
+        authenticator.password(ANN, "pencil".toCharArray());
+        addSessionKeys();
+        assertTrue(authenticator.knownToken(masked).isPresent());
+        assertTrue(authenticator.knownPassword(ANN, "pencil".toCharArray()).isPresent());
+        var signed = session(mechanism).token();
+        var other = authenticator("DEFAULT");
+        assertEquals(Optional.empty(), other.knownToken(signed));
+        assertEquals(Optional.of(other.token(signed)), other.knownToken(signed));
+    }
+
     /// A proxy may send each call to another broker.
     @ParameterizedTest
     @EnumSource(ScramMechanism.class)
@@ -195,8 +221,12 @@ class AuthenticatorTest {
         assertEquals(ANN, authenticator("DEFAULT").token(token).user().name());
     }
 
-    @Test
-    void aSessionCannotBeChangedOrMadeFromTheMetadata() throws Exception {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aSessionCannotBeChangedOrMadeFromTheMetadata(boolean signed) throws Exception {
+        if (signed) {
+            addSessionKeys();
+        }
         var mechanism = ScramMechanism.SCRAM_SHA_256;
         var bytes = Base64.getUrlDecoder().decode(session(mechanism).token().substring(SessionTokens.PREFIX.length()));
         for (int i = 0; i < bytes.length; i++) {
@@ -214,8 +244,12 @@ class AuthenticatorTest {
         }
     }
 
-    @Test
-    void aSessionEndsWithItsTimeItsPasswordAndItsUser() throws Exception {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aSessionEndsWithItsTimeItsPasswordAndItsUser(boolean signed) throws Exception {
+        if (signed) {
+            addSessionKeys();
+        }
         var session = session(ScramMechanism.SCRAM_SHA_256);
         assertEquals(ANN, authenticator.token(session.token()).user().name());
         refused(() -> authenticator.token(session.token().replace("wls_A", "wls_B")));
@@ -270,7 +304,8 @@ class AuthenticatorTest {
                     public void onCompleted() {}
                 },
                 Authorizer.OPEN,
-                ClientIdentity.at("client", Optional.empty()));
+                ClientIdentity.at("client", Optional.empty()),
+                _ -> CompletableFuture.completedFuture(false));
         var client = new ScramClient(ScramMechanism.SCRAM_SHA_256, ANN, "pencil", "abc");
         var request = LoginRequest.newBuilder().setMechanism(PasswordMechanism.PASSWORD_MECHANISM_SCRAM_SHA_256);
         login.onNext(request.setMessage(ByteString.copyFrom(client.first())).build());

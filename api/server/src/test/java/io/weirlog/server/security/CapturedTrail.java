@@ -9,12 +9,14 @@ import com.google.gson.JsonParser;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.LoggerFactory;
 
 /// Collects the lines of the audit trail, instead of printing them.
 public final class CapturedTrail extends AppenderBase<ILoggingEvent> implements AutoCloseable {
     private final Logger logger = (Logger) LoggerFactory.getLogger(AuditLog.LOGGER);
     private final Queue<String> lines = new ConcurrentLinkedQueue<>();
+    private final AtomicLong mainChars = new AtomicLong();
 
     public static CapturedTrail open() {
         var trail = new CapturedTrail();
@@ -28,6 +30,14 @@ public final class CapturedTrail extends AppenderBase<ILoggingEvent> implements 
     @Override
     protected void append(ILoggingEvent event) {
         lines.add(event.getFormattedMessage());
+        if (event.getLoggerName().equals(AuditLog.LOGGER)) {
+            mainChars.addAndGet(event.getFormattedMessage().length() + 1L);
+        }
+    }
+
+    /// Returns how much the trail's main file has received since [#open].
+    public long mainChars() {
+        return mainChars.get();
     }
 
     public List<String> containing(String text) {

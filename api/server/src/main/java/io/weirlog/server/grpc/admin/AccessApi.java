@@ -55,6 +55,7 @@ public final class AccessApi {
     private final AccessProposals proposals;
     private final RoleCalls roles;
     private final SelfServiceCalls own;
+    private final SessionKeyProposals sessionKeys;
     private final AccessLists lists;
     private final CapacityQuotaCalls capacity;
     private final AccessControl access;
@@ -73,12 +74,15 @@ public final class AccessApi {
         this.proposals = new AccessProposals(metadata, client, propagation, access, executor);
         this.roles = new RoleCalls(metadata, proposals);
         this.own = new SelfServiceCalls(metadata, proposals, access.fixed());
+        this.sessionKeys = new SessionKeyProposals(metadata, proposals, executor);
         this.lists = new AccessLists(metadata);
     }
 
     public ServerServiceDefinition definition() {
         return new ServiceBuilder(AccessServiceGrpc.getServiceDescriptor())
-                .add(AccessServiceGrpc.getLoginMethod(), ServerCalls.asyncBidiStreamingCall(access::login))
+                .add(
+                        AccessServiceGrpc.getLoginMethod(),
+                        ServerCalls.asyncBidiStreamingCall(answers -> access.login(answers, sessionKeys::provide)))
                 .async(
                         AccessServiceGrpc.getCreateUserMethod(),
                         translating(ErrorReason.ERROR_REASON_INVALID_CREDENTIALS, this::createUser))

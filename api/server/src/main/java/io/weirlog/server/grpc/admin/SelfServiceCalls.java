@@ -44,7 +44,7 @@ final class SelfServiceCalls {
     private final TopicLookup metadata;
     private final AccessProposals proposals;
     private final FixedRights fixed;
-    /// The users with a change in flight. One at a time keeps a user without rights from flooding the metadata's log.
+    /// The users with a change in flight. The active controller also limits the rate of each user's changes.
     private final Set<String> changing = ConcurrentHashMap.newKeySet();
 
     SelfServiceCalls(TopicLookup metadata, AccessProposals proposals, FixedRights fixed) {

@@ -15,6 +15,7 @@ import io.weirlog.server.security.AclAuthorizer;
 import io.weirlog.server.security.Admission;
 import io.weirlog.server.security.AuditLog;
 import io.weirlog.server.security.Authenticator;
+import io.weirlog.server.security.Authenticator.ScramProof;
 import io.weirlog.server.security.Authorizer;
 import io.weirlog.server.security.BrokerAuthenticator;
 import io.weirlog.server.security.DenialRecorder;
@@ -27,7 +28,9 @@ import io.weirlog.v1.LoginResponse;
 import java.time.Clock;
 import java.util.Collection;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
 
 /// Wires authentication and authorization for all ports of a node.
 public final class AccessControl implements AutoCloseable {
@@ -149,9 +152,10 @@ public final class AccessControl implements AutoCloseable {
     }
 
     /// `AccessService.Login`.
-    public StreamObserver<LoginRequest> login(StreamObserver<LoginResponse> answers) {
+    public StreamObserver<LoginRequest> login(
+            StreamObserver<LoginResponse> answers, Function<ScramProof, CompletableFuture<?>> keys) {
         return new LoginCall(
-                authenticator, answers, authorizer(), RequestOrigin.current().client());
+                authenticator, answers, authorizer(), RequestOrigin.current().client(), keys);
     }
 
     @Override

@@ -9,6 +9,7 @@ import io.weirlog.server.ServerProblems;
 import io.weirlog.server.request.ClientIdentity;
 import io.weirlog.server.security.AccessProblems;
 import io.weirlog.server.security.Authenticator.ScramExchange;
+import io.weirlog.server.security.Authenticator.ScramProof;
 import io.weirlog.server.security.Authorizer;
 import io.weirlog.server.security.BrokerAuthenticator;
 import io.weirlog.server.security.LoginRefused;
@@ -20,6 +21,7 @@ import io.weirlog.wire.Problems;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 
 /// One call of `AccessService.Login`. Runs a SCRAM exchange and issues a token for later calls.
 public final class LoginCall implements StreamObserver<LoginRequest> {
@@ -29,18 +31,24 @@ public final class LoginCall implements StreamObserver<LoginRequest> {
     private final StreamObserver<LoginResponse> answers;
     private final Authorizer authorizer;
     private final ClientIdentity client;
+    private final Function<ScramProof, CompletableFuture<?>> keys;
     private final CompletableFuture<Void> over = new CompletableFuture<>();
     private Optional<Begun> begun = Optional.empty();
+    /// Whether the exchange is complete, so that the call only waits for its token.
+    private boolean proved;
 
     /// @param users the access image from before the exchange
     private record Begun(ScramExchange exchange, AccessImage users) {}
 
     /// @param authorizer records the login or its refusal
+    /// @param keys tries to give the password a session key; its future never fails
     public LoginCall(
             BrokerAuthenticator authenticator,
             StreamObserver<LoginResponse> answers,
             Authorizer authorizer,
-            ClientIdentity client) {
+            ClientIdentity client,
+            Function<ScramProof, CompletableFuture<?>> keys) {
+        this.keys = keys;
         this.authorizer = authorizer;
         this.client = client;
         this.authenticator = authenticator;
@@ -54,7 +62,7 @@ public final class LoginCall implements StreamObserver<LoginRequest> {
 
     @Override
     public synchronized void onNext(LoginRequest request) {
-        if (over.isDone()) {
+        if (over.isDone() || proved) {
             return;
         }
         try {
@@ -66,26 +74,39 @@ public final class LoginCall implements StreamObserver<LoginRequest> {
             var answer = LoginResponse.newBuilder()
                     .setMessage(ByteString.copyFrom(
                             exchange.answer(request.getMessage().toByteArray())));
-            var done = exchange.done();
-            if (done.isEmpty()) {
+            if (exchange.proof().isEmpty()) {
                 answers.onNext(answer.build());
                 return;
             }
+            proved = true;
+            var _ = keys.apply(exchange.proof().orElseThrow()).thenRun(() -> issue(exchange, answer));
+        } catch (LoginRefused refused) {
+            refuse(refused);
+        }
+    }
+
+    private synchronized void issue(ScramExchange exchange, LoginResponse.Builder answer) {
+        try {
             var session = authenticator
                     .sessions()
-                    .begin(exchange.proof().orElseThrow(), begun.get().users());
+                    .begin(exchange.proof().orElseThrow(), begun.orElseThrow().users());
             var millis = session.expiresAt().toEpochMilli();
             if (over.complete(null)) {
-                authorizer.loggedIn(client.provedToBe(done.get().user()));
+                authorizer.loggedIn(
+                        client.provedToBe(exchange.done().orElseThrow().user()));
                 answers.onNext(answer.setToken(session.token())
                         .setExpireTime(ProtoTimes.timestamp(millis))
                         .build());
                 answers.onCompleted();
             }
         } catch (LoginRefused refused) {
-            authorizer.refused(client, refused);
-            fail(AccessProblems.problem(refused));
+            refuse(refused);
         }
+    }
+
+    private void refuse(LoginRefused refused) {
+        authorizer.refused(client, refused);
+        fail(AccessProblems.problem(refused));
     }
 
     private static ScramMechanism mechanism(PasswordMechanism mechanism) throws LoginRefused {
@@ -113,7 +134,9 @@ public final class LoginCall implements StreamObserver<LoginRequest> {
     }
 
     @Override
-    public void onCompleted() {
-        fail(ServerProblems.invalidRequest("the exchange ended before its final message"));
+    public synchronized void onCompleted() {
+        if (!proved) {
+            fail(ServerProblems.invalidRequest("the exchange ended before its final message"));
+        }
     }
 }

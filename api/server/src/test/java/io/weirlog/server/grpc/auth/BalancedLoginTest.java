@@ -20,6 +20,7 @@ import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.ListTopicsRequest;
 import io.weirlog.v1.LoginRequest;
 import io.weirlog.v1.PasswordMechanism;
+import io.weirlog.v1.WhoAmIRequest;
 import io.weirlog.wire.Problems;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,7 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 @Timeout(180)
 class BalancedLoginTest {
-    private static String logIn(TestNode node) throws Exception {
+    static String logIn(TestNode node) throws Exception {
         var client = new ScramClient(ScramMechanism.SCRAM_SHA_256, "ann", "pencil", "abc");
         var request = LoginRequest.newBuilder().setMechanism(PasswordMechanism.PASSWORD_MECHANISM_SCRAM_SHA_256);
         var call = AccessServiceGrpc.newBlockingV2Stub(node.channel).login();
@@ -42,10 +43,11 @@ class BalancedLoginTest {
         var challenge = Objects.requireNonNull(call.read()).getMessage().toByteArray();
         call.write(
                 request.setMessage(ByteString.copyFrom(client.last(challenge))).build());
+        call.halfClose();
         return Objects.requireNonNull(call.read()).getToken();
     }
 
-    private static Optional<ErrorReason> refusal(TestNode node, String token) {
+    static Optional<ErrorReason> refusal(TestNode node, String token) {
         var headers = new Metadata();
         headers.put(Credentials.HEADER, "Bearer " + token);
         var channel = ClientInterceptors.intercept(node.channel, MetadataUtils.newAttachHeadersInterceptor(headers));
@@ -77,6 +79,22 @@ class BalancedLoginTest {
             var ended = Optional.of(ErrorReason.ERROR_REASON_LOGIN_EXPIRED);
             await(() -> refusal(cluster.node(1), token).equals(ended)
                     && refusal(cluster.node(2), token).equals(ended));
+        }
+    }
+
+    @Test
+    void aFirstLoginNeedsNoController(@TempDir Path folder) throws Exception {
+        try (var cluster = new TestCluster(folder, 2, 1, NodeSetup::in)
+                .with(ConfigKeys.AUTH_MODE, "observe")
+                .startAll()) {
+            cluster.node(2).client().admin().access().createUser("ann", "pencil".toCharArray());
+            cluster.stop(1);
+            var caller = new Callers(cluster.node(2)).showing("Bearer " + logIn(cluster.node(2)));
+            assertEquals(
+                    "ann",
+                    AccessServiceGrpc.newBlockingStub(caller)
+                            .whoAmI(WhoAmIRequest.getDefaultInstance())
+                            .getUser());
         }
     }
 }

@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.security.CapturedTrail;
 import io.weirlog.v1.AdminServiceGrpc;
 import io.weirlog.v1.AlterTopicRequest;
 import io.weirlog.v1.CreatePartitionsRequest;
@@ -18,6 +19,7 @@ import io.weirlog.v1.CreateTopicRequest;
 import io.weirlog.v1.DescribeTopicRequest;
 import io.weirlog.v1.ListTopicConfigsRequest;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -152,6 +154,26 @@ class HiddenConfigsTest {
             assertFalse(seesConfigs(strict, reader, "read"));
             strict.allow(Callers.rule("read", ACL_OPERATION_DESCRIBE_CONFIGS, ACL_RESOURCE_TYPE_TOPIC, "read"));
             assertTrue(seesConfigs(strict, reader, "read"));
+        }
+    }
+
+    @Test
+    void observeRecordsOnceWhatWouldBeHidden(@TempDir Path other) throws Exception {
+        var setup = Callers.setup(other, "observe").with(ConfigKeys.AUTH_TOPIC_CONFIGS_STRICT, "true");
+        try (var trail = CapturedTrail.open();
+                var observing = new Callers(setup.start())) {
+            var reader = reader(observing, "read");
+            assertTrue(seesConfigs(observing, reader, "read"));
+            AdminServiceGrpc.newBlockingStub(observing.showing(reader))
+                    .listTopicConfigs(ListTopicConfigsRequest.getDefaultInstance());
+            observing.allow(Callers.rule("full", ACL_OPERATION_DESCRIBE_CONFIGS, ACL_RESOURCE_TYPE_TOPIC, "full"));
+            assertTrue(seesConfigs(observing, reader(observing, "full"), "full"));
+            assertEquals(
+                    List.of("read: DESCRIBE_CONFIGS topic read", "read: DESCRIBE_CONFIGS the cluster"),
+                    trail.parsed("\"event\":\"hidden\"").stream()
+                            .map(line -> line.get("user").getAsString() + ": "
+                                    + line.get("what").getAsString())
+                            .toList());
         }
     }
 }

@@ -9,11 +9,13 @@ import static io.weirlog.v1.ErrorReason.ERROR_REASON_LOGIN_REFUSED;
 import static io.weirlog.v1.ErrorReason.ERROR_REASON_NOT_ALLOWED;
 import static io.weirlog.v1.ErrorReason.ERROR_REASON_UNKNOWN_TOKEN;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.util.JsonFormat;
 import io.grpc.Channel;
+import io.grpc.StatusRuntimeException;
 import io.weirlog.metadata.access.AccessEvent;
 import io.weirlog.metadata.access.AccessImage;
 import io.weirlog.metadata.access.AccessToken;
@@ -33,6 +35,7 @@ import io.weirlog.v1.ListOwnTokensRequest;
 import io.weirlog.v1.RevokeOwnTokenRequest;
 import io.weirlog.v1.TokenSummary;
 import io.weirlog.v1.WhoAmIRequest;
+import io.weirlog.wire.Problems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -244,5 +247,19 @@ class SelfServiceTest {
         }
         long entries = ida.whoAmI(WhoAmIRequest.getDefaultInstance()).getMetadataIndex() - first.getMetadataIndex();
         assertTrue(entries < rounds, entries + " new entries");
+    }
+
+    @Test
+    void eachUserAndCallHasARate() {
+        var busy = access(node.withPassword("busy", "secret"));
+        var refused = assertThrows(StatusRuntimeException.class, () -> {
+            for (int i = 0; i < 300; i++) {
+                busy.createOwnToken(token("of-busy-" + i, Duration.ofNanos(1)));
+            }
+        });
+        var problem = Problems.fromThrowable(refused);
+        assertTrue(problem.getMessage().contains("one a second"), problem::toString);
+        busy.changeOwnPassword(password("new"));
+        access(node.withPassword("calm", "secret")).createOwnToken(token("of-calm", Duration.ofDays(1)));
     }
 }
