@@ -3,6 +3,7 @@ package io.weirlog.client;
 import io.weirlog.v1.CommitOffsetsRequest;
 import io.weirlog.v1.DeleteGroupRequest;
 import io.weirlog.v1.DeleteGroupResponse;
+import io.weirlog.v1.DeleteOffsetsRequest;
 import io.weirlog.v1.DescribeGroupRequest;
 import io.weirlog.v1.DescribeGroupResponse;
 import io.weirlog.v1.ErrorReason;
@@ -123,6 +124,25 @@ public final class Groups {
             }
         }
         return refused;
+    }
+
+    /// Deletes a group's offsets in topics that its members do not read. A missing offset is no error.
+    ///
+    /// @throws WeirlogException for the first refused partition; the offsets of others may have been deleted
+    public void deleteOffsets(String group, Collection<PartitionRef> partitions) {
+        var all = List.copyOf(partitions);
+        for (var from = 0; from < all.size(); from += COMMITS_PER_REQUEST) {
+            var request = DeleteOffsetsRequest.newBuilder().setGroupId(group);
+            for (var one : all.subList(from, Math.min(all.size(), from + COMMITS_PER_REQUEST))) {
+                request.addPartitionsBuilder().setTopic(one.topic()).addPartitions(one.partition());
+            }
+            for (var result : calls.call(GroupsServiceGrpc.getDeleteOffsetsMethod(), request.build(), timeout)
+                    .getResultsList()) {
+                if (result.hasProblem()) {
+                    throw WeirlogException.of(result.getProblem());
+                }
+            }
+        }
     }
 
     /// Deletes a group without members, with its offsets.

@@ -60,15 +60,17 @@ final class Copies {
         }
         var starts = admin.listOffsets(original.name(), StartAt.earliest());
         var ends = admin.listOffsets(original.name(), StartAt.latest());
-        return new TopicPlan.Copy.Begun(IntStream.range(0, starts.size())
-                .mapToObj(partition -> new TopicPlan.Extent(
-                        starts.get(partition).offset().orElse(0),
-                        ends.get(partition).offset().orElse(0),
-                        marks.of(new PartitionRef(original.name(), partition)),
-                        proof.filter(Proof::compared)
-                                .map(known -> known.end(partition))
-                                .orElse(0L)))
-                .toList());
+        return new TopicPlan.Copy.Begun(
+                IntStream.range(0, starts.size())
+                        .mapToObj(partition -> new TopicPlan.Extent(
+                                starts.get(partition).offset().orElse(0),
+                                ends.get(partition).offset().orElse(0),
+                                marks.of(new PartitionRef(original.name(), partition)),
+                                proof.filter(Proof::compared)
+                                        .map(known -> known.end(partition))
+                                        .orElse(0L)))
+                        .toList(),
+                proof.filter(Proof::compacted).isPresent());
     }
 
     private static boolean isImporting(TopicDescription topic) {
@@ -82,7 +84,7 @@ final class Copies {
         var partitions = partitions(original);
         switch (plan.copy()) {
             case TopicPlan.Copy.Missing() -> admin.createTopic(copyOf(original, notes));
-            case TopicPlan.Copy.Begun(var extents) -> {
+            case TopicPlan.Copy.Begun(var extents, var _) -> {
                 alter(original, UnaryOperator.identity(), Set.of(), notes);
                 if (extents.size() < original.partitions()) {
                     admin.createPartitions(original.name(), original.partitions());
@@ -122,7 +124,7 @@ final class Copies {
                         .anyMatch(partition -> marks.isOfAnother(partition, original.id())));
     }
 
-    private TopicDescription closedCopy(SourceTopic original) throws MigrationFailed {
+    TopicDescription closedCopy(SourceTopic original) throws MigrationFailed {
         var copy = admin.describeTopic(original.name());
         if (!isImporting(copy)) {
             throw new MigrationFailed(
@@ -154,7 +156,7 @@ final class Copies {
         }
         var wanted = new CopyConfigs(original, options.configs(), featureLevel, inSyncMax, staysTiered(original), notes)
                 .ofNewCopy();
-        var configs = withProof(wanted.changes(), wanted.proof());
+        var configs = withProof(wanted.changes(), wanted.proof().compactedIf(original.isCompacted()));
         configs.put(IMPORTING, "true");
         return new NewTopic(
                 original.name(), OptionalInt.of(original.partitions()), options.replicationFactor(), configs);
@@ -230,7 +232,7 @@ final class Copies {
     private void alter(SourceTopic original, UnaryOperator<Proof> progress, Set<String> deleted, Consumer<String> notes)
             throws MigrationFailed {
         var wanted = configs(original, closedCopy(original), notes);
-        var changes = withProof(wanted.changes(), progress.apply(wanted.proof()));
+        var changes = withProof(wanted.changes(), progress.apply(wanted.proof().compactedIf(original.isCompacted())));
         try {
             if (!changes.isEmpty() || !deleted.isEmpty()) {
                 admin.alterTopic(original.name(), changes, deleted);

@@ -115,8 +115,12 @@ final class GroupMigration {
 
     private Optional<String> copy(SourceGroup group, Map<PartitionRef, GroupPosition> positions) {
         try {
-            var pending = MigratedOffsets.pending(groups, group.name(), positions, targets.positions(group));
+            var present = targets.positions(group);
+            var pending = MigratedOffsets.pending(groups, group.name(), positions, present);
             targets.move(group, pending, text -> note(group, text));
+            if (!group.isShared()) {
+                groups.deleteOffsets(group.name(), MigratedOffsets.ofTrials(groups, group.name(), positions, present));
+            }
             copied.put(group.name(), pending);
             return Optional.empty();
         } catch (WeirlogException | MigrationFailed e) {

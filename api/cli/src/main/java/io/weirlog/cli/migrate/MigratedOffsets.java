@@ -6,8 +6,11 @@ import io.weirlog.client.GroupPosition;
 import io.weirlog.client.Groups;
 import io.weirlog.client.PartitionRef;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
+import java.util.stream.Collectors;
 
 /// The offsets with which a group was moved, for topics that stayed closed. They are the committed offsets of a second
 /// group in Weirlog.
@@ -47,6 +50,27 @@ final class MigratedOffsets {
             }
         });
         return pending;
+    }
+
+    /// Returns the partitions for which only a trial has committed, in topics with which the group is moved for the
+    /// first time.
+    static Set<PartitionRef> ofTrials(
+            Groups groups,
+            String group,
+            Map<PartitionRef, GroupPosition> inKafka,
+            Map<PartitionRef, GroupPosition> inWeirlog) {
+        var topics = topics(inKafka);
+        var surplus = new HashSet<>(inWeirlog.keySet());
+        surplus.removeIf(partition -> inKafka.containsKey(partition) || !topics.contains(partition.topic()));
+        if (!surplus.isEmpty()) {
+            var moved = topics(TargetGroups.committed(groups, groupFor(group)));
+            surplus.removeIf(partition -> moved.contains(partition.topic()));
+        }
+        return surplus;
+    }
+
+    private static Set<String> topics(Map<PartitionRef, GroupPosition> positions) {
+        return positions.keySet().stream().map(PartitionRef::topic).collect(Collectors.toSet());
     }
 
     /// Returns whether the group's offset in Kafka is unchanged since the move, or its offset in Weirlog is further

@@ -9,6 +9,7 @@ import io.weirlog.kafka.migrate.SourceGroup;
 import io.weirlog.kafka.migrate.SourceRange;
 import io.weirlog.kafka.migrate.SourceTopic;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -172,7 +173,8 @@ public final class Migration {
 
     /// Moves the topics. One that fails does not affect the others.
     public MigrationResult run(List<TopicPlan> plan, ProgressListener listener) throws InterruptedException {
-        var topics = plan.stream().map(TopicMigration::new).toList();
+        var topics = new ArrayList<>(plan.stream().map(TopicMigration::new).toList());
+        List<MovedTopic> moved;
         var backlog = UploadBacklog.of(target.admin());
         try (var threads = Executors.newFixedThreadPool(
                 PARTITIONS_AT_ONCE, Thread.ofVirtual().factory())) {
@@ -192,14 +194,24 @@ public final class Migration {
                     topic.then(() -> copies.proved(topic.plan().topic(), topic.ends(), topic::note));
                 }
             }
+            moved = inspectMoved(topics);
+            if (options.finishes()) {
+                for (var topic : moved) {
+                    topic.checkEnds(threads, listener);
+                }
+            }
         }
-        var moved = inspectMoved(topics);
         var groups =
                 options.finishes() && !listener.isStopped() ? finish(topics, moved) : List.<MigrationResult.Group>of();
         if (options.finishes() && listener.isStopped()) {
             topics.stream().filter(TopicMigration::goesOn).forEach(topic -> topic.failed(stopped()));
         }
-        return new MigrationResult(topics.stream().map(TopicMigration::outcome).toList(), groups);
+        return new MigrationResult(
+                topics.stream()
+                        .map(TopicMigration::outcome)
+                        .sorted(Comparator.comparing(MigrationResult.Topic::name))
+                        .toList(),
+                groups);
     }
 
     private TopicMigration.Moved move(TopicPlan plan, int number, ProgressListener listener, UploadBacklog backlog)
@@ -214,7 +226,7 @@ public final class Migration {
         var compared = options.compares()
                 ? new PartitionCheck(source, target, plan.topic(), partition, marks, listener).run(after)
                 : 0;
-        if (options.compares() && plan.topic().isCompacted()) {
+        if (options.compares() && plan.wasCompacted()) {
             new KeyCheck(source, target, plan.topic(), partition, listener)
                     .run(Math.min(before.proved(), before.end()), after);
         }
@@ -222,10 +234,16 @@ public final class Migration {
         return new TopicMigration.Moved(copied, compared, after.end());
     }
 
-    /// Moves the groups, and opens the topics to writers in Weirlog.
+    /// Moves the groups, and opens the topics to writers in Weirlog. Adds those to `topics` that are newer than the
+    /// plan.
     private List<MigrationResult.Group> finish(List<TopicMigration> topics, List<MovedTopic> moved) {
         var whole = new HashMap<String, SortedMap<Integer, SourceRange>>();
-        topics.forEach(topic -> topic.then(() -> whole.put(topic.plan().name(), quietRanges(topic))));
+        topics.forEach(topic -> topic.then(() -> {
+            var ranges = quietRanges(topic);
+            // Another run may have opened the topic, whose groups must not be set back.
+            var _ = copies.closedCopy(topic.plan().topic());
+            whole.put(topic.plan().name(), ranges);
+        }));
         var groups = groupMoves(topics, whole);
         var outcomes = new TreeMap<String, MigrationResult.Group>();
         for (var group : groups(topics)) {
@@ -238,10 +256,15 @@ public final class Migration {
         topics.forEach(topic -> topic.then(() -> requireGroups(topic, groups)));
         try {
             // A run may take hours, so the plan's configs and partitions can be outdated.
-            var current = source.topics(whole::containsKey).stream()
+            var current = source.topics(options.topics()).stream()
                     .collect(Collectors.toMap(SourceTopic::name, topic -> topic));
             topics.forEach(topic ->
                     topic.then(() -> open(topic, current.get(topic.plan().name()), groups)));
+            var planned = topics.stream().map(topic -> topic.plan().name()).collect(Collectors.toSet());
+            var unknown = new TopicPlan.Copy.Unknown("it was created in Kafka during this run: run --finish again");
+            current.values().stream()
+                    .filter(topic -> !planned.contains(topic.name()))
+                    .forEach(topic -> topics.add(new TopicMigration(new TopicPlan(topic, new TreeMap<>(), unknown))));
         } catch (SourceException e) {
             topics.stream().filter(TopicMigration::goesOn).forEach(topic -> topic.failed(e));
         }

@@ -21,6 +21,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.ExecutorService;
 import java.util.stream.Collectors;
 
 /// A topic that an earlier run has opened. It is in use, so its records, configs and positions stay as they are.
@@ -88,6 +89,48 @@ final class MovedTopic {
         });
     }
 
+    /// Validates that the topic still has its last moved records. A restore may have ended before them.
+    void checkEnds(ExecutorService threads, ProgressListener listener) throws InterruptedException {
+        if (proof.isEmpty()) {
+            return;
+        }
+        shared.forEach((number, range) -> topic.began(threads.submit(() -> {
+            if (listener.isStopped()) {
+                throw Migration.stopped();
+            }
+            var partition = new PartitionRef(copy.name(), number);
+            if (offset(partition, StartAt.latest()) < range.end() || isOverwritten(partition, range)) {
+                throw new MigrationFailed(partition + " has lost moved records before offset " + range.end()
+                        + ", for example in a restore: keep Kafka until you have written them to Weirlog again");
+            }
+            return new TopicMigration.Moved(0, 0, range.end());
+        })));
+        topic.await();
+    }
+
+    /// Compares only the offsets that both sides have, because each expires and compacts by itself.
+    private boolean isOverwritten(PartitionRef partition, SourceRange range) throws MigrationFailed {
+        long from =
+                Math.max(Math.max(range.start(), range.end() - TAIL_OFFSETS), offset(partition, StartAt.earliest()));
+        if (!options.compares() || from >= range.end()) {
+            return false;
+        }
+        try (var originals = source.records(partition.topic(), partition.partition(), from, range.end());
+                var copies = new CopiedRecords(target, partition, from, range.end())) {
+            var original = originals.next();
+            for (var record = copies.next(); record.isPresent(); record = copies.next()) {
+                long offset = record.get().offset();
+                while (original.isPresent() && original.get().offset() < offset) {
+                    original = originals.next();
+                }
+                if (original.isPresent() && original.get().offset() == offset && !original.equals(record)) {
+                    return true;
+                }
+            }
+            return false;
+        }
+    }
+
     /// Returns false if only markers and aborted records follow `from`.
     private boolean mayHaveRecords(PartitionRef partition, SourceRange range, long from) {
         if (range.start() > from || range.stableEnd() < range.end()) {
@@ -152,6 +195,11 @@ final class MovedTopic {
             var missing = missing(group);
             if (!missing.isEmpty()) {
                 groups.move(group, missing, topic::note);
+            }
+            // A killed run may have moved the group without recording it.
+            if (isUnrecorded(group)
+                    && groups.positions(group).keySet().stream()
+                            .anyMatch(one -> one.topic().equals(copy.name()))) {
                 remember(group);
             }
             return missing.size();
@@ -166,13 +214,18 @@ final class MovedTopic {
                 "group " + group.name() + " was not moved: " + cause.getMessage() + GroupMigration.SKIP));
     }
 
+    /// Returns whether the group is a selected reader that the proof does not name.
+    private boolean isUnrecorded(SourceGroup group) {
+        return group.offsets().containsKey(copy.name())
+                && options.groups().test(group.name())
+                && !options.skippedGroups().test(group.name())
+                && !proof.flatMap(Proof::readers).orElse(Set.of()).contains(group.name());
+    }
+
     /// Returns the positions that the group lacks in Weirlog.
     private Map<PartitionRef, GroupPosition> missing(SourceGroup group) throws MigrationFailed {
         var readers = proof.flatMap(Proof::readers);
-        if (!group.offsets().containsKey(copy.name())
-                || !options.groups().test(group.name())
-                || options.skippedGroups().test(group.name())
-                || readers.orElse(Set.of()).contains(group.name())) {
+        if (!isUnrecorded(group)) {
             return Map.of();
         }
         var missing = GroupPositions.of(group, Map.of(copy.name(), shared), (_, note) -> topic.note(note));

@@ -21,6 +21,7 @@ import java.util.stream.Collectors;
 /// The facts that runs have established about a copy. The topic stores them as JSON in its config `migration`.
 ///
 /// @param source the id of the original
+/// @param compacted whether any run found the original compacted
 /// @param ends by partition, the offset before which records and living keys agree
 /// @param carried the configs as the last run took them from Kafka. A user has changed those that differ now
 /// @param chosen the configs that a user has set, and that no longer follow Kafka
@@ -29,6 +30,7 @@ import java.util.stream.Collectors;
 /// @param readers the groups that were moved; empty before the topic is open, or if they are too many to store
 record Proof(
         String source,
+        boolean compacted,
         List<Long> ends,
         Map<String, String> carried,
         Set<String> chosen,
@@ -38,7 +40,7 @@ record Proof(
     private static final int READERS_CHARS_MAX = 32_768;
 
     static Proof begun(String source) {
-        return new Proof(source, List.of(), Map.of(), Set.of(), Optional.empty(), true, Optional.empty());
+        return new Proof(source, false, List.of(), Map.of(), Set.of(), Optional.empty(), true, Optional.empty());
     }
 
     /// Returns empty for a copy that was made below feature level 4.
@@ -63,6 +65,7 @@ record Proof(
                     .forEach((key, value) -> carried.put(key, value.getAsString()));
             return Optional.of(new Proof(
                     json.get("source").getAsString(),
+                    json.has("compacted") && json.get("compacted").getAsBoolean(),
                     json.get("ends").getAsJsonArray().asList().stream()
                             .map(JsonElement::getAsLong)
                             .toList(),
@@ -89,6 +92,7 @@ record Proof(
     String text() {
         var json = new JsonObject();
         json.addProperty("source", source);
+        json.addProperty("compacted", compacted);
         var offsets = new JsonArray();
         ends.forEach(offsets::add);
         json.add("ends", offsets);
@@ -119,22 +123,33 @@ record Proof(
         return partition < ends.size() ? ends.get(partition) : 0;
     }
 
+    Proof compactedIf(boolean now) {
+        return new Proof(source, compacted || now, ends, carried, chosen, finished, compared, readers);
+    }
+
     Proof upTo(List<Long> newEnds) {
-        return new Proof(source, newEnds, carried, chosen, finished, compared, readers);
+        return new Proof(source, compacted, newEnds, carried, chosen, finished, compared, readers);
     }
 
     /// Returns the proof of a closed copy. A topic that was opened without a comparison and closed again has proved no
     /// offsets.
     Proof withConfigs(Map<String, String> newCarried, Set<String> newChosen) {
         return new Proof(
-                source, compared ? ends : List.of(), newCarried, newChosen, Optional.empty(), true, Optional.empty());
+                source,
+                compacted,
+                compared ? ends : List.of(),
+                newCarried,
+                newChosen,
+                Optional.empty(),
+                true,
+                Optional.empty());
     }
 
     Proof finishedAt(Instant time, boolean wasCompared) {
-        return new Proof(source, ends, carried, chosen, Optional.of(time), wasCompared, readers);
+        return new Proof(source, compacted, ends, carried, chosen, Optional.of(time), wasCompared, readers);
     }
 
     Proof withReaders(Set<String> groups) {
-        return new Proof(source, ends, carried, chosen, finished, compared, Optional.of(groups));
+        return new Proof(source, compacted, ends, carried, chosen, finished, compared, Optional.of(groups));
     }
 }

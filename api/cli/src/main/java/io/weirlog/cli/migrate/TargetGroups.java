@@ -73,7 +73,7 @@ final class TargetGroups {
     /// @param planned the topics that will exist by then
     void validate(SourceGroup group, Set<PartitionRef> partitions, Set<String> planned, Consumer<String> notes)
             throws MigrationFailed {
-        if (group.configs().isEmpty()) {
+        if (group.isShared() && group.configs().isEmpty()) {
             throw new MigrationFailed(
                     "its configs are unknown, because this user lacks DESCRIBE_CONFIGS on the group in Kafka");
         }
@@ -82,16 +82,11 @@ final class TargetGroups {
         }
         var committed = committed(groups, group.name());
         if (!group.isShared()) {
-            if (consumerSettings(group, notes).isPresent()
-                    && queue(group)
-                            .filter(queue -> !GroupSettings.isOnlyConfigs(queue.shareConfigs()))
-                            .isPresent()) {
-                throw new MigrationFailed("it is a consumer group, and Weirlog has a queue of that name");
-            }
+            var _ = consumerSettings(group, notes);
             return;
         }
         var queue = queue(group);
-        if (queue.isEmpty() && !committed.isEmpty()) {
+        if (!isRealQueue(queue) && !committed.isEmpty()) {
             throw new MigrationFailed("it is a share group, and Weirlog has a consumer group of that name");
         }
         if (queue.isPresent() && !GroupSettings.isOfKafka(queue.get().shareConfigs())) {
@@ -114,12 +109,24 @@ final class TargetGroups {
         return GroupSettings.ofShareGroup(group.configs().orElseThrow(), leftOut(group, notes));
     }
 
+    /// Returns the settings to store. They only set timeouts, so the group also moves without them.
     private Optional<QueueSettings> consumerSettings(SourceGroup group, Consumer<String> notes) {
-        return GroupSettings.ofConsumerGroup(
-                        group.configs().orElseThrow(),
-                        () -> admin.describeCluster().featureLevel(),
-                        leftOut(group, notes))
-                .map(QueueSettings::of);
+        var omission = "the configs of group " + group.name() + " are left out, because ";
+        if (group.configs().isEmpty()) {
+            notes.accept(omission + "this user lacks DESCRIBE_CONFIGS on the group in Kafka");
+            return Optional.empty();
+        }
+        var settings = GroupSettings.ofConsumerGroup(
+                group.configs().get(), () -> admin.describeCluster().featureLevel(), leftOut(group, notes));
+        if (settings.isPresent() && isRealQueue(queue(group))) {
+            notes.accept(omission + "Weirlog has a queue of that name");
+            return Optional.empty();
+        }
+        return settings.map(QueueSettings::of);
+    }
+
+    private static boolean isRealQueue(Optional<QueueStatus> queue) {
+        return queue.isPresent() && !GroupSettings.isOnlyConfigs(queue.get().shareConfigs());
     }
 
     private static Consumer<String> leftOut(SourceGroup group, Consumer<String> notes) {

@@ -19,7 +19,8 @@ public record TopicPlan(SourceTopic topic, SortedMap<Integer, SourceRange> range
         /// A copy that is not finished.
         ///
         /// @param extents by partition
-        record Begun(List<Extent> extents) implements Copy {
+        /// @param compacted whether an earlier run found the original compacted
+        record Begun(List<Extent> extents, boolean compacted) implements Copy {
             public Begun {
                 extents = List.copyOf(extents);
             }
@@ -64,8 +65,12 @@ public record TopicPlan(SourceTopic topic, SortedMap<Integer, SourceRange> range
         return topic.name();
     }
 
+    boolean wasCompacted() {
+        return topic.isCompacted() || (copy instanceof Copy.Begun begun && begun.compacted());
+    }
+
     Extent extent(int partition) {
-        return copy instanceof Copy.Begun(var extents) && partition < extents.size()
+        return copy instanceof Copy.Begun(var extents, var _) && partition < extents.size()
                 ? extents.get(partition)
                 : new Extent(0, 0, 0, 0);
     }

@@ -4,6 +4,7 @@ import static io.weirlog.cli.migrate.TwoClusters.assertSays;
 import static io.weirlog.cli.migrate.TwoClusters.config;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 
 import io.weirlog.cli.Console;
 import io.weirlog.client.ConsumerOptions;
@@ -18,11 +19,13 @@ import io.weirlog.testing.ImportedBatches;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import org.apache.kafka.common.config.ConfigResource;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -121,6 +124,45 @@ class MigrateProofTest {
         }
         copy.admin().deleteTopic("homes");
         clusters.migrate(0, "homes", "--finish");
+    }
+
+    @Test
+    void keysAreComparedAfterKafkaHasStoppedCompacting() {
+        var partition = new PartitionRef("former", 0);
+        clusters.source.create("former", 1, EAGERLY_COMPACTED);
+        put("former", "ann", "Paris");
+        // The gap puts the key before the offsets that each run compares again.
+        original.admin().alterTopic("former", Map.of("importing", "true"), Set.of());
+        try (var writer = original.importTo(partition, 1)) {
+            writer.append(SourceBatches.gap(1, 20_000));
+            writer.flush();
+        }
+        original.admin().alterTopic("former", Map.of(), Set.of("importing"));
+        clusters.migrate(0, "former");
+        put("former", "ann", null);
+        awaitCompacted("former", 20_001);
+        original.admin().alterTopic("former", Map.of("cleanup.policy", "delete"), Set.of());
+        clusters.migrate(0, "former", "--no-compare");
+        assertSays("the key at offset 0 of former-0 was deleted", clusters.migrate(1, "former", "--finish"));
+    }
+
+    @Test
+    void theLargestProofIsHiddenFromKafkasClients() throws Exception {
+        var proof = Proof.begun("id")
+                .upTo(Collections.nCopies(10_000, Long.MAX_VALUE))
+                .text();
+        clusters.fill("onward", Map.of());
+        original.admin().alterTopic("onward", Map.of("migration", proof), Set.of());
+        assertEquals(proof, config(clusters.source, "onward", "migration"));
+        var resource = new ConfigResource(ConfigResource.Type.TOPIC, "onward");
+        clusters.sourceAdmin
+                .describeConfigs(List.of(resource))
+                .all()
+                .get()
+                .values()
+                .forEach(configs -> assertNull(configs.get("migration")));
+        assertEquals("", clusters.migrate(0, "onward", "--finish"));
+        assertSays("[100]", config(clusters.target, "onward", "migration"));
     }
 
     @Test

@@ -13,6 +13,7 @@ import io.weirlog.client.PartitionRef;
 import io.weirlog.client.ResourceType;
 import io.weirlog.client.WeirlogClient;
 import io.weirlog.kafka.KafkaPort;
+import io.weirlog.kafka.migrate.SourceGroup;
 import io.weirlog.server.config.ConfigKeys;
 import io.weirlog.server.fixture.NodeSetup;
 import io.weirlog.server.fixture.TestNode;
@@ -23,6 +24,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.AlterConfigOp;
@@ -209,5 +211,21 @@ class MigrateReadersTest {
         clusters.migrate(0, "late", "--finish");
         assertEquals(at40, copy.groups().committed("hasty"));
         assertEquals(at100, copy.groups().committed("missed"));
+    }
+
+    @Test
+    void aConsumerGroupMovesWithoutConfigsThatCannotBeCarried() throws Exception {
+        var at40 = Map.of(clusters.fill("prints", Map.of()), GroupPosition.of(40));
+        original.groups().commit("printer", at40);
+        configure("printer", "consumer.session.timeout.ms", "50000");
+        copy.queues().create("printer");
+        assertSays("are left out", clusters.migrate(0, "prints", "--finish"));
+        assertEquals(at40, copy.groups().committed("printer"));
+
+        var notes = new StringBuilder();
+        var hidden = new SourceGroup("modest", SourceGroup.Type.CONSUMER, false, Map.of(), Optional.empty());
+        new TargetGroups(copy).move(hidden, at40, notes::append);
+        assertSays("DESCRIBE_CONFIGS", notes.toString());
+        assertEquals(at40, copy.groups().committed("modest"));
     }
 }

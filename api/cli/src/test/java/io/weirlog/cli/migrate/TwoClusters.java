@@ -7,6 +7,7 @@ import io.weirlog.cli.Console;
 import io.weirlog.client.PartitionRef;
 import io.weirlog.client.TopicConfig;
 import io.weirlog.kafka.KafkaPort;
+import io.weirlog.kafka.migrate.KafkaSource;
 import io.weirlog.server.config.ConfigKeys;
 import io.weirlog.server.fixture.NodeSetup;
 import io.weirlog.server.fixture.TestNode;
@@ -18,6 +19,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.kafka.clients.admin.Admin;
 
 /// A node whose Kafka port is the source of migrations, and their target. Both have an archive.
@@ -72,6 +75,29 @@ final class TwoClusters implements AutoCloseable {
         var done = Console.run(arguments.toArray(String[]::new));
         assertEquals(code, done.code(), done.out() + done.err());
         return done.err();
+    }
+
+    /// Runs `--finish --no-compare`, and `meanwhile` between its copies and its moves of groups.
+    MigrationResult finishWhile(String topic, Runnable meanwhile) throws InterruptedException {
+        var options = new MigrationOptions(
+                name -> name.matches(topic), _ -> true, _ -> false, false, OptionalInt.empty(), Map.of(), false, true);
+        var due = new AtomicBoolean(true);
+        var caller = Thread.currentThread();
+        try (var kafka = KafkaSource.open(Map.of("bootstrap.servers", "127.0.0.1:" + sourcePort))) {
+            var migration = new Migration(kafka, target.client(), options);
+            return migration.run(migration.plan(), new ProgressListener() {
+                @Override
+                public void advanced(long offsets) {}
+
+                @Override
+                public boolean isStopped() {
+                    if (Thread.currentThread().equals(caller) && due.getAndSet(false)) {
+                        meanwhile.run();
+                    }
+                    return false;
+                }
+            });
+        }
     }
 
     /// Creates a topic of 100 records in the source.

@@ -24,6 +24,8 @@ import org.apache.kafka.clients.admin.ConfigEntry;
 record SourceConfigs(
         Map<String, String> carried, Map<String, String> tiering, List<String> leftOut, Map<String, String> changes) {
     private static final Pattern WHOLE = Pattern.compile("-?\\d+");
+    /// Kafka before 4.0 applies this limit in each direction that has none of its own.
+    private static final String TIMESTAMP_DIFFERENCE = "message.timestamp.difference.max.ms";
 
     static SourceConfigs of(Config config) {
         var carried = new TreeMap<String, String>();
@@ -40,10 +42,22 @@ record SourceConfigs(
                 carried.put(entry.name(), value);
             } else if (isTiered && TopicConfigs.concernsArchive(entry.name())) {
                 tiering.put(entry.name(), value);
-            } else if (!isDefault && entry.source() == ConfigEntry.ConfigSource.DYNAMIC_TOPIC_CONFIG) {
+            } else if (!isDefault
+                    && !entry.name().equals(TIMESTAMP_DIFFERENCE)
+                    && entry.source() == ConfigEntry.ConfigSource.DYNAMIC_TOPIC_CONFIG) {
                 leftOut.add(entry.name() + "=" + value);
             }
         }
+        Optional.ofNullable(config.get(TIMESTAMP_DIFFERENCE))
+                .map(ConfigEntry::value)
+                .ifPresent(limit -> {
+                    for (var name : List.of(
+                            TopicConfigs.MESSAGE_TIMESTAMP_BEFORE_MAX_MS,
+                            TopicConfigs.MESSAGE_TIMESTAMP_AFTER_MAX_MS)) {
+                        carried.remove(name, Long.toString(Long.MAX_VALUE));
+                        carried.putIfAbsent(name, limit);
+                    }
+                });
         var changes = new TreeMap<String, String>();
         carried.replaceAll((name, value) -> {
             var nearest = KafkaTopicConfigs.find(name)

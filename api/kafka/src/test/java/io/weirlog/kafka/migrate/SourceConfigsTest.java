@@ -56,4 +56,20 @@ class SourceConfigsTest {
         assertEquals(
                 Map.of("cleanup.policy", "delete", "retention.ms", "-1", "retention.bytes", "-1"), configs.carried());
     }
+
+    @Test
+    void theTimestampLimitOfOlderVersionsAppliesInBothDirections() {
+        var before = "message.timestamp.before.max.ms";
+        var after = "message.timestamp.after.max.ms";
+        var older = entry("message.timestamp.difference.max.ms", "86400000", ConfigSource.DYNAMIC_TOPIC_CONFIG);
+        var configs = SourceConfigs.of(new Config(List.of(older)));
+        assertEquals(Map.of(before, "86400000", after, "86400000"), configs.carried());
+        assertEquals(List.of(), configs.leftOut());
+
+        configs = SourceConfigs.of(new Config(List.of(
+                older,
+                entry(before, Long.toString(Long.MAX_VALUE), ConfigSource.DEFAULT_CONFIG),
+                entry(after, "5", ConfigSource.DYNAMIC_TOPIC_CONFIG))));
+        assertEquals(Map.of(before, "86400000", after, "5"), configs.carried());
+    }
 }
