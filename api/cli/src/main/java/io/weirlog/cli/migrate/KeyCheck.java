@@ -4,6 +4,7 @@ import io.weirlog.client.PartitionRef;
 import io.weirlog.client.WeirlogClient;
 import io.weirlog.kafka.migrate.KafkaSource;
 import io.weirlog.kafka.migrate.SourceTopic;
+import java.io.IOException;
 import java.util.Objects;
 
 /// Proves that no key lives in the copy of a compacted partition that is deleted in Kafka. That happens if Kafka
@@ -44,14 +45,16 @@ final class KeyCheck {
                 return;
             }
         }
-        var keys = new SurplusKeys(Runtime.getRuntime().maxMemory() / HEAP_BYTES_PER_KEY);
-        do {
+        try (var keys = new SurplusKeys(Runtime.getRuntime().maxMemory() / HEAP_BYTES_PER_KEY)) {
             compare(keys, copy);
             excuseReplaced(keys, copy.end());
-        } while (keys.nextPass());
+        } catch (IOException e) {
+            throw new MigrationFailed("the keys of " + partition + " need temporary files (" + e
+                    + "): name another folder with WEIRLOG_JAVA_OPTS=-Djava.io.tmpdir=FOLDER");
+        }
     }
 
-    private void compare(SurplusKeys keys, TopicPlan.Extent extent) throws MigrationFailed {
+    private void compare(SurplusKeys keys, TopicPlan.Extent extent) throws MigrationFailed, IOException {
         try (var originals = source.records(topic.name(), partition.partition(), extent.start(), extent.end());
                 var copies = new CopiedRecords(target, partition, extent.start(), extent.end())) {
             var original = originals.next();
@@ -72,10 +75,11 @@ final class KeyCheck {
     }
 
     /// Fails unless each surplus key has expired, or has a newer record in Kafka that a later run copies.
-    private void excuseReplaced(SurplusKeys keys, long copyEnd) throws MigrationFailed {
+    private void excuseReplaced(SurplusKeys keys, long copyEnd) throws MigrationFailed, IOException {
         long from = copyEnd;
-        for (int reads = 0; keys.lastOffset().isPresent(); reads++) {
-            long offset = keys.lastOffset().getAsLong();
+        int reads = 0;
+        for (var last = keys.lastOffset(); last.isPresent(); last = keys.lastOffset(), reads++) {
+            long offset = last.getAsLong();
             var range = Objects.requireNonNull(source.ranges(topic).get(partition.partition()));
             if (offset < range.start()) {
                 return;

@@ -1,28 +1,80 @@
 package io.weirlog.cli.migrate;
 
+import java.io.Closeable;
+import java.io.EOFException;
+import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.StandardOpenOption;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
-/// The keys whose latest value only the copy has, in bounded memory. A pass covers a range of key hashes. It halves the
-/// range when it holds too many keys, and leaves the rest to later passes.
+/// The keys whose latest value only the copy has, in bounded memory. Once they are too many, all changes go to
+/// temporary
+/// files that are partitioned by the key's hash, and each file is replayed alone.
+final class SurplusKeys implements Closeable {
+    private static final int FILE_BITS = 5;
+    private static final int FILES = 1 << FILE_BITS;
+    private static final int CHANGE_BYTES = 3 * Long.BYTES;
+    private static final int BUFFER_BYTES = 1_024 * CHANGE_BYTES;
+    private static final long REMOVED = -1;
 
-final class SurplusKeys {
     private final long keysMax;
+    /// The low bits of the hash that all keys here share.
+    private final int sharedBits;
+
     private final MessageDigest digest;
     private final Map<Hash, Long> offsets = new HashMap<>();
-    private long first;
-    private long last = Long.MAX_VALUE;
+    private final List<Spill> spills = new ArrayList<>();
 
-    /// @param high is not negative
     private record Hash(long high, long low) {}
 
+    private record Spill(FileChannel file, ByteBuffer buffer) {
+        void add(Hash hash, long offset) throws IOException {
+            if (!buffer.putLong(hash.high()).putLong(hash.low()).putLong(offset).hasRemaining()) {
+                flush();
+            }
+        }
+
+        void flush() throws IOException {
+            buffer.flip();
+            while (buffer.hasRemaining()) {
+                file.write(buffer);
+            }
+            buffer.clear();
+        }
+
+        void replay(SurplusKeys into) throws IOException {
+            flush();
+            for (long position = 0, size = file.size(); position < size; ) {
+                int read = file.read(buffer, position);
+                if (read < 0) {
+                    throw new EOFException("a temporary file was truncated");
+                }
+                position += read;
+                buffer.flip();
+                while (buffer.remaining() >= CHANGE_BYTES) {
+                    into.change(new Hash(buffer.getLong(), buffer.getLong()), buffer.getLong());
+                }
+                buffer.compact();
+            }
+        }
+    }
+
     SurplusKeys(long keysMax) {
+        this(keysMax, 0);
+    }
+
+    private SurplusKeys(long keysMax, int sharedBits) {
         this.keysMax = keysMax;
+        this.sharedBits = sharedBits;
         try {
             this.digest = MessageDigest.getInstance("SHA-256");
         } catch (NoSuchAlgorithmException e) {
@@ -31,43 +83,67 @@ final class SurplusKeys {
     }
 
     /// Ignores a record without a key, which compaction removes in both clusters.
-    void put(byte @Nullable [] key, long offset) {
-        if (key == null) {
-            return;
+    void put(byte @Nullable [] key, long offset) throws IOException {
+        if (key != null) {
+            change(hash(key), offset);
         }
-        var hash = hash(key);
-        if (hash.high() >= first && hash.high() <= last) {
+    }
+
+    void remove(byte @Nullable [] key) throws IOException {
+        if (key != null && !(offsets.isEmpty() && spills.isEmpty())) {
+            change(hash(key), REMOVED);
+        }
+    }
+
+    private void change(Hash hash, long offset) throws IOException {
+        if (!spills.isEmpty()) {
+            spills.get((int) (hash.high() >>> sharedBits) & (FILES - 1)).add(hash, offset);
+        } else if (offset == REMOVED) {
+            offsets.remove(hash);
+        } else {
             offsets.put(hash, offset);
-        }
-        while (offsets.size() > keysMax && first < last) {
-            last = first + (last - first) / 2;
-            offsets.keySet().removeIf(one -> one.high() > last);
-        }
-    }
-
-    void remove(byte @Nullable [] key) {
-        if (key != null && !offsets.isEmpty()) {
-            offsets.remove(hash(key));
+            if (offsets.size() > keysMax) {
+                spill();
+            }
         }
     }
 
-    OptionalLong lastOffset() {
-        return offsets.values().stream().mapToLong(Long::longValue).max();
-    }
-
-    /// Begins the next pass, or returns false if all hashes are covered.
-    boolean nextPass() {
-        if (last == Long.MAX_VALUE) {
-            return false;
+    private void spill() throws IOException {
+        while (spills.size() < FILES) {
+            // Unix unlinks such a file at once, so a killed run leaves none behind.
+            var file = FileChannel.open(
+                    Files.createTempFile("weirlog-keys", ""),
+                    StandardOpenOption.READ,
+                    StandardOpenOption.WRITE,
+                    StandardOpenOption.DELETE_ON_CLOSE);
+            spills.add(new Spill(file, ByteBuffer.allocate(BUFFER_BYTES)));
         }
-        first = last + 1;
-        last = Long.MAX_VALUE;
+        for (var entry : offsets.entrySet()) {
+            change(entry.getKey(), entry.getValue());
+        }
         offsets.clear();
-        return true;
+    }
+
+    OptionalLong lastOffset() throws IOException {
+        long last = offsets.values().stream().mapToLong(Long::longValue).max().orElse(REMOVED);
+        for (var spill : spills) {
+            try (var part = new SurplusKeys(keysMax, sharedBits + FILE_BITS)) {
+                spill.replay(part);
+                last = Math.max(last, part.lastOffset().orElse(REMOVED));
+            }
+        }
+        return last == REMOVED ? OptionalLong.empty() : OptionalLong.of(last);
     }
 
     private Hash hash(byte[] key) {
         var bytes = ByteBuffer.wrap(digest.digest(key));
-        return new Hash(bytes.getLong() >>> 1, bytes.getLong());
+        return new Hash(bytes.getLong(), bytes.getLong());
+    }
+
+    @Override
+    public void close() throws IOException {
+        for (var spill : spills) {
+            spill.file().close();
+        }
     }
 }

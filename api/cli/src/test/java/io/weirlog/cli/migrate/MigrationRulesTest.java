@@ -13,13 +13,16 @@ import io.weirlog.metadata.core.ConfigRules;
 import io.weirlog.metadata.core.MetadataLimits;
 import io.weirlog.metadata.core.TopicConfigs;
 import io.weirlog.v1.TopicArchiveStatus;
+import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.IntFunction;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -72,23 +75,26 @@ class MigrationRulesTest {
     }
 
     @Test
-    void everySurplusKeyIsFoundInExactlyOnePass() {
-        for (long surplus = 0; surplus < 40; surplus++) {
-            var keys = new SurplusKeys(8);
-            var found = new ArrayList<Long>();
-            int passes = 0;
-            do {
-                passes++;
-                for (byte key = 0; key < 40; key++) {
-                    keys.put(new byte[] {key}, key);
-                }
-                for (byte key = 0; key < 40; key++) {
-                    keys.remove(key == surplus ? null : new byte[] {key});
-                }
-                keys.lastOffset().ifPresent(found::add);
-            } while (keys.nextPass());
-            assertEquals(List.of(surplus), found);
-            assertTrue(passes >= 5);
+    void everySurplusKeyIsFoundAmongMoreThanFitIntoMemory() throws IOException {
+        for (int surplus = 0; surplus < 40; surplus++) {
+            assertFound(surplus, 40, 8);
+        }
+        assertFound(12_345, 40_000, 1_250);
+    }
+
+    private static void assertFound(int surplus, int count, int keysMax) throws IOException {
+        IntFunction<byte[]> key =
+                number -> ByteBuffer.allocate(Integer.BYTES).putInt(number).array();
+        try (var keys = new SurplusKeys(keysMax)) {
+            for (int number = 0; number < count; number++) {
+                keys.put(key.apply(number), number);
+            }
+            for (int number = 0; number < count; number++) {
+                keys.remove(number == surplus ? null : key.apply(number));
+            }
+            assertEquals(OptionalLong.of(surplus), keys.lastOffset());
+            keys.remove(key.apply(surplus));
+            assertEquals(OptionalLong.empty(), keys.lastOffset());
         }
     }
 
