@@ -16,6 +16,7 @@ import io.weirlog.server.listener.ClientPort;
 import io.weirlog.server.listener.ServedBroker;
 import io.weirlog.server.network.ClientConnections;
 import io.weirlog.server.request.ClientIdentity;
+import io.weirlog.server.tls.ListenerTls;
 import io.weirlog.v1.AdminServiceGrpc;
 import io.weirlog.v1.ListTopicsRequest;
 import io.weirlog.v1.TopicSummary;
@@ -51,6 +52,7 @@ public final class LinePort implements ClientPort {
     public ClientListener open(InetSocketAddress address, ServedBroker served) throws IOException {
         life.add("open, " + standing(served));
         broker.complete(served);
+        var tls = served.tls();
         var connections = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
         var bound = served.dependencies()
                 .network()
@@ -59,7 +61,7 @@ public final class LinePort implements ClientPort {
                     @Override
                     protected void initChannel(Channel channel) {
                         connections.add(channel);
-                        connected(channel, served);
+                        connected(channel, served, tls);
                     }
                 })
                 .bind(address)
@@ -79,13 +81,13 @@ public final class LinePort implements ClientPort {
                 .orElse("unknown");
     }
 
-    private void connected(Channel channel, ServedBroker served) {
+    private void connected(Channel channel, ServedBroker served, ListenerTls tls) {
         var client = ClientIdentity.at(name(), Optional.of(channel.remoteAddress()));
         if (!(served.bounds().connections().tryEnter(client) instanceof ClientConnections.Entry.Open(var leave))) {
             throw new AssertionError("there is room for all connections of a test");
         }
         var _ = channel.closeFuture().addListener(_ -> leave.run());
-        served.tls().accept(channel, _ -> begin(channel, served, client));
+        tls.accept(channel, _ -> begin(channel, served, client));
     }
 
     private void begin(Channel channel, ServedBroker served, ClientIdentity client) {

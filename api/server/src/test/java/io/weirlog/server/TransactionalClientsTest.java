@@ -17,6 +17,7 @@ import io.weirlog.metadata.MetadataClient;
 import io.weirlog.record.TransactionMarker;
 import io.weirlog.replication.append.MarkerAppendResult;
 import io.weirlog.server.config.NodeConfig;
+import io.weirlog.server.fixture.LedPartition;
 import io.weirlog.server.grpc.OpenStreams;
 import io.weirlog.server.grpc.consume.ConsumerApi;
 import io.weirlog.server.grpc.produce.ProducerApi;

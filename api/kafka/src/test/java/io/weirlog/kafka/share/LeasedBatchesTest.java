@@ -9,7 +9,7 @@ import io.weirlog.coordinator.queue.message.Claim;
 import io.weirlog.coordinator.queue.message.LeasedRange;
 import io.weirlog.coordinator.queue.message.Verdict;
 import io.weirlog.log.LogConfig;
-import io.weirlog.server.LedPartition;
+import io.weirlog.server.fixture.LedPartition;
 import io.weirlog.server.partition.ArchiveWait;
 import io.weirlog.server.partition.PartitionReads;
 import java.nio.file.Path;

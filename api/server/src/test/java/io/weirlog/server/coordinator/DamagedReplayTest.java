@@ -11,7 +11,7 @@ import io.weirlog.log.PartitionIdentity;
 import io.weirlog.log.PartitionLog;
 import io.weirlog.log.fault.FaultyStorage;
 import io.weirlog.record.MalformedBatchException;
-import io.weirlog.server.LedPartition;
+import io.weirlog.server.fixture.LedPartition;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

@@ -14,7 +14,7 @@ import io.weirlog.log.OwnerThread;
 import io.weirlog.log.PartitionIdentity;
 import io.weirlog.log.PartitionLog;
 import io.weirlog.log.fault.FaultyStorage;
-import io.weirlog.server.LedPartition;
+import io.weirlog.server.fixture.LedPartition;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

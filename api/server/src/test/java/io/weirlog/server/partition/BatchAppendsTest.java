@@ -13,7 +13,7 @@ import io.weirlog.record.RecordBatchBuilder;
 import io.weirlog.replication.append.Acks;
 import io.weirlog.replication.append.AppendRefusal;
 import io.weirlog.replication.append.AppendResult;
-import io.weirlog.server.LedPartition;
+import io.weirlog.server.fixture.LedPartition;
 import io.weirlog.server.request.ClientIdentity;
 import io.weirlog.server.request.RequestMemory;
 import io.weirlog.wire.ReceivedPayload;

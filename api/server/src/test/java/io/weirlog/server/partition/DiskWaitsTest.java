@@ -10,7 +10,7 @@ import io.weirlog.log.storage.CachedReads;
 import io.weirlog.log.storage.ColdReadException;
 import io.weirlog.log.storage.FileStorage;
 import io.weirlog.replication.directory.ForwardingStorage;
-import io.weirlog.server.LedPartition;
+import io.weirlog.server.fixture.LedPartition;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;

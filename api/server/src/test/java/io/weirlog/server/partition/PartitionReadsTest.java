@@ -17,7 +17,7 @@ import io.weirlog.record.Compression;
 import io.weirlog.record.RecordBatchBuilder;
 import io.weirlog.record.TransactionMarker;
 import io.weirlog.replication.partition.PartitionView;
-import io.weirlog.server.LedPartition;
+import io.weirlog.server.fixture.LedPartition;
 import io.weirlog.server.grpc.consume.FetchReader;
 import io.weirlog.server.grpc.consume.LedReads;
 import io.weirlog.v1.FetchPartition;

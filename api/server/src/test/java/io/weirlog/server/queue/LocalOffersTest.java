@@ -6,7 +6,7 @@ import io.weirlog.common.BrokerId;
 import io.weirlog.common.LeaderEpoch;
 import io.weirlog.internal.v1.OfferRecordsRequest;
 import io.weirlog.log.LogConfig;
-import io.weirlog.server.LedPartition;
+import io.weirlog.server.fixture.LedPartition;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.io.TempDir;

@@ -1,10 +1,10 @@
 package io.weirlog.server.grpc.consume;
 
-import static io.weirlog.server.LedPartition.ID;
+import static io.weirlog.server.fixture.LedPartition.ID;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.weirlog.record.BatchFormat;
-import io.weirlog.server.LedPartition;
+import io.weirlog.server.fixture.LedPartition;
 import io.weirlog.v1.ConsumedRecord;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.FetchPartition;

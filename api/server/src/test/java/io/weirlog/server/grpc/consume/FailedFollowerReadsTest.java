@@ -1,7 +1,7 @@
 package io.weirlog.server.grpc.consume;
 
-import static io.weirlog.server.LedPartition.ID;
-import static io.weirlog.server.LedPartition.SELF;
+import static io.weirlog.server.fixture.LedPartition.ID;
+import static io.weirlog.server.fixture.LedPartition.SELF;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -15,7 +15,7 @@ import io.weirlog.log.storage.SmallFiles;
 import io.weirlog.replication.core.PartitionMetadata;
 import io.weirlog.replication.partition.PartitionAssignment;
 import io.weirlog.replication.partition.PartitionView;
-import io.weirlog.server.LedPartition;
+import io.weirlog.server.fixture.LedPartition;
 import io.weirlog.server.partition.IsolationLevel;
 import io.weirlog.server.partition.OffsetQuery;
 import io.weirlog.server.partition.OffsetResult;

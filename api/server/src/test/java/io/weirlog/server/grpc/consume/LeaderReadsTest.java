@@ -19,7 +19,7 @@ import io.weirlog.record.Compression;
 import io.weirlog.record.RecordBatch;
 import io.weirlog.record.RecordBatchBuilder;
 import io.weirlog.replication.partition.PartitionView;
-import io.weirlog.server.LedPartition;
+import io.weirlog.server.fixture.LedPartition;
 import io.weirlog.server.partition.IsolationLevel;
 import io.weirlog.server.partition.OffsetQuery;
 import io.weirlog.server.partition.OffsetResult;

@@ -1,6 +1,6 @@
 package io.weirlog.server.grpc.consume;
 
-import io.weirlog.server.LedPartition;
+import io.weirlog.server.fixture.LedPartition;
 import io.weirlog.server.partition.PartitionReads;
 import java.util.Optional;
 

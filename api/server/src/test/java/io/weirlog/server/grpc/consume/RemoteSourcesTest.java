@@ -13,7 +13,7 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.metadata.image.Endpoint;
-import io.weirlog.server.LedPartition;
+import io.weirlog.server.fixture.LedPartition;
 import io.weirlog.server.partition.IsolationLevel;
 import io.weirlog.server.peer.NodeIdentity;
 import io.weirlog.server.relay.Relay;
