@@ -94,8 +94,7 @@ final class Attempts {
                 span.keyHash());
         var joined = leased.slot().with(leased.slot().number(), both);
         queue.slots().free(ready, changes);
-        queue.slots()
-                .replace(leased, new OpenSlot(joined, leased.source(), leased.dueMillis(), leased.call()), changes);
+        queue.slots().replace(leased, leased.with(joined, leased.dueMillis()), changes);
         changes.mayEndPart();
         return Optional.of(queue.range(joined));
     }

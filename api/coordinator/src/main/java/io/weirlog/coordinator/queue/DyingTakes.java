@@ -9,7 +9,6 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.OptionalLong;
 import java.util.SequencedMap;
 import java.util.UUID;
 import java.util.function.Consumer;
@@ -80,7 +79,7 @@ final class DyingTakes {
                 break;
             }
             var open = queue.slots().carve(whole, whole.start(), whole.start() + count, changes);
-            var range = queue.lease(open, lease, OptionalLong.empty(), changes);
+            var range = queue.lease(open, lease, Recipients.UNKNOWN, changes);
             ranges.add(new QueueReply.DyingRange(
                     queue.name(),
                     queue.meta().user(),

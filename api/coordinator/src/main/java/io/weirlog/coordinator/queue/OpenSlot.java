@@ -1,12 +1,10 @@
 package io.weirlog.coordinator.queue;
 
-import java.util.OptionalLong;
-
 /// A slot with the facts that are kept in memory only.
 ///
 /// @param dueMillis when its lease or wait ends; in other states, when it entered them
-/// @param call the call that got its lease, if no other call got it too
-record OpenSlot(Slot slot, Source source, long dueMillis, OptionalLong call) {
+/// @param recipients the calls that have its latest lease, also after that has expired
+record OpenSlot(Slot slot, Source source, long dueMillis, Recipients recipients) {
     Slot.Span span() {
         return slot.span();
     }
@@ -28,10 +26,14 @@ record OpenSlot(Slot slot, Source source, long dueMillis, OptionalLong call) {
     }
 
     OpenSlot with(Slot changed, long newDueMillis) {
-        return new OpenSlot(changed, source, newDueMillis, OptionalLong.empty());
+        return new OpenSlot(changed, source, newDueMillis, recipients);
+    }
+
+    OpenSlot with(Recipients changed) {
+        return new OpenSlot(slot, source, dueMillis, changed);
     }
 
     OpenSlot part(int number, long from, long to) {
-        return new OpenSlot(slot.with(number, span().part(from, to)), source, dueMillis, call);
+        return new OpenSlot(slot.with(number, span().part(from, to)), source, dueMillis, recipients);
     }
 }

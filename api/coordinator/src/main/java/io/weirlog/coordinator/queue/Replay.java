@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
@@ -155,7 +154,7 @@ final class Replay {
                         span.timestampMillis(),
                         span.keyHash()));
         long dueMillis = changes.nowMillis() + queue.rules().millisAfterLoad(fitted, changes.wallMillis());
-        queue.slots().restore(new OpenSlot(fitted, source, dueMillis, OptionalLong.empty()));
+        queue.slots().restore(new OpenSlot(fitted, source, dueMillis, Recipients.UNKNOWN));
         if (to - from < span.count()) {
             changes.put(new QueueRecord.SlotChanged(queue.name(), fitted));
         }

@@ -261,7 +261,7 @@ final class Selection {
         if (joined.isPresent()) {
             ranges.set(ranges.size() - 1, joined.get());
         } else {
-            ranges.add(queue.lease(open, lease, OptionalLong.of(take.call()), changes));
+            ranges.add(queue.lease(open, lease, Recipients.of(take.call()), changes));
         }
     }
 }

@@ -176,33 +176,29 @@ final class Settling {
             case Verdict.Lost(var retry) -> retry(open, Attempts.crashed(slot, queue), retry, changes);
             case Verdict.Bury(var reason) ->
                 die(open, slot.settled(Slot.READY, slot.attempts()), new Death(Death.Cause.BURIED, reason), changes);
-            case Verdict.GiveBack _ ->
-                release(
-                        open,
-                        slot.settled(Slot.READY, slot.attempts() - (lease.ofMover() ? 0 : 1)),
-                        EXHAUSTED,
-                        changes);
+            case Verdict.GiveBack(var call) -> giveBack(open, slot, call, changes);
             case Verdict.Unreadable _ when lease.ofMover() -> apply(open, AFTER_PAUSE, changes);
-            case Verdict.Unreadable _ -> {
+            case Verdict.Unreadable(var call) -> {
                 queue.takes().pause(open.source(), changes);
-                apply(open, Verdict.GIVE_BACK, changes);
+                giveBack(open, slot, call, changes);
             }
             case Verdict.Extend(var wished, var _) -> {
                 long millis = wished.orElse(lease.millis());
                 // Store the duration only if it has grown. A new coordinator restarts the lease with it.
                 var longest = lease.lastingAtLeast(millis);
-                queue.slots()
-                        .replace(
-                                open,
-                                new OpenSlot(
-                                        slot.resumed(longest),
-                                        open.source(),
-                                        changes.nowMillis() + millis,
-                                        open.call()),
-                                changes);
+                queue.slots().replace(open, open.with(slot.resumed(longest), changes.nowMillis() + millis), changes);
             }
         }
         changes.mayEndPart();
+    }
+
+    private void giveBack(OpenSlot open, Slot slot, OptionalLong call, Changes changes) {
+        if (call.isEmpty() || open.recipients().isOnly(call.getAsLong())) {
+            int attempts = slot.attempts() - (open.lease().ofMover() ? 0 : 1);
+            release(open, slot.settled(Slot.READY, attempts), EXHAUSTED, changes);
+        } else {
+            queue.slots().replace(open, open.with(open.recipients().without(call.getAsLong())), changes);
+        }
     }
 
     private void complete(OpenSlot open, Changes changes) {

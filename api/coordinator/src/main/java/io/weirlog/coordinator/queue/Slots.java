@@ -6,7 +6,6 @@ import java.util.BitSet;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.function.LongConsumer;
 
@@ -110,7 +109,7 @@ final class Slots {
     /// Creates a slot for the records, in the same state as `like`.
     OpenSlot open(Source source, Slot like, Slot.Span span, Changes changes) {
         var slot = like.with(freeNumber(), span);
-        return add(new OpenSlot(slot, source, changes.nowMillis(), OptionalLong.empty()), changes);
+        return add(new OpenSlot(slot, source, changes.nowMillis(), Recipients.UNKNOWN), changes);
     }
 
     private OpenSlot add(OpenSlot open, Changes changes) {

@@ -109,13 +109,10 @@ final class Takes {
         var ranges = new ArrayList<LeasedRange>();
         long leaseMillis = Long.MAX_VALUE;
         for (var open : leased) {
-            queue.slots()
-                    .replace(
-                            open,
-                            open.with(
-                                    open.slot(),
-                                    changes.nowMillis() + open.lease().millis()),
-                            changes);
+            var restarted =
+                    open.with(open.slot(), changes.nowMillis() + open.lease().millis());
+            var recipients = open.recipients().with(waiter.take().call());
+            queue.slots().replace(open, restarted.with(recipients), changes);
             ranges.add(queue.range(open.slot()));
             leaseMillis = Math.min(leaseMillis, open.lease().millis());
         }
@@ -177,9 +174,7 @@ final class Takes {
             endWait(request, changes);
         }
         for (var open : queue.slots().leasedBy(request)) {
-            if (open.call().equals(OptionalLong.of(call))) {
-                queue.settling().apply(open, Verdict.GIVE_BACK, changes);
-            }
+            queue.settling().apply(open, new Verdict.GiveBack(OptionalLong.of(call)), changes);
         }
     }
 

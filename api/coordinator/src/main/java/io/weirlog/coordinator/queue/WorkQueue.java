@@ -11,7 +11,6 @@ import java.util.Collection;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -194,10 +193,10 @@ final class WorkQueue {
     }
 
     /// Leases a ready slot.
-    LeasedRange lease(OpenSlot open, Slot.Lease lease, OptionalLong call, Changes changes) {
+    LeasedRange lease(OpenSlot open, Slot.Lease lease, Recipients recipients, Changes changes) {
         var source = open.source();
         var leased = open.slot().leased(nextSerial(), lease);
-        slots.replace(open, new OpenSlot(leased, source, changes.nowMillis() + lease.millis(), call), changes);
+        slots.replace(open, new OpenSlot(leased, source, changes.nowMillis() + lease.millis(), recipients), changes);
         source.store(source.cursor().withSerial(serial), changes);
         changes.mayEndPart();
         return range(leased);

@@ -13,10 +13,11 @@ import io.weirlog.coordinator.queue.message.Totals;
 import io.weirlog.coordinator.queue.message.Verdict;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
+import java.util.Set;
 import java.util.UUID;
 import java.util.function.Predicate;
 
@@ -64,7 +65,9 @@ final class JobModel {
         long key;
         long waitMillis;
         long dueMillis;
-        OptionalLong call = OptionalLong.empty();
+        /// The calls that have the lease; empty if the coordinator cannot know them.
+        final Set<Long> calls = new HashSet<>();
+
         QueueRequest.Transaction transaction = new QueueRequest.Transaction(0, 0);
 
         Job(SimPartition partition, Identity identity) {
@@ -204,6 +207,16 @@ final class JobModel {
 
     void apply(Job job, Verdict verdict) {
         boolean ofMover = job.lease.ofMover();
+        if (verdict instanceof Verdict.Unreadable(var call) && !ofMover) {
+            pausedUntil.put(job.partition.id, nowMillis + Takes.PAUSE_MILLIS);
+            apply(job, new Verdict.GiveBack(call));
+            return;
+        }
+        if (verdict instanceof Verdict.GiveBack(var call)
+                && call.isPresent()
+                && !(job.calls.remove(call.getAsLong()) && job.calls.isEmpty())) {
+            return;
+        }
         resume(job);
         job.phase = Phase.READY;
         job.receiptCounts = verdict instanceof Verdict.Extend;
@@ -213,11 +226,7 @@ final class JobModel {
             case Verdict.Gone _ -> finish(job, Totals.Kind.GONE);
             case Verdict.Bury _ -> job.dying = true;
             case Verdict.GiveBack _ -> job.attempts -= ofMover ? 0 : 1;
-            case Verdict.Unreadable _ when ofMover -> waitFor(job, Takes.PAUSE_MILLIS);
-            case Verdict.Unreadable _ -> {
-                job.attempts--;
-                pausedUntil.put(job.partition.id, nowMillis + Takes.PAUSE_MILLIS);
-            }
+            case Verdict.Unreadable _ -> waitFor(job, Takes.PAUSE_MILLIS);
             case Verdict.Retry(var after, var _) -> {
                 totals = totals.plus(Totals.Kind.RETRIED, ofMover ? 0 : 1);
                 waitFor(job, after.orElse(backoffMillis(job)));
@@ -312,9 +321,6 @@ final class JobModel {
                     crash(job);
                 }
                 job.phase = Phase.READY;
-            }
-            if (job.phase != Phase.LEASED) {
-                job.call = OptionalLong.empty();
             }
             if (!job.isHeld()
                     && !job.dying

@@ -190,8 +190,8 @@ final class QueueOracle {
                                         .orElse(true))
                         .forEach(job -> model.apply(job, held.verdict()));
             case QueueRequest.Withdraw withdraw ->
-                model.where(job -> job.isWithWorker() && job.call.equals(OptionalLong.of(withdraw.call())))
-                        .forEach(job -> model.apply(job, Verdict.GIVE_BACK));
+                model.where(Job::isWithWorker)
+                        .forEach(job -> model.apply(job, new Verdict.GiveBack(OptionalLong.of(withdraw.call()))));
             case QueueRequest.Control control -> {
                 if (reply.orElseThrow() instanceof QueueReply.Controlled(var jobs)) {
                     check(jobs == model.control(control.action()), "Q3: %s has changed %d jobs", control, jobs);

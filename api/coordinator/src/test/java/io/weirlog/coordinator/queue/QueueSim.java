@@ -7,6 +7,7 @@ import io.weirlog.coordinator.queue.message.QueueEvent;
 import io.weirlog.coordinator.queue.message.QueueReply;
 import io.weirlog.coordinator.queue.message.QueueRequest;
 import io.weirlog.coordinator.queue.message.Receipt;
+import io.weirlog.coordinator.queue.message.Verdict;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -14,6 +15,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.SplittableRandom;
 import java.util.UUID;
 import java.util.function.Consumer;
@@ -203,7 +205,7 @@ final class QueueSim {
                 asked.ask(
                         new QueueRequest.Take(
                                 take.queue(), take.request(), call, take.holder(), take.settlements(), take.wish()),
-                        cancelled ? _ -> {} : this::answer);
+                        cancelled ? reply -> failToRead(take.queue(), call, reply) : this::answer);
                 if (cancelled) {
                     count("takes withdrawn");
                     time.after(
@@ -222,6 +224,15 @@ final class QueueSim {
                         this::answer);
             } else {
                 asked.ask(request, this::answer);
+            }
+        }
+
+        /// A call whose client has gone may report this before or after another call has delivered the records.
+        private void failToRead(String queue, long call, QueueReply reply) {
+            if (reply instanceof QueueReply.Taken taken && !taken.ranges().isEmpty() && fails(50)) {
+                count("reads of withdrawn takes failed");
+                var unread = taken.ranges().getLast().settle(new Verdict.Unreadable(OptionalLong.of(call)));
+                time.after(random.nextInt(200), () -> tell(new QueueRequest.Settle(queue, List.of(unread))));
             }
         }
 

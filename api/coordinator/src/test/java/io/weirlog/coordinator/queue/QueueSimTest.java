@@ -34,6 +34,7 @@ class QueueSimTest {
             "DropJob",
             "RetryAll",
             "takes withdrawn",
+            "reads of withdrawn takes failed",
             "workers vanished",
             "results written",
             "dead letters written",

@@ -140,7 +140,7 @@ final class TakeOracle {
                                     false,
                                     model.controls ? OptionalLong.of(model.wallMillis) : OptionalLong.empty()));
                     checkSuspect(job, range, taken);
-                    job.call = OptionalLong.of(take.call());
+                    job.calls.add(take.call());
                 } else {
                     check(
                             waiter.repeats().contains(job)
@@ -148,7 +148,9 @@ final class TakeOracle {
                             "Q1: a repeated take gets %s",
                             job);
                     job.dueMillis = model.nowMillis + job.lease.millis();
-                    job.call = OptionalLong.empty();
+                    if (!job.calls.isEmpty() && job.calls.add(take.call()) && job.calls.size() > Recipients.CALLS_MAX) {
+                        job.calls.clear();
+                    }
                     sim.count("leases repeated");
                 }
                 check(job.attempts == range.attempt(), "Q6: %s is delivered as %s", job, range);
@@ -182,6 +184,7 @@ final class TakeOracle {
         job.leaseNumber = range.lease().number();
         job.lease = lease;
         job.receiptCounts = true;
+        job.calls.clear();
         job.dueMillis = model.nowMillis + lease.millis();
         sim.history.leased(range.lease(), job.identity);
     }

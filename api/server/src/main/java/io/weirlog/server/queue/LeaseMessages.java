@@ -79,9 +79,15 @@ public final class LeaseMessages {
         message.setKind(
                 switch (verdict) {
                     case Verdict.Done() -> JobVerdict.Kind.KIND_DONE;
-                    case Verdict.GiveBack() -> JobVerdict.Kind.KIND_GIVE_BACK;
+                    case Verdict.GiveBack(var call) -> {
+                        call.ifPresent(message::setCall);
+                        yield JobVerdict.Kind.KIND_GIVE_BACK;
+                    }
                     case Verdict.Gone() -> JobVerdict.Kind.KIND_GONE;
-                    case Verdict.Unreadable() -> JobVerdict.Kind.KIND_UNREADABLE;
+                    case Verdict.Unreadable(var call) -> {
+                        call.ifPresent(message::setCall);
+                        yield JobVerdict.Kind.KIND_UNREADABLE;
+                    }
                     case Verdict.Bury(var reason) -> {
                         message.setReason(reason);
                         yield JobVerdict.Kind.KIND_BURY;
@@ -107,11 +113,12 @@ public final class LeaseMessages {
 
     public static Verdict decodeVerdict(JobVerdict message) {
         var millis = message.hasMillis() ? OptionalLong.of(message.getMillis()) : OptionalLong.empty();
+        var call = message.hasCall() ? OptionalLong.of(message.getCall()) : OptionalLong.empty();
         return switch (message.getKind()) {
             case KIND_DONE -> Verdict.DONE;
-            case KIND_GIVE_BACK -> Verdict.GIVE_BACK;
+            case KIND_GIVE_BACK -> new Verdict.GiveBack(call);
             case KIND_GONE -> Verdict.GONE;
-            case KIND_UNREADABLE -> Verdict.UNREADABLE;
+            case KIND_UNREADABLE -> new Verdict.Unreadable(call);
             case KIND_BURY -> new Verdict.Bury(message.getReason());
             case KIND_RETRY ->
                 message.getLost()

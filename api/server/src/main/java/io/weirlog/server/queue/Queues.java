@@ -30,6 +30,9 @@ public interface Queues {
     interface Taking {
         CompletableFuture<QueueReply.Taken> result();
 
+        /// The number of the call that has got the result. Valid once the result is done.
+        long call();
+
         /// Ends the wait early. The result still has the outcomes of the settlements, and may have leases.
         void endWait();
 

@@ -29,6 +29,8 @@ class LeaseMessagesTest {
             new Verdict.Extend(OptionalLong.of(1), OptionalLong.of(2)),
             Verdict.GIVE_BACK,
             Verdict.UNREADABLE,
+            new Verdict.GiveBack(OptionalLong.of(0)),
+            new Verdict.Unreadable(OptionalLong.of(-7)),
             new Verdict.Bury("why"),
             new Verdict.Retry(OptionalLong.of(0), "why"),
             new Verdict.Retry(OptionalLong.empty(), ""),

@@ -108,7 +108,7 @@ public sealed interface QueueRequest {
     /// A repeated `request` gets the records that are still leased to it. If its earlier call still waits, that
     /// call ends without records.
     ///
-    /// @param call distinguishes the calls with one `request` at this coordinator, for [Withdraw]
+    /// @param call distinguishes the calls with one `request`, for [Withdraw] and [Verdict.GiveBack]
     /// @param holder names the worker, stream or share member; may be empty
     record Take(String queue, UUID request, long call, String holder, List<Settlement> settlements, Wish wish)
             implements ToQueue {}
@@ -162,7 +162,7 @@ public sealed interface QueueRequest {
     }
 
     /// Reports that a take's reply will reach no worker. A waiting take ends without records. The records of an
-    /// answered one are given back, unless another call has got them too. Replies [QueueReply.Accepted].
+    /// answered one are given back, unless another call may have them too. Replies [QueueReply.Accepted].
     record Withdraw(String queue, UUID request, long call) implements ToQueue {}
 
     /// Ends a waiting take early, without records. An answered one keeps its leases. Replies [QueueReply.Accepted].

@@ -5,9 +5,9 @@ import java.util.OptionalLong;
 /// The outcome that a caller reports for leased records.
 public sealed interface Verdict {
     Verdict DONE = new Done();
-    Verdict GIVE_BACK = new GiveBack();
+    Verdict GIVE_BACK = new GiveBack(OptionalLong.empty());
     Verdict GONE = new Gone();
-    Verdict UNREADABLE = new Unreadable();
+    Verdict UNREADABLE = new Unreadable(OptionalLong.empty());
 
     record Done() implements Verdict {}
 
@@ -38,10 +38,15 @@ public sealed interface Verdict {
     }
 
     /// No worker has begun the record. It is ready at once, and the attempt does not count.
-    record GiveBack() implements Verdict {}
+    ///
+    /// @param call present if only this call of a take has not delivered the record. The lease then stays while
+    ///     another call may have done so.
+    record GiveBack(OptionalLong call) implements Verdict {}
 
     /// The record cannot be read now. It is given back, and its partition pauses, so that takes get other records.
-    record Unreadable() implements Verdict {}
+    ///
+    /// @param call as in [GiveBack]
+    record Unreadable(OptionalLong call) implements Verdict {}
 
     /// The log no longer has the record, or has one of another leader epoch at its offset.
     record Gone() implements Verdict {}

@@ -225,6 +225,11 @@ final class AuthorizedTakes implements MetadataListener {
         }
 
         @Override
+        public long call() {
+            return latest.orElseThrow().taking().call();
+        }
+
+        @Override
         public void endWait() {
             ended = true;
             review();

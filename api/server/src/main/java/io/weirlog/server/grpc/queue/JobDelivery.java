@@ -90,25 +90,23 @@ final class JobDelivery {
     /// Reads the leased ranges into jobs. Blocks. Records that are gone, unreadable or beyond `bytesMax` are handed
     /// back to the coordinator before this method returns, so the result may be empty.
     ///
+    /// @param call the call that has got the ranges; empty if no other call can have the take's id
     /// @throws ProblemException below feature level 4, if the worker may not read one of the topics. All ranges are
     ///     given back, because an older coordinator would lease them to each take
-    Delivered deliver(String queue, List<LeasedRange> ranges, long bytesMax, CallRights rights) {
-        var reading = new Reading(queue, bytesMax);
+    Delivered deliver(String queue, List<LeasedRange> ranges, OptionalLong call, long bytesMax, CallRights rights) {
+        var giveBack = new Verdict.GiveBack(call);
+        var reading = new Reading(queue, giveBack, bytesMax);
         for (var range : ranges) {
             var topic = topics.image().topic(range.partition().topicId()).map(TopicImage::name);
             var refusal = topic.flatMap(rights::currentReadRefusal);
             if (refusal.isPresent()
                     && Feature.QUEUE_CONTROLS.isIn(topics.image().featureLevel())) {
                 // The right was withdrawn a moment ago, and the next take leaves the topic out.
-                reading.returned.add(range.settle(Verdict.GIVE_BACK));
+                reading.returned.add(range.settle(giveBack));
                 continue;
             }
             if (refusal.isPresent()) {
-                settle(
-                        queue,
-                        ranges.stream()
-                                .map(each -> each.settle(Verdict.GIVE_BACK))
-                                .toList());
+                settle(queue, ranges.stream().map(each -> each.settle(giveBack)).toList());
                 throw new ProblemException(refusal.get());
             }
             reading.add(range, topic);
@@ -126,6 +124,7 @@ final class JobDelivery {
 
     private final class Reading {
         private final String queue;
+        private final Verdict.GiveBack giveBack;
         private final long bytesMax;
         private final List<Job> jobs = new ArrayList<>();
         private final List<Receipt> receipts = new ArrayList<>();
@@ -135,14 +134,15 @@ final class JobDelivery {
         private long bytes;
         private boolean full;
 
-        Reading(String queue, long bytesMax) {
+        Reading(String queue, Verdict.GiveBack giveBack, long bytesMax) {
             this.queue = queue;
+            this.giveBack = giveBack;
             this.bytesMax = bytesMax;
         }
 
         void add(LeasedRange range, Optional<String> topic) {
             if (full || unreadable.contains(range.partition())) {
-                returned.add(range.settle(Verdict.GIVE_BACK));
+                returned.add(range.settle(giveBack));
                 return;
             }
             var read = topic.flatMap(_ -> read(range));
@@ -150,7 +150,7 @@ final class JobDelivery {
                 addJobs(range, topic.orElseThrow(), read.get());
             } else {
                 unreadable.add(range.partition());
-                returned.add(range.settle(Verdict.UNREADABLE));
+                returned.add(range.settle(new Verdict.Unreadable(giveBack.call())));
             }
         }
 
@@ -188,7 +188,7 @@ final class JobDelivery {
                 receipts.add(receipt);
             }
             giveUp(range, next, end, Verdict.GONE);
-            giveUp(range, end, range.end().value(), Verdict.GIVE_BACK);
+            giveUp(range, end, range.end().value(), giveBack);
         }
 
         private void giveUp(LeasedRange range, long from, long to, Verdict verdict) {

@@ -64,6 +64,8 @@ final class TakeCall implements OpenStreams.OpenStream {
     /// The receipts that came with the request; empty once they are settled.
     private Receipts receipts;
 
+    private List<LeasedRange> lastRanges = List.of();
+
     /// @throws ProblemException if the request is invalid or not allowed
     TakeCall(WorkerCalls shared, TakeRequest request) {
         if (request.getMaxJobs() < 0 || request.getMaxJobs() > QueueLimits.JOBS_MAX) {
@@ -132,7 +134,12 @@ final class TakeCall implements OpenStreams.OpenStream {
         var taken = await(taking);
         settled(taken.outcomes(), response);
         response.addAllJobs(jobs(taking, taken)).setLease(ProtoTimes.duration(taken.leaseMillis()));
-        return taken.expectsOffers() || !taken.ranges().isEmpty();
+        // Leases that could not be given back come again in each round, and keep other jobs from this take.
+        boolean isLikely = taken.ranges().isEmpty()
+                ? taken.expectsOffers()
+                : !taken.ranges().equals(lastRanges);
+        lastRanges = taken.ranges();
+        return isLikely;
     }
 
     private void settled(List<Settlement.Outcome> outcomes, TakeResponse.Builder response) {
@@ -168,7 +175,8 @@ final class TakeCall implements OpenStreams.OpenStream {
         JobDelivery.Delivered delivered;
         unread.add(taken.ranges().stream().mapToLong(LeasedRange::bytes).sum());
         try {
-            delivered = shared.delivery().deliver(queue, taken.ranges(), bytesMax, rights);
+            delivered =
+                    shared.delivery().deliver(queue, taken.ranges(), OptionalLong.of(taking.call()), bytesMax, rights);
         } finally {
             unread.clear();
         }

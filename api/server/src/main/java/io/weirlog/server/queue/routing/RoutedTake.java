@@ -67,6 +67,11 @@ final class RoutedTake implements Queues.Taking {
     }
 
     @Override
+    public long call() {
+        return call;
+    }
+
+    @Override
     public void endWait() {
         if (ended.compareAndSet(false, true)) {
             sendUntilAnswered(end);

@@ -102,6 +102,19 @@ class QueueServiceTest {
     }
 
     @Test
+    void aRepeatedTakeDoesNotGiveBackJobsThatItsOtherCallHasDelivered() {
+        var queue = queue("overtaken", settings(), "a", "b");
+        var request = queue.request().setMaxJobs(2).setRequestId(Uuids.bytes(UUID.randomUUID()));
+        var running = queue.take(request);
+        assertEquals(List.of("a", "b"), texts(running));
+        // This call has no room for the second job, and treats it like one that it cannot read.
+        assertEquals(List.of("a"), texts(queue.take(request.setMaxBytes(1))));
+        assertEquals(List.of(), texts(queue.poll()));
+        assertEquals(List.of(), queue.settle(JobOutcome.JOB_OUTCOME_DONE, running));
+        assertEquals(2, queue.figures().getDone());
+    }
+
+    @Test
     void aQueueFromTheLatestMissesNothingAfterItsCreation() {
         var queue = queue("latest", settings().setStart(SettingsMessages.position(Start.LATEST)), "old");
         node.append(queue.name(), 0, "new");

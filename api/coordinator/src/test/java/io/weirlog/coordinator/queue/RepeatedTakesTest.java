@@ -1,0 +1,103 @@
+package io.weirlog.coordinator.queue;
+
+import static io.weirlog.coordinator.queue.QueueBench.QUEUE;
+import static io.weirlog.coordinator.queue.QueueBench.put;
+import static io.weirlog.coordinator.queue.QueueBench.settings;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.weirlog.coordinator.queue.message.LeasedRange;
+import io.weirlog.coordinator.queue.message.QueueRequest;
+import io.weirlog.coordinator.queue.message.Settlement.Outcome;
+import io.weirlog.coordinator.queue.message.Verdict;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.UUID;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/// Several calls of one take get the same lease, and some of them cannot deliver its job.
+class RepeatedTakesTest {
+    private final QueueBench bench = new QueueBench();
+    private final UUID request = bench.id();
+
+    @BeforeEach
+    void createQueue() {
+        put(bench.mail, 1);
+        bench.create(settings());
+    }
+
+    private LeasedRange call(long call) {
+        var take = new QueueRequest.Take(QUEUE, request, call, "", List.of(), QueueRequest.Wish.of(1, 1000, 0));
+        return bench.ranges(bench.send(take)).getFirst();
+    }
+
+    private void failToRead(long call, LeasedRange range) {
+        bench.settle(range.settle(new Verdict.Unreadable(OptionalLong.of(call))));
+        bench.pass(Takes.PAUSE_MILLIS);
+    }
+
+    private void assertStaysWithItsWorker(LeasedRange range) {
+        assertEquals(List.of(), bench.take(1));
+        assertEquals(Outcome.SETTLED, bench.settle(range.settle(Verdict.DONE)));
+    }
+
+    @Test
+    void anEarlierCallCannotGiveBackTheJobOfALaterOne() {
+        var range = call(1);
+        assertEquals(range, call(2));
+        failToRead(1, range);
+        failToRead(1, range);
+        bench.ask(new QueueRequest.Withdraw(QUEUE, request, 1));
+        assertStaysWithItsWorker(range);
+    }
+
+    @Test
+    void aLaterCallCannotGiveBackTheJobOfAnEarlierOne() {
+        var range = call(1);
+        failToRead(2, call(2));
+        assertStaysWithItsWorker(range);
+    }
+
+    @Test
+    void aNewCoordinatorTrustsNoCall() {
+        var range = call(1);
+        bench.reload();
+        failToRead(2, call(2));
+        assertStaysWithItsWorker(range);
+    }
+
+    @Test
+    void aCallBeyondTheBoundKeepsItsJob() {
+        var range = call(0);
+        for (int call = 1; call <= Recipients.CALLS_MAX; call++) {
+            call(call);
+        }
+        for (int call = 0; call < Recipients.CALLS_MAX; call++) {
+            failToRead(call, range);
+        }
+        assertStaysWithItsWorker(range);
+    }
+
+    @Test
+    void noAttemptCountsIfNoCallDeliversTheJob() {
+        var range = call(1);
+        call(2);
+        call(2);
+        bench.ask(new QueueRequest.Withdraw(QUEUE, request, 1));
+        failToRead(2, range);
+        assertEquals(1, bench.take(1).getFirst().attempt());
+    }
+
+    @Test
+    void anExpiredLeaseKeepsItsCalls() {
+        var range = call(1);
+        call(2);
+        bench.pass(30_000);
+        failToRead(1, range);
+        var second = call(3);
+        assertEquals(2, second.attempt());
+        bench.pass(30_000);
+        failToRead(3, second);
+        assertEquals(2, call(4).attempt());
+    }
+}
