@@ -96,7 +96,7 @@ class StuckFollowersTest extends ThreeBrokers {
         awaitSameLogs(ALL, 4);
     }
 
-    /// It drops what its leader does not have, and has no room to note that.
+    /// The replica must drop records that its leader lacks, and first has no room to lower its saved watermark.
     @Test
     void aReplicaThatWasCutShowsNoWatermarkBeyondItsEnd() throws Exception {
         start(LogConfig.defaults(), 1);
@@ -105,6 +105,7 @@ class StuckFollowersTest extends ThreeBrokers {
         var third = folder.resolve(THREE.toString());
         await(() -> HighWatermarkCheckpoint.read(new FileStorage(), third).equals(Map.of(ID, new Offset(2))));
         var notes = third.resolve(HighWatermarkCheckpoint.FILE + ".tmp");
+        var bytesBefore = segment(THREE).length;
         disk.fill(notes);
         broker(TWO).close();
         try (var files = Files.walk(folder.resolve(TWO.toString()))) {
@@ -113,8 +114,9 @@ class StuckFollowersTest extends ThreeBrokers {
         start(TWO);
         controller().restartWith(List.of(TWO));
         await(() -> broker(THREE).view(ID).orElseThrow() instanceof PartitionView.Failed);
+        assertEquals(bytesBefore, segment(THREE).length);
         disk.makeRoom(notes);
-        await(() -> broker(THREE).view(ID).orElseThrow() instanceof PartitionView.Following);
-        assertEquals(0, highWatermark(THREE));
+        await(() -> highWatermark(THREE) == 0);
+        assertEquals(0, segment(THREE).length);
     }
 }
