@@ -42,7 +42,7 @@ class DocumentedCommandsTest {
     private static final List<Elsewhere> ELSEWHERE = List.of(
             new Elsewhere("^\\./check", "is the run that this test belongs to"),
             new Elsewhere("^mvn ", "ExamplesTest installs the library"),
-            new Elsewhere("^bench/", "takes many minutes: LoadTest has small runs"),
+            new Elsewhere("^(\\w+=\\S* )*bench/", "takes many minutes: LoadTest has small runs"),
             new Elsewhere(
                     "^(curl|grpcurl) ", "RecordsOverHttpTest, ReflectionTest and TransactionCommandsTest run them"),
             new Elsewhere("\\b(kubectl|helm) ", "needs Kubernetes"),
@@ -94,6 +94,7 @@ class DocumentedCommandsTest {
         Files.createSymbolicLink(folder.resolve("README.md"), Repository.ROOT.resolve("README.md"));
         Files.createSymbolicLink(
                 folder.resolve("weirlog"), Repository.ROOT.resolve("deploy/src/test/weirlog-stand-in"));
+        Files.writeString(folder.resolve("server.properties"), "node.id=1\nlog.retention.hours=48\n");
         var unused = new ArrayList<>(ELSEWHERE);
         var wrong = new ArrayList<String>();
         var done = new HashSet<String>();
@@ -119,6 +120,7 @@ class DocumentedCommandsTest {
             nodes.forEach(Run::close);
         }
         assertEquals("", String.join("\n\n", wrong));
+        assertTrue(Files.readString(folder.resolve("weirlog.yaml")).contains("topic.defaults.retention.ms: "));
         assertTrue(done.size() > 50, "only " + done.size() + " commands were run");
         assertEquals(List.of(), unused, "no page has such commands any more");
     }
