@@ -81,11 +81,6 @@ public record GroupConfig(
 
     private static final long EXPIRY_CHECK_MILLIS_MAX = 600_000;
 
-    /// How long expiry is suspended after the wall clock jumps. A jump that is corrected in this time does no harm.
-    static final long EXPIRY_CALM_MILLIS = 3_600_000;
-
-    static final long CLOCK_STEP_MILLIS = 60_000;
-
     /// The interval between checks for expired offsets and groups.
     long expiryCheckMillis() {
         return Math.clamp(offsetsRetentionMillis / 10, 1, EXPIRY_CHECK_MILLIS_MAX);

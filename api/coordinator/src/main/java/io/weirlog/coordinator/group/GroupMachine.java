@@ -1,5 +1,6 @@
 package io.weirlog.coordinator.group;
 
+import io.weirlog.coordinator.ExpiryPause;
 import io.weirlog.coordinator.MemoryBudget;
 import io.weirlog.coordinator.MemoryShares;
 import io.weirlog.coordinator.RequestNumber;
@@ -61,6 +62,11 @@ public final class GroupMachine {
         deletions = new OffsetDeletions(store, topics, classic, offsets, transactional);
         expiry = new OffsetExpiry(config, store, topics, classic, transactional, rules);
         descriptions = new GroupDescriptions(store, topics, heartbeats, classic, toRegroup);
+    }
+
+    /// Continues the pause of this broker's former coordinators of the partition. Call it before the first event.
+    public void inherit(ExpiryPause pause) {
+        expiry.use(pause);
     }
 
     /// Applies one record of the log. Replay all records in order before the first event.

@@ -1,6 +1,7 @@
 package io.weirlog.coordinator.group;
 
 import io.weirlog.common.TopicPartition;
+import io.weirlog.coordinator.ExpiryPause;
 import io.weirlog.coordinator.Moment;
 import java.util.ArrayList;
 import java.util.List;
@@ -9,8 +10,7 @@ import java.util.TreeSet;
 
 /// Removes unused offsets, offsets of deleted topics, and empty groups.
 ///
-/// It uses the wall clock, which also advances while no coordinator runs. Nothing expires for a while after that clock
-/// steps or the coordinator starts.
+/// It uses the wall clock, which also advances while no coordinator runs. Nothing expires during an [ExpiryPause].
 final class OffsetExpiry {
     private final GroupConfig config;
     private final GroupStore store;
@@ -20,8 +20,7 @@ final class OffsetExpiry {
     private final Rules rules;
     private final NavigableSet<GroupId> toCheck = new TreeSet<>();
     private long nextCheckMillis;
-    private long calmUntilMillis;
-    private long wallAheadMillis;
+    private ExpiryPause pause = new ExpiryPause();
 
     OffsetExpiry(
             GroupConfig config,
@@ -38,12 +37,14 @@ final class OffsetExpiry {
         this.rules = rules;
     }
 
+    void use(ExpiryPause kept) {
+        pause = kept;
+    }
+
     void begin(Moment now) {
         nextCheckMillis = now.monotonicMillis() + config.expiryCheckMillis();
-        // This broker's clock may be ahead of the former coordinator's. A short retention shortens the pause.
-        calmUntilMillis =
-                now.monotonicMillis() + Math.min(GroupConfig.EXPIRY_CALM_MILLIS, config.offsetsRetentionMillis() / 10);
-        wallAheadMillis = now.wallMillis() - now.monotonicMillis();
+        // A short retention shortens the pause.
+        pause.resume(now, Math.min(ExpiryPause.MILLIS, config.offsetsRetentionMillis() / 10));
     }
 
     long nextMillis(long nowMillis) {
@@ -52,10 +53,13 @@ final class OffsetExpiry {
 
     void tick(Changes changes) {
         var now = changes.now();
-        watchClock(now);
+        boolean mayExpire = pause.isOver(now);
+        if (!mayExpire) {
+            toCheck.clear();
+        }
         if (now.monotonicMillis() >= nextCheckMillis) {
             nextCheckMillis = now.monotonicMillis() + config.expiryCheckMillis();
-            if (now.monotonicMillis() >= calmUntilMillis) {
+            if (mayExpire) {
                 toCheck.addAll(store.groups().keySet());
                 transactional.forgetOld(changes);
             }
@@ -63,15 +67,6 @@ final class OffsetExpiry {
         while (!toCheck.isEmpty() && !changes.isLarge()) {
             store.group(toCheck.removeFirst()).ifPresent(group -> expire(group, changes));
         }
-    }
-
-    private void watchClock(Moment now) {
-        var ahead = now.wallMillis() - now.monotonicMillis();
-        if (Math.abs(ahead - wallAheadMillis) >= GroupConfig.CLOCK_STEP_MILLIS) {
-            calmUntilMillis = now.monotonicMillis() + GroupConfig.EXPIRY_CALM_MILLIS;
-            toCheck.clear();
-        }
-        wallAheadMillis = ahead;
     }
 
     /// Removes the offsets of deleted topics, except during a cluster recovery, which may still find an unknown topic.

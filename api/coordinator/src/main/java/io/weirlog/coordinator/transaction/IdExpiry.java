@@ -1,33 +1,32 @@
 package io.weirlog.coordinator.transaction;
 
+import io.weirlog.coordinator.ExpiryPause;
 import io.weirlog.coordinator.Moment;
 import java.util.NavigableSet;
 import java.util.TreeSet;
 
 /// Removes unused transactional ids.
 ///
-/// It uses the wall clock, which also advances while no coordinator runs. Nothing expires for an hour after that clock
-/// steps or another broker takes over, so a wrong clock that is corrected meanwhile does no harm.
+/// It uses the wall clock, which also advances while no coordinator runs. Nothing expires during an [ExpiryPause].
 final class IdExpiry {
-    private static final long CALM_MILLIS = 3_600_000;
-    private static final long CLOCK_STEP_MILLIS = 60_000;
-
     private final TransactionConfig config;
     private final TransactionStore store;
     private final NavigableSet<TransactionalId> toCheck = new TreeSet<>();
     private long nextCheckMillis;
-    private long calmUntilMillis;
-    private long wallAheadMillis;
+    private ExpiryPause pause = new ExpiryPause();
 
     IdExpiry(TransactionConfig config, TransactionStore store) {
         this.config = config;
         this.store = store;
     }
 
+    void use(ExpiryPause kept) {
+        pause = kept;
+    }
+
     void begin(Moment now) {
         nextCheckMillis = now.monotonicMillis() + config.expiryCheckMillis();
-        calmUntilMillis = now.monotonicMillis() + CALM_MILLIS;
-        wallAheadMillis = now.wallMillis() - now.monotonicMillis();
+        pause.resume(now, ExpiryPause.MILLIS);
     }
 
     long nextMillis(long nowMillis) {
@@ -36,15 +35,13 @@ final class IdExpiry {
 
     void tick(Changes changes) {
         var now = changes.now();
-        var ahead = now.wallMillis() - now.monotonicMillis();
-        if (Math.abs(ahead - wallAheadMillis) >= CLOCK_STEP_MILLIS) {
-            calmUntilMillis = now.monotonicMillis() + CALM_MILLIS;
+        boolean mayExpire = pause.isOver(now);
+        if (!mayExpire) {
             toCheck.clear();
         }
-        wallAheadMillis = ahead;
         if (now.monotonicMillis() >= nextCheckMillis) {
             nextCheckMillis = now.monotonicMillis() + config.expiryCheckMillis();
-            if (now.monotonicMillis() >= calmUntilMillis) {
+            if (mayExpire) {
                 toCheck.addAll(store.ids().keySet());
             }
         }

@@ -1,5 +1,6 @@
 package io.weirlog.coordinator.transaction;
 
+import io.weirlog.coordinator.ExpiryPause;
 import io.weirlog.coordinator.MemoryBudget;
 import io.weirlog.coordinator.Moment;
 import io.weirlog.coordinator.RequestNumber;
@@ -54,6 +55,11 @@ public final class TransactionMachine {
         producers = new Producers(idEviction, store, spare, transitions, endings);
         writes = new Writes(config, store, spare, transitions, endings, writeEviction);
         expiry = new IdExpiry(config, store);
+    }
+
+    /// Continues the pause of this broker's former coordinators of the partition. Call it before the first event.
+    public void inherit(ExpiryPause pause) {
+        expiry.use(pause);
     }
 
     /// Applies one record of the log. Replay all records in order before the first event.

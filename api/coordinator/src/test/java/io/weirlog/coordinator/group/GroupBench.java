@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
+import io.weirlog.coordinator.ExpiryPause;
 import io.weirlog.coordinator.Moment;
 import io.weirlog.coordinator.RequestNumber;
 import io.weirlog.coordinator.assignment.AssignorKind;
@@ -100,7 +101,13 @@ final class GroupBench {
 
     /// The same with a broker that follows the metadata only after so long.
     void failOver(long topicsLateMillis) {
+        failOver(new ExpiryPause(), topicsLateMillis);
+    }
+
+    /// The same with a broker that may have coordinated the partition before.
+    void failOver(ExpiryPause pause, long topicsLateMillis) {
         machine = new GroupMachine(config, config::memoryBytes);
+        machine.inherit(pause);
         log.forEach(machine::replay);
         begin(topicsLateMillis);
     }

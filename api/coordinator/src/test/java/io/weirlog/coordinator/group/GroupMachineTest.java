@@ -12,6 +12,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
+import io.weirlog.coordinator.ExpiryPause;
 import io.weirlog.coordinator.RequestNumber;
 import io.weirlog.coordinator.assignment.AssignorKind;
 import io.weirlog.coordinator.assignment.MemberId;
@@ -325,6 +326,31 @@ class GroupMachineTest {
         assertEquals(Map.of(0, 5L), bench.committed());
         bench.pass(600_000);
         assertEquals(Map.of(), bench.committed());
+    }
+
+    @Test
+    void aCoordinatorThatMovesOftenExpiresOffsetsOnceOneBrokerHasHadItForAnHour() {
+        bench.result(commit(Optional.empty(), orders(0), 5, ""));
+        bench.stepWallClock(GroupConfig.DEFAULT.offsetsRetentionMillis());
+        var brokers = List.of(new ExpiryPause(), new ExpiryPause());
+        for (int move = 0; move < 5; move++) {
+            assertEquals(Map.of(0, 5L), bench.committed());
+            bench.failOver(brokers.get(move % 2), 0);
+            bench.pass(1_200_000);
+        }
+        assertEquals(Map.of(), bench.committed());
+    }
+
+    @Test
+    void aBrokerWhoseClockJumpedWhileItDidNotCoordinateWaitsAgain() {
+        var broker = new ExpiryPause();
+        bench.failOver(broker, 0);
+        bench.pass(ExpiryPause.MILLIS);
+        bench.result(commit(Optional.empty(), orders(0), 5, ""));
+        bench.stepWallClock(GroupConfig.DEFAULT.offsetsRetentionMillis());
+        bench.failOver(broker, 0);
+        bench.pass(ExpiryPause.MILLIS - 1);
+        assertEquals(Map.of(0, 5L), bench.committed());
     }
 
     @Test

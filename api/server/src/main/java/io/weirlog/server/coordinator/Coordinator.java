@@ -5,6 +5,7 @@ import io.weirlog.common.InvariantViolation;
 import io.weirlog.common.Offset;
 import io.weirlog.coordinator.CoordinatorMemory;
 import io.weirlog.coordinator.Decision;
+import io.weirlog.coordinator.ExpiryPause;
 import io.weirlog.coordinator.HeldAnswers;
 import io.weirlog.coordinator.Moment;
 import io.weirlog.log.LogClosedException;
@@ -118,7 +119,8 @@ final class Coordinator<Q, R> implements EpochLog.Listener, AutoCloseable {
                 now.isOver() ? "it has just begun" : now.why());
     }
 
-    void begin() {
+    void begin(ExpiryPause pause) {
+        machine.inherit(pause);
         inTurn(this::loadWhenLeading);
     }
 

@@ -1,6 +1,7 @@
 package io.weirlog.server.coordinator;
 
 import io.weirlog.coordinator.Decision;
+import io.weirlog.coordinator.ExpiryPause;
 import io.weirlog.coordinator.KeyedRecord;
 import io.weirlog.metadata.codec.MalformedRecordException;
 import java.util.OptionalLong;
@@ -15,6 +16,9 @@ import java.util.function.Consumer;
 /// @param <Q> the request type
 /// @param <R> the reply type, which includes refusals
 public interface CoordinatorMachine<Q, R> {
+    /// Called first, with the pause that this broker's machines of the partition share.
+    default void inherit(ExpiryPause pause) {}
+
     /// Applies one record of the log. All records are replayed in order before the first step.
     ///
     /// @throws MalformedRecordException if the record cannot be parsed; the partition then has no coordinator

@@ -3,6 +3,7 @@ package io.weirlog.server.coordinator;
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.coordinator.CoordinatorMemory;
+import io.weirlog.coordinator.ExpiryPause;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.MetadataListener;
 import io.weirlog.metadata.command.MetadataEvent;
@@ -35,6 +36,8 @@ public final class Coordinators<Q, R> implements MetadataListener, AutoCloseable
     private final Map<TopicPartition, Coordinator<Q, R>> running = new HashMap<>();
     /// The reload delays of partitions whose coordinators ended by themselves. Guarded by this object.
     private final Map<TopicPartition, ReloadBackoff> backoffs = new HashMap<>();
+    /// The pauses by partition number, which outlive their coordinators. Guarded by this object.
+    private final Map<Integer, ExpiryPause> pauses = new HashMap<>();
     /// Coordinators read this field on their own threads.
     private volatile MetadataImage image = MetadataImage.EMPTY;
 
@@ -200,7 +203,7 @@ public final class Coordinators<Q, R> implements MetadataListener, AutoCloseable
         var coordinator = new Coordinator<>(
                 leadership, kind, dependencies, memory.open(), () -> image, since, () -> ended(partition));
         running.put(partition, coordinator);
-        coordinator.begin();
+        coordinator.begin(pauses.computeIfAbsent(partition.partition(), _ -> new ExpiryPause()));
     }
 
     private void end(TopicPartition partition) {

@@ -1,6 +1,7 @@
 package io.weirlog.server.group;
 
 import io.weirlog.coordinator.Decision;
+import io.weirlog.coordinator.ExpiryPause;
 import io.weirlog.coordinator.KeyedRecord;
 import io.weirlog.coordinator.Moment;
 import io.weirlog.coordinator.group.ClassicRequest;
@@ -33,6 +34,11 @@ final class GroupMachineAdapter implements CoordinatorMachine<GroupRequest, Grou
     GroupMachineAdapter(GroupMachine machine, Supplier<Topics> topics) {
         this.machine = machine;
         this.topics = topics;
+    }
+
+    @Override
+    public void inherit(ExpiryPause pause) {
+        machine.inherit(pause);
     }
 
     @Override

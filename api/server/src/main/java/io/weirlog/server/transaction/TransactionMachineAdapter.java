@@ -2,6 +2,7 @@ package io.weirlog.server.transaction;
 
 import io.weirlog.common.TopicPartition;
 import io.weirlog.coordinator.Decision;
+import io.weirlog.coordinator.ExpiryPause;
 import io.weirlog.coordinator.KeyedRecord;
 import io.weirlog.coordinator.transaction.KnownPartitions;
 import io.weirlog.coordinator.transaction.TransactionError;
@@ -58,6 +59,11 @@ final class TransactionMachineAdapter implements CoordinatorMachine<TransactionR
         public String name(TopicPartition partition) {
             return TransactionProblems.name(partition, image);
         }
+    }
+
+    @Override
+    public void inherit(ExpiryPause pause) {
+        machine.inherit(pause);
     }
 
     @Override
