@@ -16,6 +16,7 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.ProtoMethodDescriptorSupplier;
 import io.weirlog.server.ServerProblems;
 import io.weirlog.server.request.ServiceBuilder;
+import io.weirlog.v1.WriteRequest;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -34,6 +35,8 @@ public final class RequestDecoder {
 
     private static final int MESSAGES_MIN = 100_000;
     private static final int DEPTH_MAX = 100;
+    /// Programs of version 0.3.0 may add this many receipts to a `Write` that has as many records as the limit allows.
+    private static final int WRITE_RECEIPTS_MAX = 10_000;
 
     private final long messagesMax;
 
@@ -129,7 +132,8 @@ public final class RequestDecoder {
             // A compressed request is decompressed here; gRPC limits the resulting size.
             var bytes = plain && stream.markSupported() ? stream : new ByteArrayInputStream(stream.readAllBytes());
             bytes.mark(Integer.MAX_VALUE);
-            if (count(CodedInputStream.newInstance(bytes), type, 0, 0) > messagesMax) {
+            long allowance = type.equals(WriteRequest.getDescriptor()) ? WRITE_RECEIPTS_MAX : 0;
+            if (count(CodedInputStream.newInstance(bytes), type, -allowance, 0) > messagesMax) {
                 throw Status.RESOURCE_EXHAUSTED
                         .withDescription("it has more than " + messagesMax
                                 + " messages within it, too many for the broker's heap: send less at once")

@@ -17,6 +17,8 @@ import io.weirlog.v1.FetchRequest;
 import io.weirlog.v1.ProducerServiceGrpc;
 import io.weirlog.v1.Record;
 import io.weirlog.v1.RecordList;
+import io.weirlog.v1.TransactionServiceGrpc;
+import io.weirlog.v1.WriteRequest;
 import java.io.ByteArrayInputStream;
 import java.util.Arrays;
 import java.util.Collections;
@@ -31,6 +33,8 @@ class RequestDecoderTest {
         var service = switch (String.valueOf(method.getServiceName())) {
             case ConsumerServiceGrpc.SERVICE_NAME -> new ConsumerServiceGrpc.ConsumerServiceImplBase() {}.bindService();
             case ClusterServiceGrpc.SERVICE_NAME -> new ClusterServiceGrpc.ClusterServiceImplBase() {}.bindService();
+            case TransactionServiceGrpc.SERVICE_NAME ->
+                new TransactionServiceGrpc.TransactionServiceImplBase() {}.bindService();
             default -> new ProducerServiceGrpc.ProducerServiceImplBase() {}.bindService();
         };
         @SuppressWarnings("unchecked")
@@ -83,6 +87,17 @@ class RequestDecoderTest {
         var request = DescribeClusterRequest.newBuilder().addAllTopics(Collections.nCopies(MESSAGES_MAX, "t"));
         assertEquals(request.build(), parse(method, request.build().toByteArray()));
         refused(method, request.addTopics("t").build().toByteArray());
+    }
+
+    @Test
+    void aFullWriteHasRoomForItsReceipts() {
+        var method = TransactionServiceGrpc.getWriteMethod();
+        var request = WriteRequest.newBuilder();
+        request.addRecordsBuilder().addAllRecords(Collections.nCopies(MESSAGES_MAX - 2, Record.getDefaultInstance()));
+        request.getReceiptsBuilder().addAllDone(Collections.nCopies(10_000, ByteString.EMPTY));
+        assertEquals(request.build(), parse(method, request.build().toByteArray()));
+        request.getReceiptsBuilder().addDone(ByteString.EMPTY);
+        refused(method, request.build().toByteArray());
     }
 
     @Test
