@@ -238,18 +238,20 @@ class EndOfPartition(_message.Message):
     def __init__(self, assignment: _Optional[int] = ..., next_offset: _Optional[int] = ..., seek_id: _Optional[int] = ...) -> None: ...
 
 class ExplicitPartition(_message.Message):
-    __slots__ = ["last_leader_epoch", "partition", "start", "topic", "topic_id"]
+    __slots__ = ["epoch_read_from", "last_leader_epoch", "partition", "start", "topic", "topic_id"]
+    EPOCH_READ_FROM_FIELD_NUMBER: _ClassVar[int]
     LAST_LEADER_EPOCH_FIELD_NUMBER: _ClassVar[int]
     PARTITION_FIELD_NUMBER: _ClassVar[int]
     START_FIELD_NUMBER: _ClassVar[int]
     TOPIC_FIELD_NUMBER: _ClassVar[int]
     TOPIC_ID_FIELD_NUMBER: _ClassVar[int]
+    epoch_read_from: int
     last_leader_epoch: int
     partition: int
     start: StartPosition
     topic: str
     topic_id: bytes
-    def __init__(self, topic: _Optional[str] = ..., topic_id: _Optional[bytes] = ..., partition: _Optional[int] = ..., start: _Optional[_Union[StartPosition, _Mapping]] = ..., last_leader_epoch: _Optional[int] = ...) -> None: ...
+    def __init__(self, topic: _Optional[str] = ..., topic_id: _Optional[bytes] = ..., partition: _Optional[int] = ..., start: _Optional[_Union[StartPosition, _Mapping]] = ..., last_leader_epoch: _Optional[int] = ..., epoch_read_from: _Optional[int] = ...) -> None: ...
 
 class ExplicitPartitions(_message.Message):
     __slots__ = ["partitions"]

@@ -2,6 +2,7 @@ package io.weirlog.server.partition;
 
 import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.Offset;
+import io.weirlog.log.EpochEnd;
 import io.weirlog.log.LogSlice;
 import io.weirlog.log.ReadResult;
 import io.weirlog.log.cache.NotCachedException;
@@ -40,10 +41,22 @@ record ReplicaRead(TieredLog log, PartitionRead read) {
             return Optional.of(new ReadRefusal.UnknownEpoch(view.epoch()));
         }
         var known = log.endOffsetForEpoch(lastEpoch);
+        if (lacksReadEpoch(lastEpoch, known)) {
+            long shared =
+                    Math.min(known.endOffset().value(), read.epochReadFrom().orElseThrow());
+            return Optional.of(new ReadRefusal.Truncated(known.epoch(), new Offset(shared)));
+        }
         boolean diverged = known.endOffset().value() < read.from()
                 ? OffsetSearch.withGap(log, known.endOffset()).value() < read.from()
                 : read.exactEpoch() && lastEpoch.isAfter(known.epoch());
         return diverged ? Optional.of(new ReadRefusal.Truncated(known.epoch(), known.endOffset())) : Optional.empty();
+    }
+
+    /// A copy of a compacted log may lack an epoch only because compaction has removed all its records.
+    private boolean lacksReadEpoch(LeaderEpoch lastEpoch, EpochEnd known) {
+        return read.epochReadFrom().isPresent()
+                && lastEpoch.isAfter(known.epoch())
+                && !log.local().config().wasCompacted();
     }
 
     /// Returns empty for the cases that only the leader can decide.
@@ -71,9 +84,11 @@ record ReplicaRead(TieredLog log, PartitionRead read) {
     /// A follower may lack the end of an epoch, so it cannot tell a truncation from its own lag.
     private boolean sharesPast() throws IOException {
         var lastEpoch = read.lastEpoch();
-        return lastEpoch.isEmpty()
-                || (!lastEpoch.get().isAfter(log.epoch())
-                        && log.endOffsetForEpoch(lastEpoch.get()).endOffset().value() >= read.from());
+        if (lastEpoch.isEmpty() || lastEpoch.get().isAfter(log.epoch())) {
+            return lastEpoch.isEmpty();
+        }
+        var known = log.endOffsetForEpoch(lastEpoch.get());
+        return known.endOffset().value() >= read.from() && !lacksReadEpoch(lastEpoch.get(), known);
     }
 
     private PartitionReadResult batches(Offset start, Offset watermark, Offset toldWatermark) throws IOException {

@@ -11,6 +11,8 @@ import io.weirlog.v1.Problem;
 import io.weirlog.wire.Framed;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.OptionalLong;
+import java.util.function.LongSupplier;
 
 /// Sends records to a Consume stream's client, in the requested form and within its credits. Runs on the stream's
 /// sequential executor.
@@ -72,7 +74,13 @@ final class BatchSender {
             responses.send(
                     Framed.of(ConsumeResponse.newBuilder().setBatch(batch).build(), new SlicePayload(slice)));
             // Remember the last epoch, so that the next read detects truncation (KIP-320).
-            sent(cursor, end, count, bytes, reader.epochBefore(cursor.id, end));
+            sent(
+                    cursor,
+                    end,
+                    count,
+                    bytes,
+                    reader.epochBefore(cursor.id, end),
+                    () -> reader.firstInLastEpoch(cursor.id, cursor.position, end));
             return Optional.empty();
         }
         try (slice;
@@ -94,7 +102,14 @@ final class BatchSender {
             var batch = encoded(cursor, end, count, arrived.highWatermark(), arrived.aborted());
             responses.send(
                     Framed.of(ConsumeResponse.newBuilder().setBatch(batch).build(), batches.share()));
-            sent(cursor, end, count, batches.length(), RemoteReading.lastEpoch(batches));
+            var last = RemoteReading.lastEpoch(batches);
+            sent(
+                    cursor,
+                    end,
+                    count,
+                    batches.length(),
+                    last.epoch(),
+                    () -> Math.max(cursor.position, last.baseOffset()));
             return Optional.empty();
         }
         try (var sink = sink(batches.length())) {
@@ -116,7 +131,7 @@ final class BatchSender {
                 var payload = sink.writeTo(batch);
                 responses.send(
                         Framed.of(ConsumeResponse.newBuilder().setBatch(batch).build(), payload));
-                sent(cursor, next, records, batch.getCreditBytes(), epoch);
+                sent(cursor, next, records, batch.getCreditBytes(), epoch, () -> cursor.position);
                 yield Optional.empty();
             }
         };
@@ -152,7 +167,13 @@ final class BatchSender {
                 .setSeekId(cursor.seekId);
     }
 
-    private void sent(Cursor cursor, long next, int records, int bytes, OptionalInt lastEpoch) {
+    /// @param epochStart finds the message's first offset in `lastEpoch`
+    private void sent(
+            Cursor cursor, long next, int records, int bytes, OptionalInt lastEpoch, LongSupplier epochStart) {
+        if (cursor.epochReadFrom.isEmpty() || !lastEpoch.equals(cursor.lastEpoch)) {
+            long first = lastEpoch.isPresent() ? epochStart.getAsLong() : next;
+            cursor.epochReadFrom = first < next ? OptionalLong.of(first) : OptionalLong.empty();
+        }
         cursor.position = next;
         cursor.lastEpoch = lastEpoch;
         cursor.endAnnounced = false;

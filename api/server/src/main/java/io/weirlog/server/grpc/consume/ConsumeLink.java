@@ -184,6 +184,7 @@ final class ConsumeLink {
                 .setPartition(cursor.id.partition())
                 .setStart(StartPosition.newBuilder().setOffset(cursor.position));
         cursor.lastEpoch.ifPresent(partition::setLastLeaderEpoch);
+        cursor.epochReadFrom.ifPresent(partition::setEpochReadFrom);
         return partition.build();
     }
 

@@ -5,6 +5,7 @@ import io.weirlog.replication.ReplicaManager;
 import io.weirlog.server.partition.IsolationLevel;
 import io.weirlog.v1.StartPosition;
 import java.util.OptionalInt;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /// The read position and delivery state of one partition in a Consume stream.
@@ -21,6 +22,8 @@ final class Cursor {
     long highWatermark;
     /// The leader epoch of the record before `position`, if known.
     OptionalInt lastEpoch;
+    /// The first offset that the reader got in `lastEpoch`. It is empty if the epoch was only claimed, as by a commit.
+    OptionalLong epochReadFrom = OptionalLong.empty();
     /// The requested start until it is resolved to an offset. While it is set, `position` is not valid.
     @Nullable
     StartPosition unresolvedStart;
@@ -78,6 +81,7 @@ final class Cursor {
     void moveTo(long newPosition) {
         position = newPosition;
         lastEpoch = OptionalInt.empty();
+        epochReadFrom = OptionalLong.empty();
         unresolvedStart = null;
         halted = false;
         endAnnounced = false;

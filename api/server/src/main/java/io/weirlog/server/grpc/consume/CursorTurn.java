@@ -53,7 +53,13 @@ final class CursorTurn {
 
     private void readHere(Cursor cursor) {
         var wanted = new PartitionReader.Wanted(
-                cursor.topic, cursor.id, cursor.position, cursor.lastEpoch, cursor.fromFollower, cursor.isolation);
+                cursor.topic,
+                cursor.id,
+                cursor.position,
+                cursor.lastEpoch,
+                cursor.fromFollower,
+                cursor.isolation,
+                cursor.epochReadFrom);
         int bytesMax = sender.batchBytesMax();
         var reading = cursor.prefetched
                 ? reader.read(wanted, bytesMax)

@@ -58,13 +58,25 @@ public final class PartitionReader {
     ///
     /// @param lastEpoch the leader epoch of the record before `from`, as the client gives it
     /// @param fromFollower whether a follower may serve the read
+    /// @param epochReadFrom see [PartitionRead]
     record Wanted(
             String topic,
             TopicPartition id,
             long from,
             OptionalInt lastEpoch,
             boolean fromFollower,
-            IsolationLevel isolation) {}
+            IsolationLevel isolation,
+            OptionalLong epochReadFrom) {
+        Wanted(
+                String topic,
+                TopicPartition id,
+                long from,
+                OptionalInt lastEpoch,
+                boolean fromFollower,
+                IsolationLevel isolation) {
+            this(topic, id, from, lastEpoch, fromFollower, isolation, OptionalLong.empty());
+        }
+    }
 
     /// The result of one read.
     sealed interface Outcome {
@@ -84,7 +96,8 @@ public final class PartitionReader {
                 ? Optional.of(new LeaderEpoch(wanted.lastEpoch().getAsInt()))
                 : Optional.<LeaderEpoch>empty();
         var read = new PartitionRead(
-                wanted.id(), wanted.from(), lastEpoch, maxBytes, wanted.isolation(), wanted.fromFollower());
+                        wanted.id(), wanted.from(), lastEpoch, maxBytes, wanted.isolation(), wanted.fromFollower())
+                .withEpochReadFrom(wanted.epochReadFrom());
         return reads.read(read).thenApply(outcome -> switch (outcome) {
             case PartitionReadResult.Data data -> new Outcome.Data(data);
             case PartitionReadResult.Refused(var refusal) ->
@@ -104,6 +117,22 @@ public final class PartitionReader {
         return reads.epochBefore(id, offset)
                 .map(epoch -> OptionalInt.of(epoch.value()))
                 .orElseGet(OptionalInt::empty);
+    }
+
+    /// Returns the first offset in `[from, end)` that has the epoch of the last one. Epochs only grow, so it bisects.
+    long firstInLastEpoch(TopicPartition id, long from, long end) {
+        var epoch = epochBefore(id, end);
+        long low = from;
+        long high = end - 1;
+        while (low < high) {
+            long middle = (low + high) >>> 1;
+            if (epochBefore(id, middle + 1).equals(epoch)) {
+                high = middle;
+            } else {
+                low = middle + 1;
+            }
+        }
+        return low;
     }
 
     /// Returns how many offsets a reader is behind, as far as this broker knows.

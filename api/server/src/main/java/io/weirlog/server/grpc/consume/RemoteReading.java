@@ -85,19 +85,27 @@ final class RemoteReading {
         }
     }
 
-    /// The leader epoch of the last of these batches; empty if they do not look like batches.
-    static OptionalInt lastEpoch(ReceivedPayload batches) {
+    /// The leader epoch of the last of some batches, and where they reach it.
+    ///
+    /// @param epoch empty if they do not look like batches
+    record LastEpoch(OptionalInt epoch, long baseOffset) {
+        static final LastEpoch UNKNOWN = new LastEpoch(OptionalInt.empty(), 0);
+    }
+
+    static LastEpoch lastEpoch(ReceivedPayload batches) {
         var bytes = batches.buffer();
-        var epoch = OptionalInt.empty();
+        var last = LastEpoch.UNKNOWN;
         var at = bytes.position();
         while (bytes.limit() - at >= BatchFormat.HEADER_BYTES) {
             var batch = RecordBatch.at(bytes, at);
             if (batch.sizeBytes() < BatchFormat.HEADER_BYTES || batch.leaderEpoch() < 0) {
-                return OptionalInt.empty();
+                return LastEpoch.UNKNOWN;
             }
-            epoch = OptionalInt.of(batch.leaderEpoch());
+            if (last.epoch().isEmpty() || last.epoch().getAsInt() != batch.leaderEpoch()) {
+                last = new LastEpoch(OptionalInt.of(batch.leaderEpoch()), batch.baseOffset());
+            }
             at += batch.sizeBytes();
         }
-        return epoch;
+        return last;
     }
 }

@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 
@@ -107,6 +108,12 @@ final class Subscriptions {
                     var start = each.hasStart() ? each.getStart() : initial.getStart();
                     var lastEpoch =
                             each.hasLastLeaderEpoch() ? OptionalInt.of(each.getLastLeaderEpoch()) : OptionalInt.empty();
+                    long readFrom = each.getEpochReadFrom();
+                    if (each.hasEpochReadFrom()
+                            && (lastEpoch.isEmpty() || readFrom < 0 || readFrom >= start.getOffset())) {
+                        return new Resolved.Refused(ServerProblems.invalidRequest(
+                                "`epoch_read_from` needs `last_leader_epoch`, and must be an offset before `start`"));
+                    }
                     for (var partition : numbers(topic, number)) {
                         if (held + beginnings.size() == PARTITIONS_MAX) {
                             return new Resolved.Refused(ServerProblems.invalidRequest(
@@ -114,8 +121,10 @@ final class Subscriptions {
                         }
                         var id = new TopicPartition(topic.id(), partition);
                         var assignment = lastAssignment + beginnings.size() + 1;
-                        beginnings.add(new Beginning(
-                                new Cursor(assignment, topic.name(), id, lastEpoch, fromFollower, isolation), start));
+                        var cursor = new Cursor(assignment, topic.name(), id, lastEpoch, fromFollower, isolation);
+                        cursor.epochReadFrom =
+                                each.hasEpochReadFrom() ? OptionalLong.of(readFrom) : OptionalLong.empty();
+                        beginnings.add(new Beginning(cursor, start));
                     }
                 }
             }

@@ -39,6 +39,8 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// What a broker tells readers of a partition that it leads, as far as it knows.
 @Timeout(60)
@@ -124,6 +126,37 @@ class LeaderReadsTest {
                     new PartitionReads(led.partitions)
                             .list(LedPartition.ID, query, IsolationLevel.READ_UNCOMMITTED)
                             .get(20, TimeUnit.SECONDS));
+        }
+    }
+
+    /// The reader has offset 1 from epoch 1. Compaction may have removed that epoch, but nothing else does.
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aLongerLogWithoutTheEpochThatWasReadIsATruncation(boolean compacted) throws Exception {
+        var config = LogConfig.builder().deleting(false).compacted(compacted).build();
+        var identity = new PartitionIdentity(TOPIC, LedPartition.ID);
+        try (var log = PartitionLog.open(new FileStorage(), folder.resolve(TOPIC + "-0"), identity, config)) {
+            for (int offset = 0; offset < 5; offset++) {
+                log.appendAsFollower(batch(offset, offset < 3 ? 0 : 2));
+            }
+        }
+        try (var led = new LedPartition(folder, List.of(LedPartition.SELF), config, new LeaderEpoch(3))) {
+            var reader = LedReads.reader(led);
+            assertEquals(3, reader.firstInLastEpoch(LedPartition.ID, 0, 5));
+            assertEquals(1, reader.firstInLastEpoch(LedPartition.ID, 1, 3));
+            var wanted = new PartitionReader.Wanted(
+                    TOPIC, LedPartition.ID, 2, OptionalInt.of(1), false, READ_UNCOMMITTED, OptionalLong.of(1));
+            var outcome = reader.read(wanted, 1_000).join();
+            if (compacted) {
+                assertInstanceOf(PartitionReader.Outcome.Data.class, outcome)
+                        .found()
+                        .slice()
+                        .close();
+            } else {
+                var problem = assertInstanceOf(PartitionReader.Outcome.Failed.class, outcome)
+                        .problem();
+                assertEquals("1", problem.getMetadataOrThrow("end_offset"));
+            }
         }
     }
 

@@ -1,0 +1,82 @@
+package io.weirlog.server;
+
+import static io.weirlog.testing.Await.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.weirlog.v1.ConsumeRequest;
+import io.weirlog.v1.CreateTopicRequest;
+import io.weirlog.v1.ErrorReason;
+import io.weirlog.v1.ExplicitPartition;
+import io.weirlog.v1.ExplicitPartitions;
+import io.weirlog.v1.RecordForm;
+import io.weirlog.v1.StartPosition;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// An unclean election brings back a longer log that lacks the epoch of a reader's last records.
+class LostEpochTest extends StreamRelay {
+    @Test
+    @Tag("long")
+    void streamsGoBackToWhereTheLostEpochBegan(@TempDir Path folder) throws InterruptedException {
+        useOwnCluster(folder);
+        orders = "unclean";
+        cluster.node(1)
+                .admin()
+                .createTopic(CreateTopicRequest.newBuilder()
+                        .setName(orders)
+                        .addReplicas(replicas(2, 3))
+                        .putConfigs("min.insync.replicas", "1")
+                        .putConfigs("unclean.leader.election.enable", "true")
+                        .build());
+        write(0, "shared", 1);
+        cluster.stop(3);
+        write(0, "returning", 5);
+        replaceLeader(2, 3);
+        write(0, "lost", 2);
+        var streams = new ArrayList<Consuming>();
+        for (var form : new RecordForm[] {RecordForm.RECORD_FORM_RECORDS, RecordForm.RECORD_FORM_BATCHES}) {
+            var stream = new Consuming(1).begin(whole().setForm(form));
+            stream.responses.next(response -> response.getBatch().getNextOffset() == 3);
+            streams.add(stream);
+        }
+
+        replaceLeader(3, 2);
+
+        for (var stream : streams) {
+            var problem = stream.responses
+                    .next(response -> response.hasProblem() || response.hasBatch())
+                    .getProblem()
+                    .getProblem();
+            assertEquals(ErrorReason.ERROR_REASON_TRUNCATED, problem.getReason());
+            assertEquals("1", problem.getMetadataOrThrow("end_offset"));
+        }
+    }
+
+    @Test
+    void anEpochCannotBeReadFromBehindTheStart() throws InterruptedException {
+        var position = ExplicitPartition.newBuilder()
+                .setTopic(orders)
+                .setStart(StartPosition.newBuilder().setOffset(5))
+                .setLastLeaderEpoch(0)
+                .setEpochReadFrom(5);
+        var stream = new Consuming(1);
+        stream.send(ConsumeRequest.newBuilder()
+                .setInitial(
+                        whole().setPartitions(ExplicitPartitions.newBuilder().addPartitions(position))));
+        assertEquals(
+                ErrorReason.ERROR_REASON_INVALID_REQUEST,
+                stream.responses.failure().getReason());
+    }
+
+    private void replaceLeader(int former, int next) {
+        cluster.stop(former);
+        cluster.start(next);
+        await(() -> {
+            var fetched = cluster.node(1).fetch(orders, 0, 0);
+            return !fetched.hasProblem() && fetched.getLeader().getBrokerId() == next;
+        });
+    }
+}
