@@ -12,7 +12,10 @@ import io.weirlog.log.LogConfig;
 import io.weirlog.log.OffsetRange;
 import io.weirlog.log.storage.FileStorage;
 import io.weirlog.log.storage.Storage;
+import io.weirlog.record.Compression;
+import io.weirlog.record.RecordBatchBuilder;
 import io.weirlog.replication.LonePartition;
+import io.weirlog.replication.append.Acks;
 import io.weirlog.replication.directory.ForwardingStorage;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -72,8 +75,12 @@ class ScrubberTest {
     }
 
     private static void flipLastBit(Path file) throws IOException {
+        flipBit(file, Math.toIntExact(Files.size(file) - 1));
+    }
+
+    private static void flipBit(Path file, int position) throws IOException {
         var bytes = Files.readAllBytes(file);
-        bytes[bytes.length - 1] ^= 1;
+        bytes[position] ^= 1;
         Files.write(file, bytes);
     }
 
@@ -127,9 +134,14 @@ class ScrubberTest {
     private void crashWithDamageBeforeARecoveryPoint() throws Exception {
         broker.partitions().disks().allowRecoveryPoints(() -> true);
         broker.append();
+        var damagedAt = Math.toIntExact(Files.size(file(6, "log")) - 1);
+        // Recovery validates a point's last batch, so a small one follows the damaged one.
+        var small = new RecordBatchBuilder(Compression.NONE, 128);
+        small.append(System.currentTimeMillis(), null, new byte[1], List.of());
+        broker.append(small, Acks.ALL, Optional.empty(), 20_000).get();
         broker.close();
         Files.delete(folder.resolve("orders-0/clean-shutdown"));
-        flipLastBit(file(6, "log"));
+        flipBit(file(6, "log"), damagedAt);
     }
 
     @Test
