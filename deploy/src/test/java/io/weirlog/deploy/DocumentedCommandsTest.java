@@ -65,6 +65,7 @@ class DocumentedCommandsTest {
                     "needs a loss: the drills of api/cli run them"),
             new Elsewhere(" archive (checkpoints|release|resume)", "needs a store: BackupDrillsTest runs them"),
             new Elsewhere(" archive verify", "needs a store: EachObjectTest runs it"),
+            new Elsewhere(" config convert ", "needs Kafka's file: ConfigConvertCommandTest has one"),
             new Elsewhere(" migrate ", "needs a Kafka cluster: MigrateCommandTest has one"),
             new Elsewhere(
                     " dev --(nodes|kafka)|^kcat ", "needs other nodes: DevClusterTest and DevKafkaTest start them"),

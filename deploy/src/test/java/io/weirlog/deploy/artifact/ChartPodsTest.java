@@ -8,6 +8,7 @@ import io.weirlog.deploy.DevNode;
 import io.weirlog.deploy.Repository;
 import io.weirlog.deploy.Run;
 import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.config.ListenerConfig;
 import io.weirlog.server.config.NodeConfig;
 import io.weirlog.server.config.Role;
 import io.weirlog.server.config.TlsMode;
@@ -176,25 +177,53 @@ class ChartPodsTest {
                 "kafka.port=9192",
                 "kafka.external.enabled=true",
                 "kafka.external.host=kafka-{broker}.example.org");
-        var kafka = config(chart, brokers(chart), 2, "").network().kafka().orElseThrow();
-        assertEquals(9192, kafka.port());
-        assertEquals(Optional.empty(), kafka.advertisedHost(), "inside, the name of the pod does");
+        var listeners = ListenerConfig.of(config(chart, brokers(chart), 2, ""));
+        var inside = listeners.getFirst().address();
+        assertEquals(9192, inside.port());
+        assertEquals(Optional.empty(), inside.advertisedHost(), "inside, the name of the pod does");
         assertEquals(
-                Optional.of(new NodeConfig.ExternalPort(9094, "kafka-2.example.org", OptionalInt.empty())),
-                kafka.external());
+                outside("kafka-2.example.org", OptionalInt.empty()),
+                listeners.getLast().address());
 
         var nodePorts = List.of("kafka.enabled=true", "kafka.external.enabled=true", "kafka.external.type=NodePort");
-        assertEquals(new NodeConfig.ExternalPort(9094, Chart.MACHINE, OptionalInt.of(30_094)), external(nodePorts, 2));
+        assertEquals(outside(Chart.MACHINE, OptionalInt.of(30_094)), external(nodePorts, 2));
         var oneName = new ArrayList<>(nodePorts);
         oneName.add("kafka.external.host=log.example.org");
-        assertEquals(
-                new NodeConfig.ExternalPort(9094, "log.example.org", OptionalInt.of(30_093)), external(oneName, 1));
+        assertEquals(outside("log.example.org", OptionalInt.of(30_093)), external(oneName, 1));
     }
 
-    private NodeConfig.ExternalPort external(List<String> values, int number) throws Exception {
+    private static ListenerConfig.Address outside(String advertisedHost, OptionalInt advertisedPort) {
+        return new ListenerConfig.Address("0.0.0.0", 9094, Optional.of(advertisedHost), advertisedPort);
+    }
+
+    private ListenerConfig.Address external(List<String> values, int number) throws Exception {
         var chart = Chart.render(values.toArray(String[]::new));
-        var kafka = config(chart, brokers(chart), number, "").network().kafka();
-        return kafka.flatMap(NodeConfig.KafkaPort::external).orElseThrow();
+        return ListenerConfig.of(config(chart, brokers(chart), number, ""))
+                .getLast()
+                .address();
+    }
+
+    @Test
+    void theKafkaPortsCanHavePlainTextInsideAndLoginsOutside() throws Exception {
+        var chart = Chart.render(
+                "tls.enabled=true",
+                "tls.existingSecret=mine",
+                "auth.enabled=true",
+                "kafka.enabled=true",
+                "kafka.external.enabled=true",
+                "kafka.external.host=kafka-{broker}.example.org",
+                "config.kafka\\.listeners\\.default\\.tls\\.mode=off",
+                "config.kafka\\.listeners\\.default\\.user=inside",
+                "config.kafka\\.listeners\\.external\\.mechanisms=SCRAM-SHA-512");
+        var listeners = ListenerConfig.of(config(chart, brokers(chart), 0, ""));
+        assertEquals(
+                List.of(TlsMode.OFF, TlsMode.ON),
+                listeners.stream().map(ListenerConfig::tlsMode).toList());
+        assertEquals(
+                List.of(
+                        new ListenerConfig.Logins.AsUser("inside"),
+                        new ListenerConfig.Logins.Required(List.of("SCRAM-SHA-512"), Optional.empty())),
+                listeners.stream().map(ListenerConfig::logins).toList());
     }
 
     @Test

@@ -7,6 +7,7 @@ import com.google.gson.JsonObject;
 import io.weirlog.deploy.Repository;
 import io.weirlog.metadata.image.Endpoint;
 import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.config.ListenerConfig;
 import io.weirlog.server.config.NodeConfig;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -89,16 +90,16 @@ class ComposeTest {
     @Test
     void kafkasClientsReachEachNodeFromThisMachineAndFromContainers() {
         for (var name : NODES) {
-            var network =
-                    Settings.valid(Optional.empty(), environment(service(name))).network();
-            var kafka = network.kafka().orElseThrow();
+            var config = Settings.valid(Optional.empty(), environment(service(name)));
+            var kafka = ListenerConfig.of(config).getFirst().address();
             assertEquals(9092, kafka.port(), name);
-            assertEquals(Optional.of(name), kafka.advertisedHost().or(network::advertisedHost));
-            var external = kafka.external().orElseThrow();
+            assertEquals(Optional.of(name), kafka.advertisedHost().or(config.network()::advertisedHost));
+            var external = ListenerConfig.of(config).get(1).address();
             assertEquals(
                     published(service(name)).get(external.port()),
                     new Endpoint(
-                            external.advertisedHost(), external.advertisedPort().orElseThrow()),
+                            external.advertisedHost().orElseThrow(),
+                            external.advertisedPort().orElseThrow()),
                     name);
         }
     }

@@ -14,7 +14,7 @@ import picocli.CommandLine.Parameters;
         name = "convert",
         description = {
             "Print the weirlog.yaml for a Kafka broker's server.properties.",
-            "Comments name the keys that were not converted. The exit code is 1 if a node would refuse the result."
+            "Comments name the keys that were not converted. The exit code is 1 if the result needs changes."
         })
 final class ConfigConvertCommand extends BaseCommand {
     private static final int FILE_BYTES_MAX = 1024 * 1024;

@@ -9,6 +9,9 @@ import java.util.regex.Pattern;
 
 /// Converts the client listeners of a `server.properties`. The first becomes the one at `kafka.port`.
 final class ListenerConversion {
+    /// Kafka's name for clients without a login.
+    static final String ANONYMOUS = "ANONYMOUS";
+
     private static final Pattern ADDRESS = Pattern.compile("([\\w-]+)://\\[?([^\\[\\]]*)]?:(\\d+)");
 
     private final ServerProperties source;
@@ -91,7 +94,7 @@ final class ListenerConversion {
         } else if (certificates.equals("required")) {
             set(ListenerKeys.MECHANISMS, "none");
         } else if (certificates.equals("none") && settings.containsKey(ConfigKeys.AUTH_MODE.name())) {
-            set(ListenerKeys.USER, "ANONYMOUS");
+            set(ListenerKeys.USER, ANONYMOUS);
         }
     }
 

@@ -25,7 +25,11 @@ final class ListenerSettings {
         this.name = name;
     }
 
+    /// A node that is only a controller has no listeners, although it may share the brokers' file.
     private static Stream<ListenerSettings> all(Map<String, Setting> settings) {
+        if (!NodeConfigLoader.value(settings, ConfigKeys.ROLES).contains(Role.BROKER)) {
+            return Stream.empty();
+        }
         var named = settings.keySet().stream()
                 .flatMap(key -> ListenerKeys.listenerIn(key).stream())
                 .sorted();
@@ -72,8 +76,7 @@ final class ListenerSettings {
         if (ofNode(ConfigKeys.KAFKA_PORT).isEmpty()) {
             problems.add(problem(ListenerKeys.PORT, "needs kafka.port too"));
         }
-        if (name.equals(ListenerKeys.EXTERNAL)
-                && own(ListenerKeys.ADVERTISED_HOST).isEmpty()) {
+        if (name.equals(ListenerKeys.EXTERNAL) && advertisedHost().isEmpty()) {
             problems.add(problem(
                     ListenerKeys.PORT,
                     "needs kafka.external.advertised.host, where clients at this port reach the broker"));
@@ -121,8 +124,7 @@ final class ListenerSettings {
         var address = new ListenerConfig.Address(
                 own(ListenerKeys.HOST).orElseGet(() -> ofNode(ConfigKeys.CLIENT_HOST)),
                 port().orElseThrow(),
-                own(ListenerKeys.ADVERTISED_HOST)
-                        .or(() -> own(ListenerKeys.HOST).filter(host -> !AdvertisedHosts.isWildcard(host))),
+                advertisedHost(),
                 own(ListenerKeys.ADVERTISED_PORT).map(OptionalInt::of).orElseGet(OptionalInt::empty));
         return new ListenerConfig(
                 ListenerKeys.endpoint(name),
@@ -130,6 +132,11 @@ final class ListenerSettings {
                 tlsMode(),
                 hasOwnTls() ? Optional.of(tls()) : Optional.empty(),
                 logins());
+    }
+
+    private Optional<String> advertisedHost() {
+        return own(ListenerKeys.ADVERTISED_HOST)
+                .or(() -> own(ListenerKeys.HOST).filter(host -> !AdvertisedHosts.isWildcard(host)));
     }
 
     private NodeConfig.Tls tls() {

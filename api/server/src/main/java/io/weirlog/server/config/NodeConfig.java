@@ -126,27 +126,12 @@ public record NodeConfig(
         }
     }
 
-    /// The listener for Kafka clients, bound to `clientHost`.
+    /// The settings that all Kafka listeners share. [ListenerConfig] has those of each.
     ///
-    /// @param port 0: any free one
-    /// @param advertisedHost the host advertised to Kafka clients; absent: the one advertised to other clients
-    /// @param advertisedPort the port advertised to Kafka clients; absent: `port`
+    /// @param port that of the default listener; 0: any free one
     /// @param createsTopics whether missing topics are created when clients look them up
     /// @param initialRebalanceMillis how long an empty group of Kafka clients waits for further members
-    /// @param external for clients that reach the brokers at other addresses; absent: there is none
-    public record KafkaPort(
-            int port,
-            Optional<String> advertisedHost,
-            OptionalInt advertisedPort,
-            boolean createsTopics,
-            int initialRebalanceMillis,
-            Optional<ExternalPort> external) {}
-
-    /// A second port for Kafka clients, with its own advertised address.
-    ///
-    /// @param port 0: any free one
-    /// @param advertisedPort the port advertised to its clients; absent: `port`
-    public record ExternalPort(int port, String advertisedHost, OptionalInt advertisedPort) {}
+    public record KafkaPort(int port, boolean createsTopics, int initialRebalanceMillis) {}
 
     /// How connections are secured.
     ///

@@ -303,19 +303,8 @@ public final class NodeConfigLoader {
                 ? Optional.empty()
                 : Optional.of(new NodeConfig.KafkaPort(
                         port.getAsInt(),
-                        optional(settings, ConfigKeys.KAFKA_ADVERTISED_HOST),
-                        optionalInt(settings, ConfigKeys.KAFKA_ADVERTISED_PORT),
                         value(settings, ConfigKeys.AUTO_CREATE_TOPICS_ENABLE),
-                        value(settings, ConfigKeys.GROUP_INITIAL_REBALANCE_DELAY_MS),
-                        externalPort(settings)));
-    }
-
-    private static Optional<NodeConfig.ExternalPort> externalPort(Map<String, Setting> settings) {
-        var port = value(settings, ConfigKeys.KAFKA_EXTERNAL_PORT);
-        return optional(settings, ConfigKeys.KAFKA_EXTERNAL_ADVERTISED_HOST)
-                .filter(_ -> port.isPresent())
-                .map(host -> new NodeConfig.ExternalPort(
-                        port.getAsInt(), host, optionalInt(settings, ConfigKeys.KAFKA_EXTERNAL_ADVERTISED_PORT)));
+                        value(settings, ConfigKeys.GROUP_INITIAL_REBALANCE_DELAY_MS)));
     }
 
     private static NodeConfig.Logs logs(Map<String, Setting> settings) {

@@ -53,7 +53,20 @@ final class ServerProperties {
 
     Optional<String> use(String name) {
         unused.remove(name);
+        return peek(name);
+    }
+
+    /// Returns a value, and leaves its key unused.
+    Optional<String> peek(String name) {
         return Optional.ofNullable(values.get(name)).filter(value -> !value.isEmpty());
+    }
+
+    /// Uses the first key `listener.name.LISTENER.[MECHANISM.]NAME`. Those of further listeners stay unused.
+    Optional<String> useOfAnyListener(String name) {
+        return unused.stream()
+                .filter(key -> key.startsWith("listener.name.") && key.endsWith("." + name))
+                .findFirst()
+                .flatMap(this::use);
     }
 
     List<String> useList(String name) {

@@ -40,6 +40,14 @@ class KeyAdviceTest {
         assertTrue(problems.contains(advice), problems);
     }
 
+    /// The chart gives all pods one file, but `kafka.port` only to brokers.
+    @Test
+    void aControllerIgnoresTheListenersOfItsBrokers() {
+        var loaded = load("roles=controller ~office.port=9095 ~office.user=ann");
+        var config = assertInstanceOf(ConfigResult.Valid.class, loaded).config();
+        assertTrue(ListenerConfig.of(config).isEmpty());
+    }
+
     @Test
     void booleansIgnoreCase() {
         var loaded = load("kafka.port=1 auto.create.topics.enable=TRUE topic.defaults.preallocate=True");

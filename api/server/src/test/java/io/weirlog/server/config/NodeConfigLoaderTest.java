@@ -381,14 +381,17 @@ class NodeConfigLoaderTest {
         var served = new ArrayList<>(elsewhere);
         served.add(new Flag("kafka.port", "9092", "-c"));
         assertEquals(
-                Optional.of(new NodeConfig.KafkaPort(
-                        9092,
-                        Optional.of("kafka.example.org"),
-                        OptionalInt.of(19_092),
-                        false,
-                        3_000,
-                        Optional.empty())),
+                Optional.of(new NodeConfig.KafkaPort(9092, false, 3_000)),
                 valid(sources(served)).config().network().kafka());
+        assertEquals(address(9092, "kafka.example.org", OptionalInt.of(19_092)), lastListener(served));
+    }
+
+    private static ListenerConfig.Address address(int port, String advertisedHost, OptionalInt advertisedPort) {
+        return new ListenerConfig.Address("0.0.0.0", port, Optional.of(advertisedHost), advertisedPort);
+    }
+
+    private ListenerConfig.Address lastListener(List<Flag> flags) {
+        return ListenerConfig.of(valid(sources(flags)).config()).getLast().address();
     }
 
     @Test
@@ -402,13 +405,9 @@ class NodeConfigLoaderTest {
                 problems(sources(external)));
         external.add(new Flag("kafka.port", "9092", "-c"));
         external.add(new Flag("kafka.external.advertised.host", "localhost", "-c"));
-        var byDefault = valid(sources(external)).config().network().kafka().orElseThrow();
-        assertEquals(
-                Optional.of(new NodeConfig.ExternalPort(9094, "localhost", OptionalInt.empty())), byDefault.external());
+        assertEquals(address(9094, "localhost", OptionalInt.empty()), lastListener(external));
         external.add(new Flag("kafka.external.advertised.port", "19092", "-c"));
-        var chosen = valid(sources(external)).config().network().kafka().orElseThrow();
-        assertEquals(
-                Optional.of(new NodeConfig.ExternalPort(9094, "localhost", OptionalInt.of(19_092))), chosen.external());
+        assertEquals(address(9094, "localhost", OptionalInt.of(19_092)), lastListener(external));
     }
 
     @Test
