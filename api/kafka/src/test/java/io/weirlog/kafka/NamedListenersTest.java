@@ -26,6 +26,7 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import javax.security.auth.Subject;
 import javax.security.sasl.Sasl;
 import org.apache.kafka.clients.admin.Admin;
@@ -200,6 +201,65 @@ class NamedListenersTest {
     }
 
     @Test
+    @Tag("long")
+    void aListenerTakesItsRenewedCertificate() throws Exception {
+        var own = authority.node("outside", List.of("127.0.0.1"), valid);
+        var certificate = Files.writeString(folder.resolve("own.crt"), own.certificatePem());
+        var key = Files.writeString(folder.resolve("own.key"), own.keyPem());
+        var setup = with(
+                KafkaSetup.in(folder.resolve("data")).with(ConfigKeys.TLS_RELOAD_INTERVAL, "20ms"),
+                "outside.port=" + first,
+                "outside.tls.mode=on",
+                "outside.tls.certificate=" + certificate,
+                "outside.tls.key=" + key);
+        try (var node = setup.start();
+                var log = LogLines.collect()) {
+            node.create("orders", 1);
+            var next = DevelopmentCa.create("Next CA", valid);
+            var renewed = next.node("outside", List.of("127.0.0.1"), valid);
+            Files.writeString(certificate, renewed.certificatePem());
+            Files.writeString(key, renewed.keyPem());
+            // Each loaded certificate causes this warning, because it is valid for only a day.
+            Await.await(() ->
+                    !log.containing("certificate of kafka-outside expires").isEmpty());
+            var client = at(first, encrypted(Map.of()));
+            client.putAll(Map.of("security.protocol", "SSL", "ssl.truststore.certificates", next.certificatePem()));
+            assertWrites("orders", client);
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void aListenersRefusalIsNotRecordedAsObserved() throws Exception {
+        var setup = KafkaSetup.enforcing(folder).with(ConfigKeys.AUTH_MODE, "observe");
+        try (var _ = with(setup, "outside.port=" + first, "outside.mechanisms=SCRAM-SHA-512")
+                        .start();
+                var trail = LogLines.trail()) {
+            assertDisconnectsWithoutLogin(first);
+            Await.await(() -> !trail.containing("kafka-outside").isEmpty());
+            trail.onlyWithAll("kafka-outside", "\"outcome\":\"refused\"");
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void eachBrokerNamesTheListenerWithoutLoginsOfAnother() throws Exception {
+        try (var cluster = KafkaSetup.cluster(folder, 2)
+                .with(ConfigKeys.AUTH_SUPER_USERS, "root")
+                .with(2, KeyRules.find("kafka.listeners.default.user").orElseThrow(), "root")
+                .startAll()) {
+            for (int id = 1; id <= 2; id++) {
+                var notices = cluster.node(id).client().admin().health().notices().stream()
+                        .filter(notice -> notice.contains("without a login"));
+                assertEquals(
+                        List.of("any client that reaches the listener kafka of broker 2 acts as the super user 'root'"
+                                + " without a login"),
+                        notices.toList());
+            }
+        }
+    }
+
+    @Test
     void aRefusedMechanismIsLogged() throws Exception {
         try (var node = KafkaSetup.in(folder).start();
                 var log = LogLines.collect();
@@ -225,7 +285,7 @@ class NamedListenersTest {
     @Test
     @Tag("long")
     void clientsGetEachBrokersAddressOfTheirListener() throws Exception {
-        var ports = new HashMap<Path, Integer>();
+        var ports = new ConcurrentHashMap<Path, Integer>();
         try (var cluster = new TestCluster(
                 folder,
                 3,

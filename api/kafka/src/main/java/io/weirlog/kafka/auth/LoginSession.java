@@ -145,7 +145,7 @@ public final class LoginSession {
             return;
         }
         if (isAnonymous()) {
-            authorizer.missingLogin(client);
+            authorizer.missingLogin(client, AuthMode.ON);
             certificateRefusal.ifPresent(refused -> authorizer.refused(client, refused));
             var why = certificateRefusal
                     .map(refused -> String.valueOf(refused.getMessage()))

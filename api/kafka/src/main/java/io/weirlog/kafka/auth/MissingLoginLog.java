@@ -1,6 +1,7 @@
 package io.weirlog.kafka.auth;
 
 import io.weirlog.server.LogRateLimiter;
+import io.weirlog.server.config.AuthMode;
 import io.weirlog.server.request.ClientIdentity;
 import io.weirlog.server.security.Authorizer;
 import java.time.Duration;
@@ -22,7 +23,7 @@ public final class MissingLoginLog {
         if (LoginSession.BEFORE_LOGIN.contains(api) || client.principal() instanceof ClientIdentity.Principal.User) {
             return;
         }
-        authorizer.missingLogin(client);
+        authorizer.missingLogin(client, AuthMode.OBSERVE);
         budget.take(System.nanoTime())
                 .ifPresent(leftOut -> LOG.warn(
                         "{} has not logged in, so auth.mode=on would disconnect it; {} more such requests were not"

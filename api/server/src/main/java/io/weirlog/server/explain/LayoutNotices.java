@@ -1,13 +1,17 @@
 package io.weirlog.server.explain;
 
+import io.weirlog.common.BrokerId;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.image.BrokerImage;
 import io.weirlog.metadata.image.Endpoint;
 import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.server.InternalTopics;
 import io.weirlog.server.config.AdvertisedHosts;
+import io.weirlog.server.security.OpenListener;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
@@ -39,6 +43,19 @@ public final class LayoutNotices {
         }
         image.brokers().forEach(broker -> notices.addAll(AdvertisedHosts.warnings(broker.id(), broker.endpoints())));
         return notices;
+    }
+
+    /// Names the Kafka listeners without logins of all brokers.
+    public static List<String> ofListeners(Snapshot snapshot) {
+        var brokers = new LinkedHashMap<OpenListener, List<BrokerId>>();
+        new TreeMap<>(snapshot.nodes()).forEach((node, report) -> {
+            for (var open : report.openListeners()) {
+                brokers.computeIfAbsent(open, _ -> new ArrayList<>()).add(node);
+            }
+        });
+        return brokers.entrySet().stream()
+                .map(one -> one.getKey().notice(FindingTexts.brokers(one.getValue())))
+                .toList();
     }
 
     /// Racks do not help a cluster on one machine.

@@ -8,6 +8,7 @@ import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.server.InternalTopics;
 import io.weirlog.server.ProtoTimes;
 import io.weirlog.server.config.TlsMode;
+import io.weirlog.server.security.OpenListener;
 import io.weirlog.server.status.ArchiveReporter;
 import io.weirlog.server.status.BrokerReport;
 import io.weirlog.server.status.NodeReport;
@@ -165,6 +166,10 @@ public final class ProductionChecks {
                                         && !node.authMode().equals("on")),
                         "Brokers that let every client do everything",
                         "Create users and rules, then set auth.mode=on: see docs/security.md.")
+                .failFor(
+                        nodesWith(brokers, node -> node.openListeners().stream().anyMatch(OpenListener::isSuperUser)),
+                        "Brokers with a Kafka listener whose clients are super users without a login",
+                        "Give the listener another user, with rules: see docs/listeners.md.")
                 .orPass("Each broker has auth.mode=on.");
     }
 

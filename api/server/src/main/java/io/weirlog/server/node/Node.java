@@ -27,6 +27,7 @@ import io.weirlog.server.node.directory.NodeDirectory;
 import io.weirlog.server.peer.InternalListener;
 import io.weirlog.server.peer.NodeIdentity;
 import io.weirlog.server.replication.ReplicationApi;
+import io.weirlog.server.security.OpenListener;
 import io.weirlog.server.security.OpenPorts;
 import io.weirlog.server.security.TokenFiles;
 import io.weirlog.server.status.NodeApi;
@@ -100,8 +101,7 @@ public final class Node implements AutoCloseable {
             watch(metadata.failure());
             var offered = new ArrayList<>(metadata.services());
             offered.add(metadata.settings()::definition);
-            var api = new NodeApi(
-                    identity, tls, config.network(), consoleAddress().orElse(""));
+            var api = new NodeApi(identity, tls, config, consoleAddress().orElse(""));
             offered.add(api::definition);
             internal = resources.opened(listen(config, tls, offered, executor));
             metadata.listening(new Endpoint(ownHost, internal.port()));
@@ -139,6 +139,7 @@ public final class Node implements AutoCloseable {
                             Map.of(ListenerNames.INTERNAL, new Endpoint(internalName(), internal.port())))
                     .forEach(LOG::warn);
             OpenPorts.notices(config).forEach(notice -> LOG.info("{}", notice));
+            OpenListener.of(config).forEach(open -> LOG.info("{}", open.notice("this broker")));
             if (tls.mode().isTransitional()) {
                 LOG.warn(
                         "tls.mode is {}: this node still accepts plain text from clients and nodes; finish the change"

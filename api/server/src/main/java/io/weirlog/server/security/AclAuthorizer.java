@@ -181,8 +181,8 @@ public final class AclAuthorizer implements Authorizer {
     }
 
     @Override
-    public void missingLogin(ClientIdentity client) {
-        refusals.refused(client, new RequiredPermission.Identity(), mode);
+    public void missingLogin(ClientIdentity client, AuthMode ofPort) {
+        refusals.refused(client, new RequiredPermission.Identity(), ofPort);
     }
 
     @Override

@@ -19,8 +19,11 @@ record AuditEvent(
         ClientIdentity client,
         long heapBytes,
         Consumer<JsonObject> details) {
-    AuditEvent named(String other) {
-        return new AuditEvent(time, other, category, client, heapBytes, details);
+    /// Returns the event-specific fields.
+    JsonObject fields() {
+        var fields = new JsonObject();
+        details.accept(fields);
+        return fields;
     }
 
     /// @param count how many equal events the line stands for

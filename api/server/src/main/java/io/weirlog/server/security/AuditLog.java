@@ -1,5 +1,6 @@
 package io.weirlog.server.security;
 
+import com.google.common.hash.Hashing;
 import com.google.gson.JsonObject;
 import com.google.protobuf.Message;
 import io.grpc.Status;
@@ -152,15 +153,29 @@ public final class AuditLog implements AutoCloseable {
             write(shares.record(client, (share, lines) -> share.change(whole, brief, lines)));
         } else {
             int bytesMax = outcome.isOk() ? ACCEPTED_REQUEST_BYTES_MAX : REQUEST_BYTES_MAX;
-            // The line may have megabytes, so it is built outside the lock of the shares.
-            var whole = change(client, call, request, outcome, bytesMax).line(1, 0);
-            int bytes = whole.getBytes(StandardCharsets.UTF_8).length;
-            var paid = shares.record(
-                    client, (share, lines) -> share.administer(whole, bytes, brief.named("excess"), lines));
-            write(paid);
-            if (!paid.contains(whole)) {
-                EXCESS.info("{}", whole);
-            }
+            administer(change(client, call, request, outcome, bytesMax), brief);
+        }
+    }
+
+    private void administer(AuditEvent whole, AuditEvent brief) {
+        var client = whole.client();
+        // The line may have megabytes, so it is built outside the lock of the shares.
+        var line = whole.line(1, 0);
+        var digest = Hashing.sha256().hashUnencodedChars(whole.fields().toString());
+        var key = new AuditShare.Key(Kind.ADMINISTRATION, INTERVAL, List.of(digest.toString(), client.peerHost()));
+        // A share may keep this event, so it does not retain the request.
+        var summary = brief.fields();
+        var excess = event(
+                "excess",
+                brief.category(),
+                client,
+                (long) HEAP_BYTES_PER_REQUEST_BYTE * summary.toString().length(),
+                fields -> summary.asMap().forEach(fields::add));
+        int bytes = line.getBytes(StandardCharsets.UTF_8).length;
+        var paid = shares.record(client, (share, lines) -> share.administer(key, line, bytes, excess, lines));
+        write(paid);
+        if (!paid.contains(line)) {
+            EXCESS.info("{}", line);
         }
     }
 

@@ -102,15 +102,27 @@ final class AuditShare {
         }
     }
 
-    /// As [#change], for an administrative change whose line of `bytes` is already built.
-    void administer(String line, int bytes, AuditEvent brief, List<String> lines) {
+    /// As [#change], for an administrative change whose line of `bytes` is already built. Once half of the budget is
+    /// spent, repetitions of a change are only counted, so that they leave the other half to new changes.
+    void administer(Key key, String line, int bytes, AuditEvent brief, List<String> lines) {
+        if (merged.containsKey(key)) {
+            merge(key, brief, lines);
+            return;
+        }
         long nowMillis = brief.time().toEpochMilli();
-        var budget = budget(Kind.ADMINISTRATION, nowMillis);
+        var budget = budget(key.kind(), nowMillis);
         if (budget.allowsNews(nowMillis)) {
             budget.spend(bytes + 1L);
             lines.add(line);
         } else {
             writeFromReserve(brief, lines);
+        }
+        if (!budget.allowsRepetition(nowMillis)) {
+            var entry = new Merged(brief);
+            entry.wasWritten = true;
+            entry.writtenMillis = nowMillis;
+            merged.put(key, entry);
+            heapBytes += brief.heapBytes();
         }
     }
 

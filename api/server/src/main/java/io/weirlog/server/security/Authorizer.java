@@ -4,6 +4,7 @@ import com.google.protobuf.Message;
 import io.grpc.Status;
 import io.weirlog.metadata.access.Operation;
 import io.weirlog.metadata.access.ResourceType;
+import io.weirlog.server.config.AuthMode;
 import io.weirlog.server.request.ClientIdentity;
 import io.weirlog.v1.Problem;
 import java.util.Optional;
@@ -92,7 +93,9 @@ public interface Authorizer {
     default void refused(ClientIdentity client, LoginRefused why) {}
 
     /// Records a request that needs a login and has none.
-    default void missingLogin(ClientIdentity client) {}
+    ///
+    /// @param ofPort the mode of the client's port, which may be stricter than the node's
+    default void missingLogin(ClientIdentity client, AuthMode ofPort) {}
 
     /// Records a change that no gRPC call has made.
     ///

@@ -46,8 +46,12 @@ public record FixedRights(Set<String> superUsers, boolean hasAdminToken, Supplie
                 : Optional.empty();
     }
 
-    /// A client without a login is no super user, whatever the configuration says.
     private boolean isListed(String name) {
+        return isListed(superUsers, name);
+    }
+
+    /// A client without a login is no super user, whatever the configuration says.
+    static boolean isListed(Set<String> superUsers, String name) {
         return superUsers.contains(name) && !name.equals(ClientIdentity.ANONYMOUS);
     }
 

@@ -30,12 +30,9 @@ public final class OpenPorts {
         }
         for (var listener : ListenerConfig.of(config)) {
             var host = listener.address().host();
-            var clients = "any client that reaches the listener " + listener.endpoint() + " at " + host;
-            if (listener.logins() instanceof ListenerConfig.Logins.AsUser(var user)) {
-                notices.add(clients + " acts as the user '" + user + "' without a login");
-            }
             if (network.auth().mode() != AuthMode.ON && !host.equals(network.clientHost()) && isReachable(host)) {
-                notices.add(clients + " needs no rights: auth.mode is not on");
+                notices.add("any client that reaches the listener " + listener.endpoint() + " at " + host
+                        + " needs no rights: auth.mode is not on");
             }
         }
         return notices;

@@ -3,12 +3,15 @@ package io.weirlog.server.status;
 import io.grpc.ServerServiceDefinition;
 import io.weirlog.internal.v1.DescribeNodeRequest;
 import io.weirlog.internal.v1.DescribeNodeResponse;
+import io.weirlog.internal.v1.ListenerUser;
 import io.weirlog.internal.v1.NodeServiceGrpc;
 import io.weirlog.server.BuildInfo;
 import io.weirlog.server.config.NodeConfig;
 import io.weirlog.server.peer.NodeIdentity;
 import io.weirlog.server.request.ServiceBuilder;
+import io.weirlog.server.security.OpenListener;
 import io.weirlog.server.tls.NodeTls;
+import java.util.List;
 import java.util.Locale;
 
 /// Implements `weirlog.internal.v1.NodeService`, through which every node describes itself.
@@ -16,13 +19,21 @@ public final class NodeApi {
     private final NodeIdentity identity;
     private final NodeTls tls;
     private final NodeConfig.Network network;
+    private final List<ListenerUser> listenerUsers;
     private final String consoleUrl;
 
     /// @param consoleUrl empty without a console
-    public NodeApi(NodeIdentity identity, NodeTls tls, NodeConfig.Network network, String consoleUrl) {
+    public NodeApi(NodeIdentity identity, NodeTls tls, NodeConfig config, String consoleUrl) {
         this.consoleUrl = consoleUrl;
         this.tls = tls;
-        this.network = network;
+        this.network = config.network();
+        this.listenerUsers = OpenListener.of(config).stream()
+                .map(open -> ListenerUser.newBuilder()
+                        .setListener(open.name())
+                        .setUser(open.user())
+                        .setSuperUser(open.isSuperUser())
+                        .build())
+                .toList();
         this.identity = identity;
     }
 
@@ -46,6 +57,7 @@ public final class NodeApi {
                 .setPlaintextHttp(
                         network.httpPort().isPresent() && !network.http().tls())
                 .setPlaintextListener(tls.hasPlaintextListener())
+                .addAllListenerUsers(listenerUsers)
                 .putAllPlaintextConnections(tls.plaintextConnections())
                 .build();
     }

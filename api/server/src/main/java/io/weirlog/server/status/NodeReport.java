@@ -1,6 +1,8 @@
 package io.weirlog.server.status;
 
 import io.weirlog.server.config.TlsMode;
+import io.weirlog.server.security.OpenListener;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -19,13 +21,15 @@ public record NodeReport(
         String consoleUrl,
         String authMode,
         boolean plaintextHttp,
-        boolean plaintextListener) {
+        boolean plaintextListener,
+        List<OpenListener> openListeners) {
     public NodeReport {
         plaintextConnections = Map.copyOf(plaintextConnections);
+        openListeners = List.copyOf(openListeners);
     }
 
     /// Returns the report of a node that names only its version.
     public static NodeReport ofVersion(String version) {
-        return new NodeReport(version, Optional.empty(), Map.of(), "", "", false, false);
+        return new NodeReport(version, Optional.empty(), Map.of(), "", "", false, false, List.of());
     }
 }

@@ -13,6 +13,7 @@ import io.weirlog.server.config.TlsMode;
 import io.weirlog.server.controller.Controllers;
 import io.weirlog.server.peer.NodeConnections;
 import io.weirlog.server.peer.NodeIdentity;
+import io.weirlog.server.security.OpenListener;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -121,6 +122,9 @@ public final class NodeReports {
                 answer.getConsoleUrl(),
                 answer.getAuthMode(),
                 answer.getPlaintextHttp(),
-                answer.getPlaintextListener());
+                answer.getPlaintextListener(),
+                answer.getListenerUsersList().stream()
+                        .map(one -> new OpenListener(one.getListener(), one.getUser(), one.getSuperUser()))
+                        .toList());
     }
 }

@@ -18,6 +18,7 @@ import io.weirlog.metadata.image.FeatureRange;
 import io.weirlog.metadata.image.PartitionImage;
 import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.server.config.TlsMode;
+import io.weirlog.server.security.OpenListener;
 import io.weirlog.server.status.BrokerReport;
 import io.weirlog.server.status.BrokerReports;
 import io.weirlog.server.status.NodeReport;
@@ -44,7 +45,8 @@ class ProductionChecksTest {
 
     private final TopicArchiveStatus.Builder archive =
             TopicArchiveStatus.newBuilder().setTopic("orders").setVerifiedPartitions(1);
-    private NodeReport node = new NodeReport("0.4.0", Optional.of(TlsMode.ON), Map.of(), "", "on", false, false);
+    private NodeReport node =
+            new NodeReport("0.4.0", Optional.of(TlsMode.ON), Map.of(), "", "on", false, false, List.of());
     private List<String> racks = List.of("a", "b", "c");
     private List<Integer> voters = List.of(1, 2, 3);
     private List<Integer> offsetsReplicas = List.of(1, 2, 3);
@@ -58,25 +60,34 @@ class ProductionChecksTest {
 
     @Test
     void olderNodesAreUnknown() {
-        node = new NodeReport("0.3.0", Optional.of(TlsMode.ON), Map.of(), "", "", false, false);
+        node = new NodeReport("0.3.0", Optional.of(TlsMode.ON), Map.of(), "", "", false, false, List.of());
         assertEquals(Map.of(UNKNOWN, "logins tls heap open-files backup"), unmet());
     }
 
     @Test
     void transitionalModesFail() {
-        node = new NodeReport("0.4.0", Optional.of(TlsMode.PREFER), Map.of(), "", "observe", false, false);
+        node = new NodeReport("0.4.0", Optional.of(TlsMode.PREFER), Map.of(), "", "observe", false, false, List.of());
         assertEquals(Map.of(FAIL, "logins tls"), unmet());
     }
 
     @Test
     void aListenerWithoutTlsFails() {
-        node = new NodeReport("0.4.0", Optional.of(TlsMode.ON), Map.of(), "", "on", false, true);
+        node = new NodeReport("0.4.0", Optional.of(TlsMode.ON), Map.of(), "", "on", false, true, List.of());
         assertEquals(Map.of(FAIL, "tls"), unmet());
     }
 
     @Test
+    void aListenerWithoutLoginsFailsOnlyForASuperUser() {
+        for (boolean isSuperUser : List.of(false, true)) {
+            var open = List.of(new OpenListener("kafka", "inside", isSuperUser));
+            node = new NodeReport("0.4.0", Optional.of(TlsMode.ON), Map.of(), "", "on", false, false, open);
+            assertEquals(isSuperUser ? Map.of(FAIL, "logins") : Map.of(), unmet());
+        }
+    }
+
+    @Test
     void plainHttpFails() {
-        node = new NodeReport("0.4.0", Optional.of(TlsMode.ON), Map.of(), "", "on", true, false);
+        node = new NodeReport("0.4.0", Optional.of(TlsMode.ON), Map.of(), "", "on", true, false, List.of());
         assertEquals(Map.of(FAIL, "tls"), unmet());
     }
 

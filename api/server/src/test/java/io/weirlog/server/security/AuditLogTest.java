@@ -143,9 +143,9 @@ class AuditLogTest {
 
     @Test
     void eachClientWithoutALoginIsNamed() {
-        authorizer.missingLogin(from("10.0.0.1"));
-        authorizer.missingLogin(from("10.0.0.2"));
-        authorizer.missingLogin(from("10.0.0.2").named("billing"));
+        authorizer.missingLogin(from("10.0.0.1"), AuthMode.OBSERVE);
+        authorizer.missingLogin(from("10.0.0.2"), AuthMode.OBSERVE);
+        authorizer.missingLogin(from("10.0.0.2").named("billing"), AuthMode.OBSERVE);
         assertEquals(3, trail.containing("\"log in\"").size());
     }
 
@@ -311,6 +311,23 @@ class AuditLogTest {
         authorizer.changed(ANN, "AdminService.DeleteRecords", deletion("orders-", 100), Status.OK);
         authorizer.changed(ANN, "AdminService.DeleteRecords", deletion("orders-", 100), Status.CANCELLED);
         assertEquals(2, trail.containing("\"orders-100\"").size());
+    }
+
+    /// A program that applies its wanted state again and again must leave room for its real changes.
+    @Test
+    @Tag("long")
+    void repeatedChangesAreCountedAndLeaveRoomForNewOnes() {
+        var request = deletion(LONG, 1_000);
+        for (int i = 0; i < 80; i++) {
+            authorizer.changed(ANN, "AdminService.DeleteRecords", request, Status.OK);
+        }
+        assertEquals(80, trail.containing(LONG + "1000").size(), "the trail and its excess hold each in full");
+        long before = trail.mainChars();
+        authorizer.changed(ANN, "AdminService.DeleteRecords", deletion("orders-", 1_000), Status.OK);
+        assertTrue(trail.mainChars() - before > 20_000, "the new change is in the trail in full");
+        long written = before / trail.containing(LONG + "1000").getFirst().length();
+        pass(Duration.ofHours(3));
+        assertEquals(List.of(80 - written), counts("\"event\":\"excess\""));
     }
 
     @Test

@@ -213,6 +213,23 @@ class AuthenticatorTest {
         assertEquals(Optional.of(other.token(signed)), other.knownToken(signed));
     }
 
+    /// Metadata that went back lose a key, and the next login stores another.
+    @Test
+    void aTokenOfALostKeyExpiresSoThatItsClientLogsInAgain() throws Exception {
+        var older = image;
+        addSessionKeys();
+        var token = session(ScramMechanism.SCRAM_SHA_256).token();
+        authenticator.token(token);
+        image = older;
+        assertTrue(assertThrows(LoginRefused.class, () -> authenticator.token(token))
+                .isExpired());
+        addSessionKeys();
+        assertEquals(Optional.empty(), authenticator.knownToken(token));
+        assertTrue(assertThrows(LoginRefused.class, () -> authenticator.token(token))
+                .isExpired());
+        authenticator.token(session(ScramMechanism.SCRAM_SHA_256).token());
+    }
+
     /// A proxy may send each call to another broker.
     @ParameterizedTest
     @EnumSource(ScramMechanism.class)

@@ -41,8 +41,7 @@ public final class BrokerPort {
                 metadata.feed(),
                 registry,
                 executor);
-        var node = new NodeApi(
-                identity, metadata.tls(), metadata.liveConfig().started().network(), "");
+        var node = new NodeApi(identity, metadata.tls(), metadata.liveConfig().started(), "");
         services = new BrokerServices(
                 identity, metadata, devices, new BrokerServices.Dependencies(executor, registry, access, node));
         forClients = services.forClients().services().stream()

@@ -231,6 +231,7 @@ public final class ClusterApi {
                 .addAllNotices(notices)
                 .addAllNotices(CutRecords.notices(snapshot))
                 .addAllNotices(TlsCauses.notices(snapshot))
+                .addAllNotices(LayoutNotices.ofListeners(snapshot))
                 .addAllNotices(StrayNotices.of(snapshot))
                 .addAllNotices(HealCauses.notices(snapshot))
                 .addAllNotices(QuotaCauses.notices(snapshot))

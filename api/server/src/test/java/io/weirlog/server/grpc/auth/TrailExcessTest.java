@@ -33,7 +33,8 @@ class TrailExcessTest {
                         "u".repeat(200), ACL_OPERATION_READ, ACL_RESOURCE_TYPE_TOPIC, "t".repeat(200) + i));
             }
             for (int i = 0; i < 45; i++) {
-                busy.alterRules(request.build());
+                var other = Callers.rule("user-" + i, ACL_OPERATION_READ, ACL_RESOURCE_TYPE_TOPIC, "other");
+                busy.alterRules(request.setRemove(0, other).build());
             }
             await(() -> trail.containing("t999").size() == 45);
             assertTrue(trail.mainChars() < 18_000_000, () -> trail.mainChars() + " characters");
