@@ -1,5 +1,7 @@
 package io.weirlog.client;
 
+import java.util.OptionalDouble;
+import io.weirlog.v1.SubjectQuota;
 import io.grpc.Status;
 import io.weirlog.v1.AccessServiceGrpc;
 import io.weirlog.v1.AlterQuotaRequest;
@@ -29,6 +31,9 @@ import java.util.stream.Collectors;
 /// these calls send neither to a broker. Every call blocks for at most the client's request timeout and throws a
 /// [WeirlogException] if it fails. A call retried after a lost response takes effect once. Thread-safe.
 public final class Access {
+    /// This key is no [QuotaKey], because programs switch over those, and send all of them to older brokers.
+    private static final String REQUEST_PERCENTAGE = "request_percentage";
+
     private final UnaryCalls calls;
     private final MetadataCache metadata;
     private final Duration timeout;
@@ -245,13 +250,41 @@ public final class Access {
                 .getMetadataIndex());
     }
 
+    /// Stores Kafka's quota `request_percentage`, or removes it if `percent` is empty. It limits nothing.
+    ///
+    /// @throws WeirlogException `INVALID_QUOTA`, or `INVALID_REQUEST` below feature level 4
+    public void setRequestPercentage(QuotaSubject subject, OptionalDouble percent) {
+        var request = AlterQuotaRequest.newBuilder()
+                .setSubject(AccessProtos.subject(subject))
+                .setRequestId(ToProto.newRequestId());
+        percent.ifPresentOrElse(
+                value -> request.putSetLimits(REQUEST_PERCENTAGE, value),
+                () -> request.addDeleteLimits(REQUEST_PERCENTAGE));
+        metadata.saw(calls.call(AccessServiceGrpc.getAlterQuotaMethod(), request.build(), timeout)
+                .getMetadataIndex());
+    }
+
+    /// Returns the values of [#setRequestPercentage].
+    public Map<QuotaSubject, Double> listRequestPercentages() {
+        return storedQuotas().stream()
+                .filter(quota -> quota.containsLimits(REQUEST_PERCENTAGE))
+                .collect(Collectors.toUnmodifiableMap(
+                        quota -> AccessProtos.quota(quota).subject(),
+                        quota -> quota.getLimitsOrThrow(REQUEST_PERCENTAGE)));
+    }
+
+    /// A subject that has only a [request percentage][#setRequestPercentage] is listed without limits.
     public List<Quota> listQuotas() {
-        var quotas = new ArrayList<Quota>();
+        return storedQuotas().stream().map(AccessProtos::quota).collect(Collectors.toCollection(ArrayList::new));
+    }
+
+    private List<SubjectQuota> storedQuotas() {
+        var quotas = new ArrayList<SubjectQuota>();
         var pageToken = "";
         do {
             var request = ListQuotasRequest.newBuilder().setPageToken(pageToken).build();
             var page = calls.call(AccessServiceGrpc.getListQuotasMethod(), request, timeout);
-            page.getQuotasList().forEach(quota -> quotas.add(AccessProtos.quota(quota)));
+            quotas.addAll(page.getQuotasList());
             pageToken = page.getNextPageToken();
         } while (!pageToken.isEmpty());
         return quotas;

@@ -156,10 +156,14 @@ class AccessAdministrationTest {
                 .all()
                 .get();
         assertEquals(Set.of(user), find(ClientQuotaFilter.all()).keySet());
+        alter(user, Map.of("request_percentage", 50.0));
+        assertEquals(
+                Map.of(user, Map.of("producer_byte_rate", 1000.0, "controller_mutation_rate", 2.0, "request_percentage", 50.0)),
+                find(ClientQuotaFilter.all()));
         Admins.refused(
                 InvalidRequestException.class,
                 admin.alterClientQuotas(List.of(new ClientQuotaAlteration(
-                                user, List.of(new ClientQuotaAlteration.Op("request_percentage", 50.0)))))
+                                user, List.of(new ClientQuotaAlteration.Op("connection_creation_rate", 50.0)))))
                         .all());
     }
 

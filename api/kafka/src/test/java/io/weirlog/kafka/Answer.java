@@ -153,6 +153,8 @@ final class Answer {
     private void put(Map<String, Object> result, String name, @Nullable Object value) {
         if (!name.endsWith("error_message") && !IGNORED.contains(name)) {
             result.put(name, value(name, value));
+        } else if (value != null) {
+            firstValues.putIfAbsent(name, value.toString());
         }
     }
 

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 
 class ApiVersionsTest {
     private static final ApiVersion OWN =
-            new ApiVersion().setApiKey(ApiKeys.API_VERSIONS.id).setMaxVersion((short) 4);
+            new ApiVersion().setApiKey(ApiKeys.API_VERSIONS.id).setMaxVersion((short) 5);
 
     private OpenPort port;
 
@@ -39,6 +39,21 @@ class ApiVersionsTest {
                 assertEquals(OWN, answer.apiVersion(ApiKeys.API_VERSIONS.id));
             }
         }
+    }
+
+    @Test
+    void sendsAClientThatExpectsAnotherNodeBackToItsBootstrapServers() throws IOException {
+        try (var client = port.connect()) {
+            assertEquals(Errors.NONE, errorFor(client, request().setClusterId("cluster").setNodeId(1)));
+            assertEquals(Errors.REBOOTSTRAP_REQUIRED, errorFor(client, request().setClusterId("cluster").setNodeId(2)));
+            assertEquals(Errors.REBOOTSTRAP_REQUIRED, errorFor(client, request().setClusterId("other").setNodeId(1)));
+            assertEquals(Errors.INVALID_REQUEST, errorFor(client, request().setClusterId("cluster")));
+            assertEquals(Errors.INVALID_REQUEST, errorFor(client, request().setNodeId(1)));
+        }
+    }
+
+    private static Errors errorFor(Wire client, ApiVersionsRequestData request) throws IOException {
+        return Errors.forCode(((ApiVersionsResponse) client.ask(ApiKeys.API_VERSIONS, 5, request)).data().errorCode());
     }
 
     private static ApiVersionsRequestData request() {

@@ -1,5 +1,6 @@
 package io.weirlog.kafka;
 
+import org.apache.kafka.common.requests.FetchRequest;
 import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -126,6 +127,10 @@ class ClusterTest {
                 return read.errorCode() == 0
                         && Samples.values((Records) read.records()).equals(List.of("value"));
             });
+        }
+        try (var follower = Wire.to(places.other)) {
+            var comparing = Samples.fetch(TOPIC, 0).setReplicaId(FetchRequest.DEBUGGING_CONSUMER_ID);
+            assertEquals(List.of("value"), Samples.values((Records) Samples.fetched(follower, 12, comparing).records()));
         }
         try (var consumer = KafkaClients.consumer(cluster.node(1), Map.of("client.rack", "rack-" + near))) {
             consumer.assign(List.of(new TopicPartition(TOPIC, 0)));

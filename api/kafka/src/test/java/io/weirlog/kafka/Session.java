@@ -29,6 +29,8 @@ final class Session implements AutoCloseable {
     private static final Map<ApiKeys, List<String>> HANDED_OUT = Map.of(
             ApiKeys.METADATA,
             List.of("topic_id", "leader_epoch"),
+            ApiKeys.DESCRIBE_CLUSTER,
+            List.of("cluster_id"),
             ApiKeys.INIT_PRODUCER_ID,
             List.of("producer_id", "producer_epoch"),
             ApiKeys.END_TXN,

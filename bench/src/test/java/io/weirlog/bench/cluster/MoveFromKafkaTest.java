@@ -423,7 +423,7 @@ class MoveFromKafkaTest {
 
     /// This Kafka has no authorizer.
     @Test
-    void quotasAreMovedAndThoseThatWeirlogLacksAreNamed() throws Exception {
+    void quotasAreMovedAndThoseWithoutEffectAreNamed() throws Exception {
         var ann = new ClientQuotaEntity(Map.of(ClientQuotaEntity.USER, "ann"));
         var limits = List.of(
                 new ClientQuotaAlteration.Op("producer_byte_rate", 1_000.0),
@@ -440,9 +440,9 @@ class MoveFromKafkaTest {
                             .size()
                     == 2;
         });
-        var told = migrate(1, "--access");
+        var told = migrate(0, "--access");
         assertTrue(told.contains("Kafka has no authorizer"), told);
-        assertTrue(told.contains("there is no quota request_percentage"), told);
+        assertTrue(told.contains("request_percentage has no effect"), told);
         assertEquals(
                 Map.of(QuotaKey.BYTES_WRITTEN_PER_SECOND, 1_000.0),
                 client.admin().access().listQuotas().getFirst().limits());

@@ -5,5 +5,7 @@ public enum QuotaKey {
     BYTES_WRITTEN_PER_SECOND,
     BYTES_READ_PER_SECOND,
     REQUESTS_PER_SECOND,
-    PARTITIONS_CREATED_PER_MINUTE
+    PARTITIONS_CREATED_PER_MINUTE,
+    /// Kafka's share of a broker's threads. It is stored for Kafka's tools, and limits nothing.
+    REQUEST_PERCENTAGE
 }

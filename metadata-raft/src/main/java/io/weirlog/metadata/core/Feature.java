@@ -112,6 +112,8 @@ public enum Feature {
     MIGRATION_PROOFS(4, "A topic from Kafka keeps the proof of its migration, and is tiered during the copy."),
     /// Group coordinators store which members are Kafka's, and classic members beside those of the new protocol.
     KAFKA_GROUPS(4, "Kafka's consumer groups have configs, and can change their protocol while they run."),
+    /// The metadata keep the quota `request_percentage`.
+    REQUEST_PERCENTAGE(4, "Kafka's quota request_percentage is accepted and stored. It has no effect."),
     /// The metadata keep each password's time and session key, and brokers accept signed session tokens.
     PASSWORD_DETAILS(4, "Session tokens are signed, and the list of users shows when each password was set."),
     /// Logs save recovery points (L11).

@@ -1,5 +1,6 @@
 package io.weirlog.metadata.core;
 
+import io.weirlog.metadata.access.QuotaKey;
 import io.weirlog.metadata.access.AccessRule;
 import io.weirlog.metadata.command.AccessRequest;
 import io.weirlog.metadata.command.ArchiveRequest;
@@ -155,7 +156,10 @@ public final class FeatureGate {
                     AccessRequest.RevokeRole _ -> Feature.ROLES;
             case AccessRequest.ChangeOwnPassword _, AccessRequest.CreateOwnToken _, AccessRequest.RevokeOwnToken _ ->
                 Feature.SELF_SERVICE;
-            case AccessRequest.AlterQuota _ -> Feature.ACCESS;
+            case AccessRequest.AlterQuota(var _, var set, var delete) ->
+                set.containsKey(QuotaKey.REQUEST_PERCENTAGE) || delete.contains(QuotaKey.REQUEST_PERCENTAGE)
+                        ? Feature.REQUEST_PERCENTAGE
+                        : Feature.ACCESS;
             case AccessRequest.AddSessionKey _ -> Feature.PASSWORD_DETAILS;
             case AccessRequest.AlterCapacityQuota _ -> Feature.CAPACITY_QUOTAS;
         };

@@ -20,6 +20,7 @@ import io.weirlog.metadata.command.AccessRequest;
 import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.command.RejectReason;
 import java.time.Instant;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -174,6 +175,19 @@ class AccessChangesTest {
                 .toArray(AccessRule[]::new);
     }
 
+    /// A voter of an earlier version could not read the command.
+    @Test
+    void aRequestPercentageNeedsLevelFour() {
+        var ann = new QuotaEntity(Optional.of(new QuotaEntity.Name.Named("ann")), Optional.empty());
+        for (var request : List.of(
+                new AccessRequest.AlterQuota(ann, Map.of(QuotaKey.REQUEST_PERCENTAGE, 50.0), Set.of()),
+                new AccessRequest.AlterQuota(ann, Map.of(), Set.of(QuotaKey.REQUEST_PERCENTAGE)))) {
+            var command = new MetadataCommand.AlterAccess(Commands.request(), request);
+            assertTrue(FeatureGate.refusal(3, command).isPresent());
+            assertEquals(Optional.empty(), FeatureGate.refusal(4, command));
+        }
+    }
+
     @Test
     void aQuotaGoesWithItsLastLimit() {
         var ann = new QuotaEntity(Optional.of(new QuotaEntity.Name.Named("ann")), Optional.empty());
@@ -183,7 +197,8 @@ class AccessChangesTest {
         assertEquals(
                 Map.of(QuotaKey.BYTES_READ_PER_SECOND, 5.0),
                 cluster.state().access().quota(ann).orElseThrow().limits());
-        accept(new AccessRequest.AlterQuota(ann, Map.of(), Set.of(QuotaKey.values())));
+        accept(new AccessRequest.AlterQuota(
+                ann, Map.of(), EnumSet.complementOf(EnumSet.of(QuotaKey.REQUEST_PERCENTAGE))));
         assertEquals(0, cluster.state().access().quotas().size());
         for (double limit : new double[] {0, -1, Double.NaN, Double.POSITIVE_INFINITY}) {
             refuse(

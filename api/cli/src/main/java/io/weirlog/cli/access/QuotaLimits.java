@@ -1,5 +1,6 @@
 package io.weirlog.cli.access;
 
+import java.util.Optional;
 import com.google.gson.JsonObject;
 import io.weirlog.cli.support.Quantities;
 import io.weirlog.client.CapacityKey;
@@ -14,7 +15,12 @@ import java.util.function.LongFunction;
 /// The limits of one subject, formatted as text or JSON.
 ///
 /// @param used the current usage of each capacity limit, where known
-record QuotaLimits(Map<QuotaKey, Double> rates, Map<CapacityKey, Long> capacity, Map<CapacityKey, Long> used) {
+/// @param requestPercentage Kafka's quota of that name
+record QuotaLimits(Map<QuotaKey, Double> rates, Map<CapacityKey, Long> capacity, Map<CapacityKey, Long> used, Optional<Double> requestPercentage) {
+    QuotaLimits(Map<QuotaKey, Double> rates, Map<CapacityKey, Long> capacity, Map<CapacityKey, Long> used) {
+        this(rates, capacity, used, Optional.empty());
+    }
+
     /// Returns "9.5 MiB/s written, 3 of 100 connections".
     String text() {
         var texts = new ArrayList<String>();
@@ -35,6 +41,7 @@ record QuotaLimits(Map<QuotaKey, Double> rates, Map<CapacityKey, Long> capacity,
                                 share(key, limit, Quantities::number) + (limit == 1 ? " partition" : " partitions");
                             case STORED_BYTES -> share(key, limit, Units::showSize) + " stored";
                         }));
+        requestPercentage.ifPresent(percent -> texts.add("request_percentage " + plain(percent) + " (no effect)"));
         return String.join(", ", texts);
     }
 
@@ -48,7 +55,9 @@ record QuotaLimits(Map<QuotaKey, Double> rates, Map<CapacityKey, Long> capacity,
     }
 
     JsonObject json() {
-        return add(add(new JsonObject(), rates), capacity);
+        var json = add(add(new JsonObject(), rates), capacity);
+        requestPercentage.ifPresent(percent -> json.addProperty("request_percentage", percent));
+        return json;
     }
 
     JsonObject usedJson() {

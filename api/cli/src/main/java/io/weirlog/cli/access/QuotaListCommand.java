@@ -26,14 +26,14 @@ final class QuotaListCommand extends ClientCommand {
     public Integer call() {
         try (var client = bootstrap.client()) {
             var access = client.admin().access();
-            var rows = rows(access.listQuotas(), access.listCapacityQuotas());
+            var rows = rows(access.listQuotas(), access.listRequestPercentages(), access.listCapacityQuotas());
             print(() -> text(rows), () -> Json.array(rows, QuotaListCommand::json));
         }
         return ExitCode.OK;
     }
 
     /// A user with rates and a limit on connections has one row.
-    private static List<Row> rows(List<Quota> rates, List<CapacityQuota> capacities) {
+    private static List<Row> rows(List<Quota> rates, Map<QuotaSubject, Double> percentages, List<CapacityQuota> capacities) {
         var rest = new LinkedHashMap<CapacitySubject, CapacityQuota>();
         capacities.forEach(quota -> rest.put(quota.subject(), quota));
         var rows = new ArrayList<Row>();
@@ -45,7 +45,8 @@ final class QuotaListCommand extends ClientCommand {
             var limits = new QuotaLimits(
                     quota.limits(),
                     capacity.map(CapacityQuota::limits).orElse(Map.of()),
-                    capacity.map(CapacityQuota::used).orElse(Map.of()));
+                    capacity.map(CapacityQuota::used).orElse(Map.of()),
+ Optional.ofNullable(percentages.get(quota.subject())));
             rows.add(new Row(QuotaSubjectOptions.text(quota.subject()), fields, limits));
         }
         rest.values().forEach(quota -> rows.add(row(quota)));

@@ -1,5 +1,6 @@
 package io.weirlog.cli.migrate;
 
+import java.util.OptionalDouble;
 import io.weirlog.client.Access;
 import io.weirlog.client.AccessOperation;
 import io.weirlog.client.AccessRule;
@@ -26,11 +27,13 @@ import java.util.stream.Gatherers;
 /// Moves ACLs and quotas. It removes no rule and raises no subject's own limit, so it can be repeated.
 final class AccessMigration {
     private static final int RULES_PER_REQUEST_MAX = 1_000;
+    private static final String REQUEST_PERCENTAGE = "request_percentage";
 
     private final SourceAccess source;
     private final Access target;
     private final Set<AccessRule> rules;
     private final Map<QuotaSubject, Map<QuotaKey, Double>> quotas;
+    private final Map<QuotaSubject, Double> percentages;
     private final Set<String> users;
 
     enum State {
@@ -65,6 +68,7 @@ final class AccessMigration {
         this.target = target;
         this.rules = new HashSet<>(target.listRules(Optional.empty()));
         this.quotas = target.listQuotas().stream().collect(Collectors.toMap(Quota::subject, Quota::limits));
+        this.percentages = target.listRequestPercentages();
         this.users = target.listUsers().stream().map(UserListing::name).collect(Collectors.toSet());
     }
 
@@ -120,6 +124,10 @@ final class AccessMigration {
             return Item.notMoved("quota", entry.text(), entry.problem().get());
         }
         var limit = entry.counterpart().orElseThrow();
+        if (hasNoEffect(limit)) {
+            var isThere = Double.valueOf(limit.value()).equals(percentages.get(subject(limit)));
+            return Item.of("quota", entry.text(), isThere ? State.ALREADY_THERE : State.TO_MOVE);
+        }
         double present =
                 quotas.getOrDefault(subject(limit), Map.of()).getOrDefault(key(limit), Double.POSITIVE_INFINITY);
         if (present < limit.value()) {
@@ -134,9 +142,14 @@ final class AccessMigration {
         if (planned.state() == State.TO_MOVE) {
             var limit = entry.counterpart().orElseThrow();
             try {
-                target.alterQuota(subject(limit), Map.of(key(limit), limit.value()), Set.of());
+                if (hasNoEffect(limit)) {
+                    target.setRequestPercentage(subject(limit), OptionalDouble.of(limit.value()));
+                } else {
+                    target.alterQuota(subject(limit), Map.of(key(limit), limit.value()), Set.of());
+                }
             } catch (WeirlogException e) {
-                if (e.reason() != ErrorReason.ERROR_REASON_INVALID_QUOTA) {
+                var needsUpgrade = hasNoEffect(limit) && e.reason() == ErrorReason.ERROR_REASON_INVALID_REQUEST;
+                if (e.reason() != ErrorReason.ERROR_REASON_INVALID_QUOTA && !needsUpgrade) {
                     throw e;
                 }
                 return Item.notMoved("quota", entry.text(), String.valueOf(e.getMessage()));
@@ -153,6 +166,9 @@ final class AccessMigration {
 
     private List<String> notes() {
         var notes = new ArrayList<>(source.notes());
+        if (source.limits().stream().flatMap(entry -> entry.counterpart().stream()).anyMatch(AccessMigration::hasNoEffect)) {
+            notes.add("request_percentage has no effect in Weirlog: limit requests with 'weirlog quota set --requests'");
+        }
         var own = new HashSet<>(rules);
         source.acls()
                 .forEach(acl -> acl.counterpart().map(AccessMigration::rule).ifPresent(own::remove));
@@ -173,6 +189,10 @@ final class AccessMigration {
                 rule.getHost().isEmpty() ? AccessRule.ANY : rule.getHost(),
                 AccessOperation.valueOf(rule.getOperation().name().replace("ACL_OPERATION_", "")),
                 !rule.getDeny());
+    }
+
+    private static boolean hasNoEffect(SourceAccess.Limit limit) {
+        return limit.key().equals(REQUEST_PERCENTAGE);
     }
 
     private static QuotaKey key(SourceAccess.Limit limit) {

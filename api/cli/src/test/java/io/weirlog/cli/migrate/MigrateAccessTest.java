@@ -1,5 +1,6 @@
 package io.weirlog.cli.migrate;
 
+import java.util.OptionalDouble;
 import static io.weirlog.client.AccessOperation.ALTER;
 import static io.weirlog.client.AccessOperation.READ;
 import static io.weirlog.client.QuotaKey.BYTES_READ_PER_SECOND;
@@ -110,6 +111,22 @@ class MigrateAccessTest {
         assertEquals(original.listRules(Optional.empty()), copy.listRules(Optional.empty()));
         assertEquals(original.listQuotas(), copy.listQuotas());
         assertEquals(Map.of("already there", 1_005), states(0));
+    }
+
+    @Test
+    void aRequestPercentageIsStoredAndSaidToHaveNoEffect() {
+        original.setRequestPercentage(ANN, OptionalDouble.of(50));
+        var done = migrate();
+        assertEquals(0, done.code(), done.err());
+        assertTrue(done.err().contains("request_percentage has no effect"), done.err());
+        assertEquals(Map.of(ANN, 50.0), copy.listRequestPercentages());
+        assertEquals(Map.of("already there", 1), states(0));
+
+        var listed = Console.run("quota", "list", "-b", target.clientAddress()).out();
+        assertTrue(listed.contains("request_percentage 50 (no effect)"), listed);
+        var deleted = Console.run("quota", "delete", "--user", "ann", "--default-client-id", "-b", target.clientAddress());
+        assertEquals(0, deleted.code(), deleted.err());
+        assertEquals(List.of(), copy.listQuotas());
     }
 
     @Test

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /// | `consumer_byte_rate` | `bytes_read_per_second` |
 /// | `controller_mutation_rate`, a second | `partitions_created_per_minute` |
 /// | – | `requests_per_second` |
-/// | `request_percentage` | – |
+/// | `request_percentage` | the same, without effect |
 public final class QuotaMapping {
     private static final int SECONDS_PER_MINUTE = 60;
 
@@ -38,7 +38,7 @@ public final class QuotaMapping {
         return switch (key) {
             case BYTES_WRITTEN_PER_SECOND -> new Limit("producer_byte_rate", own, 1);
             case BYTES_READ_PER_SECOND -> new Limit("consumer_byte_rate", own, 1);
-            case REQUESTS_PER_SECOND -> new Limit(own, own, 1);
+            case REQUESTS_PER_SECOND, REQUEST_PERCENTAGE -> new Limit(own, own, 1);
             case PARTITIONS_CREATED_PER_MINUTE -> new Limit("controller_mutation_rate", own, SECONDS_PER_MINUTE);
         };
     }

@@ -27,18 +27,30 @@ final class ApiVersionsHandler extends ApiHandler<ApiVersionsRequestData, ApiVer
     /// Share groups with dead letters (KIP-1191).
     private static final short SHARE_VERSION = 2;
 
+    private static final int NO_NODE = -1;
+
     private final Collection<ApiHandler<?, ?>> handlers;
+    private final HandlerRegistry.Identity self;
     private final Supplier<MetadataImage> images;
 
     /// @param handlers a live view, which includes this one
-    ApiVersionsHandler(Collection<ApiHandler<?, ?>> handlers, Supplier<MetadataImage> images) {
-        super(ApiKeys.API_VERSIONS, 0, 4, (data, _) -> new ApiVersionsResponse(data));
+    ApiVersionsHandler(Collection<ApiHandler<?, ?>> handlers, HandlerRegistry.Identity self, Supplier<MetadataImage> images) {
+        super(ApiKeys.API_VERSIONS, 0, 5, (data, _) -> new ApiVersionsResponse(data));
         this.handlers = handlers;
+        this.self = self;
         this.images = images;
     }
 
     @Override
     protected CompletableFuture<Reply> handle(ApiVersionsRequestData request, RequestContext context) {
+        if ((request.clusterId() == null) != (request.nodeId() == NO_NODE)) {
+            throw Errors.INVALID_REQUEST.exception("a client names both the cluster and the node, or neither");
+        }
+        // The client's metadata are outdated if the address now belongs to another node or cluster (KIP-1242).
+        if (request.clusterId() != null
+                && !self.equals(new HandlerRegistry.Identity(request.clusterId(), request.nodeId()))) {
+            throw Errors.REBOOTSTRAP_REQUIRED.exception("this is not the node that the client expects");
+        }
         return Reply.now(response(Errors.NONE));
     }
 

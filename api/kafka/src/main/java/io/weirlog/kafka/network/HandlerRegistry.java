@@ -24,12 +24,15 @@ public final class HandlerRegistry {
     private final FailedRequestLog failures = new FailedRequestLog();
     private final ApiVersionsHandler versions;
 
+    /// The cluster and the node, as Kafka's clients know them.
+    public record Identity(String clusterId, int nodeId) {}
+
     /// @param image the newest metadata, for the features of the cluster
     public HandlerRegistry(
-            List<ApiHandler<?, ?>> handlers, Supplier<MetadataImage> image, Authorizer authorizer, AuthMode mode) {
+            List<ApiHandler<?, ?>> handlers, Identity self, Supplier<MetadataImage> image, Authorizer authorizer, AuthMode mode) {
         this.authorizer = authorizer;
         this.missingLogins = mode == AuthMode.OBSERVE ? Optional.of(new MissingLoginLog()) : Optional.empty();
-        this.versions = new ApiVersionsHandler(byKey.values(), image);
+        this.versions = new ApiVersionsHandler(byKey.values(), self, image);
         handlers.forEach(this::add);
         add(versions);
     }

@@ -79,7 +79,7 @@ public final class FetchHandler extends BrokerHandler<FetchRequestData, FetchRes
 
     @Override
     protected CompletableFuture<Reply> handle(FetchRequestData request, RequestContext context) {
-        if (FetchRequest.replicaId(request) != FetchRequest.CONSUMER_REPLICA_ID) {
+        if (!FetchRequest.isConsumer(FetchRequest.replicaId(request))) {
             throw Errors.INVALID_REQUEST.exception("replicas of this cluster do not follow over this port");
         }
         var owner = new FetchSessions.Owner(

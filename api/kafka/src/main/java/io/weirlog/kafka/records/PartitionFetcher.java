@@ -1,5 +1,6 @@
 package io.weirlog.kafka.records;
 
+import org.apache.kafka.common.requests.FetchRequest;
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.Offset;
@@ -133,7 +134,7 @@ final class PartitionFetcher {
                 lastEpoch,
                 bytesMax,
                 isolation,
-                !request.rackId().isEmpty());
+                mayReadFollower());
         Function<PartitionReadResult, FetchedPartition> translation = outcome -> switch (outcome) {
             case PartitionReadResult.Data data ->
                 data(id, wanted, data, room, room.isUnused() || data.slice().length() <= bytesMax);
@@ -144,6 +145,11 @@ final class PartitionFetcher {
         return reading.isDone()
                 ? CompletableFuture.completedFuture(translation.apply(reading.join()))
                 : reading.thenApply(translation);
+    }
+
+    /// Readers with a rack may read from followers, and so may tools that compare replicas.
+    private boolean mayReadFollower() {
+        return !request.rackId().isEmpty() || FetchRequest.replicaId(request) == FetchRequest.DEBUGGING_CONSUMER_ID;
     }
 
     /// Returns a follower in the client's rack; empty for an out-of-range offset, which a follower would redirect back.

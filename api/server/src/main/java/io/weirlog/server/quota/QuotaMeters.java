@@ -53,6 +53,7 @@ final class QuotaMeters implements AutoCloseable {
                                     "Requests refused because their client exceeded a quota",
                                     "quota",
                                     tag(key)));
+                case REQUEST_PERCENTAGE -> {}
             }
         }
     }

@@ -47,6 +47,7 @@ final class QuotaTable {
                 of.byEntity.put(quota.entity(), value);
             });
         }
+        limits.remove(QuotaKey.REQUEST_PERCENTAGE);
         return limits.isEmpty() ? EMPTY : new QuotaTable(limits);
     }
 

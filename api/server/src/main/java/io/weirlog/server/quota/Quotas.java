@@ -1,5 +1,6 @@
 package io.weirlog.server.quota;
 
+import io.weirlog.common.InvariantViolation;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.weirlog.internal.v1.ThrottledClient;
 import io.weirlog.metadata.MetadataImage;
@@ -163,6 +164,7 @@ public final class Quotas implements Throttle, MetadataListener, AutoCloseable {
             case BYTES_WRITTEN_PER_SECOND, BYTES_READ_PER_SECOND, REQUESTS_PER_SECOND ->
                 new Rate(account.limit.value(), second, second, nowNanos);
             case PARTITIONS_CREATED_PER_MINUTE -> new Rate(account.limit.value(), minute, minute, nowNanos);
+            case REQUEST_PERCENTAGE -> throw new InvariantViolation("no quota table has request_percentage");
         };
     }
 
