@@ -9,6 +9,8 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.zip.Deflater;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 
@@ -21,13 +23,15 @@ public enum Compression {
     SNAPPY(2, "snappy"),
     /// One LZ4 frame of independent blocks.
     LZ4(3, "lz4"),
-    /// Zstandard frames (RFC 8878), level 3 when written here.
+    /// Zstandard frames (RFC 8878), by default at level 3.
     ZSTD(4, "zstd");
 
     private static final Compression[] BY_ID = values();
     private static final int FIRST_GUESS_RATIO = 4;
     private static final int FIRST_GUESS_BYTES_MIN = 512;
     private static final int STREAM_STEP_BYTES = 16 * 1024;
+    /// Higher levels take hundreds of megabytes outside the heap for a large batch.
+    private static final int ZSTD_LEVEL_MAX = 19;
 
     private final int id;
     private final String configValue;
@@ -63,17 +67,21 @@ public enum Compression {
     }
 
     void compress(byte[] source, int offset, int length, GrowingBytes out) {
+        compress(source, offset, length, OptionalInt.empty(), out);
+    }
+
+    void compress(byte[] source, int offset, int length, OptionalInt level, GrowingBytes out) {
         try {
             switch (this) {
                 case NONE -> out.write(source, offset, length);
                 case GZIP -> {
-                    try (var gzip = new GZIPOutputStream(out)) {
+                    try (var gzip = new LeveledGzip(out, level.orElse(Deflater.DEFAULT_COMPRESSION))) {
                         gzip.write(source, offset, length);
                     }
                 }
                 case SNAPPY -> SnappyFraming.compress(source, offset, length, out);
-                case LZ4 -> Lz4Frame.compress(source, offset, length, out);
-                case ZSTD -> compressZstd(source, offset, length, out);
+                case LZ4 -> Lz4Frame.compress(source, offset, length, level, out);
+                case ZSTD -> compressZstd(source, offset, length, level.orElse(Zstd.defaultCompressionLevel()), out);
             }
         } catch (IOException e) {
             // Nothing here reads or writes a device.
@@ -81,11 +89,18 @@ public enum Compression {
         }
     }
 
-    private static void compressZstd(byte[] source, int offset, int length, GrowingBytes out) {
+    private static final class LeveledGzip extends GZIPOutputStream {
+        LeveledGzip(GrowingBytes out, int level) throws IOException {
+            super(out);
+            def.setLevel(level);
+        }
+    }
+
+    private static void compressZstd(byte[] source, int offset, int length, int level, GrowingBytes out) {
         var boundBytes = Math.toIntExact(Zstd.compressBound(length));
         out.reserve(boundBytes);
         var packed = Zstd.compressByteArray(
-                out.array(), out.size(), boundBytes, source, offset, length, Zstd.defaultCompressionLevel());
+                out.array(), out.size(), boundBytes, source, offset, length, Math.min(level, ZSTD_LEVEL_MAX));
         if (Zstd.isError(packed)) {
             throw new IllegalStateException("zstd: " + Zstd.getErrorName(packed));
         }

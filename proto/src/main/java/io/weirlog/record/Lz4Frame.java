@@ -2,6 +2,7 @@ package io.weirlog.record;
 
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.util.OptionalInt;
 import net.jpountz.lz4.LZ4Compressor;
 import net.jpountz.lz4.LZ4Exception;
 import net.jpountz.lz4.LZ4Factory;
@@ -32,6 +33,8 @@ final class Lz4Frame {
     private static final int STORED_BIT = 0x80000000;
     private static final int RATIO_MAX = 256;
     private static final int FIXED_HEADER_BYTES = 7;
+    /// Kafka's default level selects the fast compressor, and each other level the thorough one.
+    private static final int FAST_LEVEL = 9;
 
     // Uses only the safe decompressor, because the library's others trust their input.
     private static final LZ4Factory FACTORY = LZ4Factory.fastestInstance();
@@ -41,22 +44,23 @@ final class Lz4Frame {
 
     private Lz4Frame() {}
 
-    static void compress(byte[] source, int offset, int length, GrowingBytes out) {
+    static void compress(byte[] source, int offset, int length, OptionalInt level, GrowingBytes out) {
+        var compressor = level.orElse(FAST_LEVEL) == FAST_LEVEL ? COMPRESSOR : FACTORY.highCompressor(level.getAsInt());
         out.writeIntLittleEndian(MAGIC);
         out.write(FLAGS_INDEPENDENT);
         out.write(BLOCK_CODE_64_KIB);
         out.write(HASH.hash(out.array(), out.size() - 2, 2, 0) >>> 8);
         for (int at = offset, end = offset + length; at < end; at += BLOCK_BYTES) {
-            compressBlock(source, at, Math.min(BLOCK_BYTES, end - at), out);
+            compressBlock(compressor, source, at, Math.min(BLOCK_BYTES, end - at), out);
         }
         out.writeIntLittleEndian(0);
     }
 
-    private static void compressBlock(byte[] source, int at, int length, GrowingBytes out) {
-        var boundBytes = COMPRESSOR.maxCompressedLength(length);
+    private static void compressBlock(LZ4Compressor compressor, byte[] source, int at, int length, GrowingBytes out) {
+        var boundBytes = compressor.maxCompressedLength(length);
         out.reserve(Integer.BYTES + boundBytes);
         var blockAt = out.size() + Integer.BYTES;
-        var packed = COMPRESSOR.compress(source, at, length, out.array(), blockAt, boundBytes);
+        var packed = compressor.compress(source, at, length, out.array(), blockAt, boundBytes);
         if (packed < length) {
             out.writeIntLittleEndian(packed);
             out.advance(packed);

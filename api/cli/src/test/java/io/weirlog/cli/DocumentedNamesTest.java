@@ -70,7 +70,7 @@ class DocumentedNamesTest {
     @Test
     void keys() throws IOException {
         var known = new TreeSet<>(TopicConfigs.keys().keySet());
-        known.addAll(LenientConfigs.withoutEffect().keySet());
+        known.addAll(LenientConfigs.keys().keySet());
         known.addAll(KAFKA_BROKER_CONFIGS);
         known.add(ConsumerConfig.FETCH_MIN_BYTES_CONFIG);
 

@@ -1,7 +1,5 @@
 package io.weirlog.client;
 
-import java.util.OptionalDouble;
-import io.weirlog.v1.SubjectQuota;
 import io.grpc.Status;
 import io.weirlog.v1.AccessServiceGrpc;
 import io.weirlog.v1.AlterQuotaRequest;
@@ -17,6 +15,7 @@ import io.weirlog.v1.ListRulesRequest;
 import io.weirlog.v1.ListTokensRequest;
 import io.weirlog.v1.ListUsersRequest;
 import io.weirlog.v1.RevokeTokenRequest;
+import io.weirlog.v1.SubjectQuota;
 import io.weirlog.v1.UserSummary;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -24,6 +23,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalDouble;
 import java.util.Set;
 import java.util.stream.Collectors;
 

@@ -135,7 +135,8 @@ final class ServedApis {
                 new AlterClientQuotasHandler(broker));
         return new HandlerRegistry(
                 handlers,
-                new HandlerRegistry.Identity(broker.facts().clusterId(), broker.facts().nodeId().value()),
+                new HandlerRegistry.Identity(
+                        broker.facts().clusterId(), broker.facts().nodeId().value()),
                 broker.topics()::image,
                 authorizer,
                 broker.config().network().auth().mode());

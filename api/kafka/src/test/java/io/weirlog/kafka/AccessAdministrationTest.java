@@ -158,7 +158,15 @@ class AccessAdministrationTest {
         assertEquals(Set.of(user), find(ClientQuotaFilter.all()).keySet());
         alter(user, Map.of("request_percentage", 50.0));
         assertEquals(
-                Map.of(user, Map.of("producer_byte_rate", 1000.0, "controller_mutation_rate", 2.0, "request_percentage", 50.0)),
+                Map.of(
+                        user,
+                        Map.of(
+                                "producer_byte_rate",
+                                1000.0,
+                                "controller_mutation_rate",
+                                2.0,
+                                "request_percentage",
+                                50.0)),
                 find(ClientQuotaFilter.all()));
         Admins.refused(
                 InvalidRequestException.class,

@@ -44,16 +44,24 @@ class ApiVersionsTest {
     @Test
     void sendsAClientThatExpectsAnotherNodeBackToItsBootstrapServers() throws IOException {
         try (var client = port.connect()) {
-            assertEquals(Errors.NONE, errorFor(client, request().setClusterId("cluster").setNodeId(1)));
-            assertEquals(Errors.REBOOTSTRAP_REQUIRED, errorFor(client, request().setClusterId("cluster").setNodeId(2)));
-            assertEquals(Errors.REBOOTSTRAP_REQUIRED, errorFor(client, request().setClusterId("other").setNodeId(1)));
+            assertEquals(
+                    Errors.NONE,
+                    errorFor(client, request().setClusterId("cluster").setNodeId(1)));
+            assertEquals(
+                    Errors.REBOOTSTRAP_REQUIRED,
+                    errorFor(client, request().setClusterId("cluster").setNodeId(2)));
+            assertEquals(
+                    Errors.REBOOTSTRAP_REQUIRED,
+                    errorFor(client, request().setClusterId("other").setNodeId(1)));
             assertEquals(Errors.INVALID_REQUEST, errorFor(client, request().setClusterId("cluster")));
             assertEquals(Errors.INVALID_REQUEST, errorFor(client, request().setNodeId(1)));
         }
     }
 
     private static Errors errorFor(Wire client, ApiVersionsRequestData request) throws IOException {
-        return Errors.forCode(((ApiVersionsResponse) client.ask(ApiKeys.API_VERSIONS, 5, request)).data().errorCode());
+        return Errors.forCode(((ApiVersionsResponse) client.ask(ApiKeys.API_VERSIONS, 5, request))
+                .data()
+                .errorCode());
     }
 
     private static ApiVersionsRequestData request() {

@@ -1,6 +1,5 @@
 package io.weirlog.kafka;
 
-import org.apache.kafka.common.requests.FetchRequest;
 import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -23,6 +22,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.Records;
 import org.apache.kafka.common.requests.AbstractResponse;
+import org.apache.kafka.common.requests.FetchRequest;
 import org.apache.kafka.common.requests.FetchResponse;
 import org.apache.kafka.common.requests.MetadataResponse;
 import org.apache.kafka.common.requests.ProduceResponse;
@@ -130,7 +130,8 @@ class ClusterTest {
         }
         try (var follower = Wire.to(places.other)) {
             var comparing = Samples.fetch(TOPIC, 0).setReplicaId(FetchRequest.DEBUGGING_CONSUMER_ID);
-            assertEquals(List.of("value"), Samples.values((Records) Samples.fetched(follower, 12, comparing).records()));
+            assertEquals(List.of("value"), Samples.values((Records)
+                    Samples.fetched(follower, 12, comparing).records()));
         }
         try (var consumer = KafkaClients.consumer(cluster.node(1), Map.of("client.rack", "rack-" + near))) {
             consumer.assign(List.of(new TopicPartition(TOPIC, 0)));

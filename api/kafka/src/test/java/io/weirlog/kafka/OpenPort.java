@@ -66,7 +66,12 @@ final class OpenPort implements AutoCloseable {
     OpenPort(Throttle throttle, KafkaListener.Timing timing, int connectionsMax, StubHandler... rows)
             throws IOException {
         var limits = new NodeConfig.ClientLimits(connectionsMax, connectionsMax, 1000, 100);
-        var apis = new HandlerRegistry(List.of(rows), new HandlerRegistry.Identity("cluster", 1), () -> MetadataImage.EMPTY, Authorizer.OPEN, AuthMode.OFF);
+        var apis = new HandlerRegistry(
+                List.of(rows),
+                new HandlerRegistry.Identity("cluster", 1),
+                () -> MetadataImage.EMPTY,
+                Authorizer.OPEN,
+                AuthMode.OFF);
         var requests = new RequestMonitor(
                 new BrokerId(1), NodeConfig.embedded(Path.of("unused")).limits(), registry);
         listener = new KafkaListener(

@@ -133,7 +133,7 @@ public final class ConfigRules {
         var lenient = state.has(Feature.LENIENT_CONFIGS);
         for (var key : command.delete()) {
             TopicConfigs.unknown(lenient ? ownName(key) : key, state.featureLevel())
-                    .filter(_ -> !lenient || !LenientConfigs.withoutEffect().containsKey(key))
+                    .filter(_ -> !lenient || !LenientConfigs.keys().containsKey(key))
                     .ifPresent(problem -> problems.add(RejectReason.INVALID_CONFIG, "%s", problem));
             if (command.set().containsKey(key)) {
                 problems.add(RejectReason.INVALID_CONFIG, "%s: either set or deleted, not both", Printable.text(key));

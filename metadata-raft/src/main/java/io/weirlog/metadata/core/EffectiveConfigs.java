@@ -20,12 +20,11 @@ public final class EffectiveConfigs {
         this.explicit = new TreeMap<>(explicit);
     }
 
-    /// Every config with an effect, and those without one that are set, in the order of the names.
+    /// Every config of [TopicConfigs], and the others that are set, in the order of the names.
     public List<Entry> entries() {
-        var withoutEffect = Stream.concat(
-                        LenientConfigs.withoutEffect().values().stream(), Stream.of(TopicConfigs.MIGRATION_KEY))
+        var others = Stream.concat(LenientConfigs.keys().values().stream(), Stream.of(TopicConfigs.MIGRATION_KEY))
                 .filter(key -> explicit.containsKey(key.name()));
-        return Stream.concat(TopicConfigs.keys().values().stream(), withoutEffect)
+        return Stream.concat(TopicConfigs.keys().values().stream(), others)
                 .sorted(Comparator.comparing(TopicConfigKey::name))
                 .map(key -> new Entry(key, text(key), explicit.containsKey(key.name())))
                 .toList();

@@ -1,7 +1,7 @@
 package io.weirlog.metadata.core;
 
-import io.weirlog.metadata.access.QuotaKey;
 import io.weirlog.metadata.access.AccessRule;
+import io.weirlog.metadata.access.QuotaKey;
 import io.weirlog.metadata.command.AccessRequest;
 import io.weirlog.metadata.command.ArchiveRequest;
 import io.weirlog.metadata.command.MetadataCommand;

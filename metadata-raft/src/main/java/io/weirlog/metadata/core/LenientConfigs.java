@@ -13,14 +13,14 @@ public final class LenientConfigs {
     static final String COPY_DISABLE = "remote.log.copy.disable";
 
     private static final String NO_EFFECT = "Has no effect in Weirlog: ";
-    private static final String LEVELS = "batches keep their producer's compression.";
+    private static final String LEVELS = "The level at which a leader compresses the batches of Kafka's producers.";
     private static final String THROTTLES = "the node key reassignment.bytes.per.second limits moves.";
     private static final String TIERS = "node keys decide when an archived topic is uploaded.";
 
-    private static final SortedMap<String, TopicConfigKey> WITHOUT_EFFECT = TopicConfigs.table(
-            key("compression.gzip.level", new Whole(-1, 9), "-1", LEVELS),
-            key("compression.lz4.level", new Whole(1, 17), "9", LEVELS),
-            key("compression.zstd.level", new Whole(-131_072, 22), "3", LEVELS),
+    private static final SortedMap<String, TopicConfigKey> KEYS = TopicConfigs.table(
+            level("gzip", new Whole(-1, 9), "-1"),
+            level("lz4", new Whole(1, 17), "9"),
+            level("zstd", new Whole(-131_072, 22), "3"),
             key("errors.deadletterqueue.group.enable", new Flag(), "false", "any topic can take dead letters."),
             key("follower.replication.throttled.replicas", new Replicas(), "", THROTTLES),
             key("leader.replication.throttled.replicas", new Replicas(), "", THROTTLES),
@@ -46,9 +46,18 @@ public final class LenientConfigs {
         return new TopicConfigKey(name, type, defaultValue, NO_EFFECT + why, Feature.LENIENT_CONFIGS.since());
     }
 
-    /// Returns the configs that are accepted but have no effect, by name.
-    public static SortedMap<String, TopicConfigKey> withoutEffect() {
-        return WITHOUT_EFFECT;
+    private static TopicConfigKey level(String compression, TopicConfigType type, String defaultValue) {
+        return new TopicConfigKey(levelName(compression), type, defaultValue, LEVELS, Feature.LENIENT_CONFIGS.since());
+    }
+
+    /// Returns the name of the config that sets the level of a `compression.type`.
+    public static String levelName(String compression) {
+        return "compression." + compression + ".level";
+    }
+
+    /// Returns the additional configs by name. Only the levels of compression have an effect.
+    public static SortedMap<String, TopicConfigKey> keys() {
+        return KEYS;
     }
 
     /// Returns the problems of a config that a client names, in a cluster that has the feature.
@@ -57,8 +66,8 @@ public final class LenientConfigs {
         if (name.equals(TopicConfigs.CLEANUP_POLICY) && value.isEmpty()) {
             return Optional.empty();
         }
-        var idle = WITHOUT_EFFECT.get(name);
-        var type = idle == null ? WIDER.get(name) : idle.type();
+        var key = KEYS.get(name);
+        var type = key == null ? WIDER.get(name) : key.type();
         return type == null
                 ? TopicConfigs.problem(name, value, Feature.LENIENT_CONFIGS.since())
                 : type.problem(value).map(problem -> name + ": " + problem);

@@ -75,7 +75,8 @@ public final class TopicConfigs {
                     COMPRESSION_TYPE,
                     new OneOf(List.of("producer", "uncompressed", "gzip", "snappy", "lz4", "zstd")),
                     "producer",
-                    "How the broker compresses the batches it encodes itself; a producer's batches are kept as sent."),
+                    "How the broker compresses plain records and the batches of Kafka's producers. Batches of gRPC"
+                            + " clients are kept as sent."),
             new TopicConfigKey(
                     DELETE_RETENTION_MS,
                     new Whole(0, FOREVER),

@@ -1,6 +1,5 @@
 package io.weirlog.cli.access;
 
-import java.util.OptionalDouble;
 import com.google.gson.JsonPrimitive;
 import io.weirlog.cli.support.ClientCommand;
 import io.weirlog.cli.support.CommandFailed;
@@ -11,6 +10,7 @@ import io.weirlog.client.QuotaSubject;
 import java.util.EnumSet;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalDouble;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Mixin;
@@ -38,7 +38,8 @@ final class QuotaDeleteCommand extends ClientCommand {
                 throw new CommandFailed("there is no quota for " + whose);
             }
             withRates.ifPresent(one -> access.alterQuota(one, Map.of(), EnumSet.allOf(QuotaKey.class)));
-            withRates.filter(one -> access.listRequestPercentages().containsKey(one))
+            withRates
+                    .filter(one -> access.listRequestPercentages().containsKey(one))
                     .ifPresent(one -> access.setRequestPercentage(one, OptionalDouble.empty()));
             withCapacity.ifPresent(one ->
                     access.alterCapacityQuota(one, Map.of(), EnumSet.allOf(CapacityKey.class), Optional.empty()));

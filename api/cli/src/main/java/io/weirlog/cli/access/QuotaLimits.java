@@ -1,6 +1,5 @@
 package io.weirlog.cli.access;
 
-import java.util.Optional;
 import com.google.gson.JsonObject;
 import io.weirlog.cli.support.Quantities;
 import io.weirlog.client.CapacityKey;
@@ -9,6 +8,7 @@ import io.weirlog.server.config.Units;
 import java.util.ArrayList;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.LongFunction;
 
@@ -16,7 +16,11 @@ import java.util.function.LongFunction;
 ///
 /// @param used the current usage of each capacity limit, where known
 /// @param requestPercentage Kafka's quota of that name
-record QuotaLimits(Map<QuotaKey, Double> rates, Map<CapacityKey, Long> capacity, Map<CapacityKey, Long> used, Optional<Double> requestPercentage) {
+record QuotaLimits(
+        Map<QuotaKey, Double> rates,
+        Map<CapacityKey, Long> capacity,
+        Map<CapacityKey, Long> used,
+        Optional<Double> requestPercentage) {
     QuotaLimits(Map<QuotaKey, Double> rates, Map<CapacityKey, Long> capacity, Map<CapacityKey, Long> used) {
         this(rates, capacity, used, Optional.empty());
     }

@@ -33,7 +33,8 @@ final class QuotaListCommand extends ClientCommand {
     }
 
     /// A user with rates and a limit on connections has one row.
-    private static List<Row> rows(List<Quota> rates, Map<QuotaSubject, Double> percentages, List<CapacityQuota> capacities) {
+    private static List<Row> rows(
+            List<Quota> rates, Map<QuotaSubject, Double> percentages, List<CapacityQuota> capacities) {
         var rest = new LinkedHashMap<CapacitySubject, CapacityQuota>();
         capacities.forEach(quota -> rest.put(quota.subject(), quota));
         var rows = new ArrayList<Row>();
@@ -46,7 +47,7 @@ final class QuotaListCommand extends ClientCommand {
                     quota.limits(),
                     capacity.map(CapacityQuota::limits).orElse(Map.of()),
                     capacity.map(CapacityQuota::used).orElse(Map.of()),
- Optional.ofNullable(percentages.get(quota.subject())));
+                    Optional.ofNullable(percentages.get(quota.subject())));
             rows.add(new Row(QuotaSubjectOptions.text(quota.subject()), fields, limits));
         }
         rest.values().forEach(quota -> rows.add(row(quota)));

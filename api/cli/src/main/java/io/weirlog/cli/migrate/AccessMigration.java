@@ -1,6 +1,5 @@
 package io.weirlog.cli.migrate;
 
-import java.util.OptionalDouble;
 import io.weirlog.client.Access;
 import io.weirlog.client.AccessOperation;
 import io.weirlog.client.AccessRule;
@@ -20,6 +19,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalDouble;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
@@ -166,8 +166,11 @@ final class AccessMigration {
 
     private List<String> notes() {
         var notes = new ArrayList<>(source.notes());
-        if (source.limits().stream().flatMap(entry -> entry.counterpart().stream()).anyMatch(AccessMigration::hasNoEffect)) {
-            notes.add("request_percentage has no effect in Weirlog: limit requests with 'weirlog quota set --requests'");
+        if (source.limits().stream()
+                .flatMap(entry -> entry.counterpart().stream())
+                .anyMatch(AccessMigration::hasNoEffect)) {
+            notes.add(
+                    "request_percentage has no effect in Weirlog: limit requests with 'weirlog quota set --requests'");
         }
         var own = new HashSet<>(rules);
         source.acls()

@@ -1,6 +1,5 @@
 package io.weirlog.cli.migrate;
 
-import java.util.OptionalDouble;
 import static io.weirlog.client.AccessOperation.ALTER;
 import static io.weirlog.client.AccessOperation.READ;
 import static io.weirlog.client.QuotaKey.BYTES_READ_PER_SECOND;
@@ -29,6 +28,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalDouble;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
@@ -124,7 +124,8 @@ class MigrateAccessTest {
 
         var listed = Console.run("quota", "list", "-b", target.clientAddress()).out();
         assertTrue(listed.contains("request_percentage 50 (no effect)"), listed);
-        var deleted = Console.run("quota", "delete", "--user", "ann", "--default-client-id", "-b", target.clientAddress());
+        var deleted =
+                Console.run("quota", "delete", "--user", "ann", "--default-client-id", "-b", target.clientAddress());
         assertEquals(0, deleted.code(), deleted.err());
         assertEquals(List.of(), copy.listQuotas());
     }

@@ -30,15 +30,15 @@ public final class KafkaTopicConfigs {
     /// The config of that name, with or without an effect.
     public static Optional<TopicConfigKey> find(String name) {
         return Optional.ofNullable(TopicConfigs.keys().get(name))
-                .or(() -> Optional.ofNullable(LenientConfigs.withoutEffect().get(name)));
+                .or(() -> Optional.ofNullable(LenientConfigs.keys().get(name)));
     }
 
     static Stream<TopicConfigKey> all() {
-        return Stream.concat(TopicConfigs.keys().values().stream(), LenientConfigs.withoutEffect().values().stream());
+        return Stream.concat(TopicConfigs.keys().values().stream(), LenientConfigs.keys().values().stream());
     }
 
     public static boolean hasNoEffectWithoutArchive(String name) {
-        return LenientConfigs.withoutEffect().containsKey(name) || TopicConfigs.concernsArchive(name);
+        return LenientConfigs.keys().containsKey(name) || TopicConfigs.concernsArchive(name);
     }
 
     static boolean isOwn(String name) {

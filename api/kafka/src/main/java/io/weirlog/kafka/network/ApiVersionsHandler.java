@@ -34,7 +34,8 @@ final class ApiVersionsHandler extends ApiHandler<ApiVersionsRequestData, ApiVer
     private final Supplier<MetadataImage> images;
 
     /// @param handlers a live view, which includes this one
-    ApiVersionsHandler(Collection<ApiHandler<?, ?>> handlers, HandlerRegistry.Identity self, Supplier<MetadataImage> images) {
+    ApiVersionsHandler(
+            Collection<ApiHandler<?, ?>> handlers, HandlerRegistry.Identity self, Supplier<MetadataImage> images) {
         super(ApiKeys.API_VERSIONS, 0, 5, (data, _) -> new ApiVersionsResponse(data));
         this.handlers = handlers;
         this.self = self;

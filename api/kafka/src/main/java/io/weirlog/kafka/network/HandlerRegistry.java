@@ -29,7 +29,11 @@ public final class HandlerRegistry {
 
     /// @param image the newest metadata, for the features of the cluster
     public HandlerRegistry(
-            List<ApiHandler<?, ?>> handlers, Identity self, Supplier<MetadataImage> image, Authorizer authorizer, AuthMode mode) {
+            List<ApiHandler<?, ?>> handlers,
+            Identity self,
+            Supplier<MetadataImage> image,
+            Authorizer authorizer,
+            AuthMode mode) {
         this.authorizer = authorizer;
         this.missingLogins = mode == AuthMode.OBSERVE ? Optional.of(new MissingLoginLog()) : Optional.empty();
         this.versions = new ApiVersionsHandler(byKey.values(), self, image);

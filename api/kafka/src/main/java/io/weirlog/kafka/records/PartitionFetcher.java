@@ -1,6 +1,5 @@
 package io.weirlog.kafka.records;
 
-import org.apache.kafka.common.requests.FetchRequest;
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.Offset;
@@ -38,6 +37,7 @@ import org.apache.kafka.common.message.FetchResponseData.NodeEndpoint;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.requests.FetchRequest;
 
 /// Reads single partitions for one Fetch request.
 final class PartitionFetcher {
@@ -128,13 +128,7 @@ final class PartitionFetcher {
         var lastEpoch = wanted.lastFetchedEpoch() < 0
                 ? Optional.<LeaderEpoch>empty()
                 : Optional.of(new LeaderEpoch(wanted.lastFetchedEpoch()));
-        var read = new PartitionRead(
-                id,
-                wanted.fetchOffset(),
-                lastEpoch,
-                bytesMax,
-                isolation,
-                mayReadFollower());
+        var read = new PartitionRead(id, wanted.fetchOffset(), lastEpoch, bytesMax, isolation, mayReadFollower());
         Function<PartitionReadResult, FetchedPartition> translation = outcome -> switch (outcome) {
             case PartitionReadResult.Data data ->
                 data(id, wanted, data, room, room.isUnused() || data.slice().length() <= bytesMax);

@@ -35,7 +35,12 @@ class HandlerRegistryTest {
     }
 
     private static void register(Handler handler) {
-        var _ = new HandlerRegistry(List.of(handler), new HandlerRegistry.Identity("cluster", 1), () -> MetadataImage.EMPTY, Authorizer.OPEN, AuthMode.ON);
+        var _ = new HandlerRegistry(
+                List.of(handler),
+                new HandlerRegistry.Identity("cluster", 1),
+                () -> MetadataImage.EMPTY,
+                Authorizer.OPEN,
+                AuthMode.ON);
     }
 
     private static final class Handler extends ApiHandler<DescribeGroupsRequestData, DescribeGroupsResponseData> {

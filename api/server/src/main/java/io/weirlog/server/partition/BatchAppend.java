@@ -28,6 +28,20 @@ public record BatchAppend(
         Optional<String> transactionalId,
         boolean joins,
         boolean startsAnywhere) {
+    BatchAppend withBatch(ReceivedPayload newBatch) {
+        return new BatchAppend(
+                id,
+                newBatch,
+                acks,
+                expectedBaseOffset,
+                imported,
+                deadlineNanos,
+                peer,
+                transactionalId,
+                joins,
+                startsAnywhere);
+    }
+
     BatchAppend withDeadlineNanos(long newDeadlineNanos) {
         return new BatchAppend(
                 id,

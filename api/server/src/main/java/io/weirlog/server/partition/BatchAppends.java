@@ -44,6 +44,7 @@ public final class BatchAppends {
     private final TopicSettings settings;
     private final RequestMemory memory;
     private final BatchChecks checks;
+    private final Recompression recompression;
     private final ReplicaManager partitions;
     private final AppendOutcomes results;
     private final DiskReserve disk;
@@ -76,6 +77,7 @@ public final class BatchAppends {
         this.settings = settings;
         this.memory = dependencies.memory();
         this.checks = new BatchChecks(memory);
+        this.recompression = new Recompression(memory);
         this.partitions = partitions;
         this.results = new AppendOutcomes(metadata, partitions, dependencies.refused());
         this.disk = dependencies.disk();
@@ -87,7 +89,7 @@ public final class BatchAppends {
         this.authorizer = dependencies.authorizer();
     }
 
-    /// Appends one batch to a partition that this broker leads.
+    /// Appends one batch to a partition that this broker leads, with the compression that the topic asks for.
     ///
     /// This is for protocols that cannot report a lack of memory, because the client would resend a refused batch
     /// behind later ones. So each batch takes its memory even beyond the limit. The caller must begin no append
@@ -107,11 +109,18 @@ public final class BatchAppends {
         memory.take(append.peer(), append.batch().length());
         switch (checkOrRelease(append, Shortage.EXCEED)) {
             case Admission.Refused(var refusal) -> outcomes.accept(new AppendResult.NotAppended(refusal));
-            case Admission.Admitted(var batch) ->
-                append(batch, append.batch(), outcome -> {
-                    batch.memory().release();
-                    outcomes.accept(outcome);
-                });
+            case Admission.Admitted(var checked, var topic) -> {
+                var header = RecordBatch.of(append.batch().buffer());
+                var target =
+                        Recompression.Target.of(header, topic, metadata.image().featureLevel());
+                recompression.pass(
+                        checked,
+                        target,
+                        batch -> append(batch, batch.append().batch(), outcome -> {
+                            batch.memory().release();
+                            outcomes.accept(outcome);
+                        }));
+            }
         }
     }
 
@@ -157,13 +166,15 @@ public final class BatchAppends {
 
     /// Whether a batch may go to its partition's leader.
     public sealed interface Admission {
-        record Admitted(CheckedBatch batch) implements Admission {}
+        record Admitted(CheckedBatch batch, TopicSettings.Settings topic) implements Admission {}
 
         /// The batch was refused, and its buffer has been released.
         record Refused(AppendRefusal refusal) implements Admission {}
     }
 
     /// Reserves memory for a batch and validates it. The batch is refused if no memory is free.
+    ///
+    /// It keeps its compression, because a gRPC program may rely on reading back the batches that it has encoded.
     public Admission admit(BatchAppend append) {
         var full = memory.tryAcquire(append.peer(), append.batch().length())
                 .limit()
@@ -204,7 +215,8 @@ public final class BatchAppends {
     }
 
     private Admission check(BatchAppend append, TopicImage topic, MemoryShare share, Shortage shortage) {
-        var config = settings.of(topic).logConfig();
+        var ofTopic = settings.of(topic);
+        var config = ofTopic.logConfig();
         var bounds = append.imported()
                 ? TimestampBounds.NONE
                 : TimestampBounds.of(config, ReplicationClock.SYSTEM.wallMillis());
@@ -227,7 +239,8 @@ public final class BatchAppends {
                 if (header.maxTimestamp() != valid.maxTimestampMillis()) {
                     RecordBatch.stampMaxTimestamp(bytes, bytes.position(), valid.maxTimestampMillis());
                 }
-                yield new Admission.Admitted(new CheckedBatch(append, topic.name(), valid.offsetCount(), share));
+                yield new Admission.Admitted(
+                        new CheckedBatch(append, topic.name(), valid.offsetCount(), share), ofTopic);
             }
         };
     }

@@ -5,13 +5,16 @@ import io.weirlog.log.CompactionConfig;
 import io.weirlog.log.LocalRetention;
 import io.weirlog.log.LogConfig;
 import io.weirlog.metadata.core.EffectiveConfigs;
+import io.weirlog.metadata.core.LenientConfigs;
 import io.weirlog.metadata.core.TopicConfigs;
 import io.weirlog.metadata.image.TopicImage;
+import io.weirlog.record.Codec;
 import io.weirlog.record.Compression;
 import io.weirlog.record.TimestampType;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -20,11 +23,14 @@ public final class TopicSettings {
     private final Map<TopicId, Parsed> byTopic = new ConcurrentHashMap<>();
     private final Duration producerExpiration;
 
-    /// @param compression the codec for plain records; empty if the producer chooses
+    /// @param codec `compression.type` with its level; empty if the producer chooses
     /// @param minInSyncReplicas `min.insync.replicas`
     /// @param uncleanElection `unclean.leader.election.enable`
-    public record Settings(
-            LogConfig logConfig, Optional<Compression> compression, int minInSyncReplicas, boolean uncleanElection) {}
+    public record Settings(LogConfig logConfig, Optional<Codec> codec, int minInSyncReplicas, boolean uncleanElection) {
+        public Optional<Compression> compression() {
+            return codec.map(Codec::compression);
+        }
+    }
 
     /// @param producerExpiration `producer.id.expiration.ms`, which is the node's and not a topic's
     public TopicSettings(Duration producerExpiration) {
@@ -45,12 +51,19 @@ public final class TopicSettings {
 
     private Settings parse(TopicImage topic) {
         var effective = TopicConfigs.effective(topic.configs());
-        // "producer" leaves the choice to the writer.
         return new Settings(
                 logConfig(topic, effective).build(),
-                Compression.fromName(effective.text(TopicConfigs.COMPRESSION_TYPE)),
+                codec(topic, effective.text(TopicConfigs.COMPRESSION_TYPE)),
                 effective.intValue(TopicConfigs.MIN_INSYNC_REPLICAS),
                 effective.booleanValue(TopicConfigs.UNCLEAN_LEADER_ELECTION_ENABLE));
+    }
+
+    /// Returns empty for `producer`, which leaves the choice to the writer.
+    private static Optional<Codec> codec(TopicImage topic, String type) {
+        var level = topic.configs().get(LenientConfigs.levelName(type));
+        return (type.equals("uncompressed") ? Optional.of(Compression.NONE) : Compression.fromName(type))
+                .map(compression -> new Codec(
+                        compression, level == null ? OptionalInt.empty() : OptionalInt.of(Integer.parseInt(level))));
     }
 
     /// The topic's log config while a recovery suspends retention and compaction.

@@ -1,7 +1,7 @@
 package io.weirlog.server.quota;
 
-import io.weirlog.common.InvariantViolation;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.weirlog.common.InvariantViolation;
 import io.weirlog.internal.v1.ThrottledClient;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.MetadataListener;

@@ -63,8 +63,7 @@ final class RequestedConfigs {
                 .orElse(0);
         var problems = problems(request.getSetConfigsMap(), request.getLenientConfigs(), factor);
         request.getDeleteConfigsList().stream()
-                .filter(name ->
-                        machineIsLenient() && !LenientConfigs.withoutEffect().containsKey(name))
+                .filter(name -> machineIsLenient() && !LenientConfigs.keys().containsKey(name))
                 .forEach(
                         name -> TopicConfigs.unknown(name, image.featureLevel()).ifPresent(problems::add));
         var bare = new AlterTopicConfigs(command.requestId(), command.topic(), Map.of(), Set.of());

@@ -164,7 +164,7 @@ final class Appender {
         return switch (appends.admit(order.append(id, batch, peer.get()))) {
             case BatchAppends.Admission.Refused(var refusal) ->
                 new Prepared.Refused(AppendProblems.of(topics, topic.name(), id, refusal));
-            case BatchAppends.Admission.Admitted(var checked) ->
+            case BatchAppends.Admission.Admitted(var checked, var _) ->
                 new Prepared.Batches(List.of(new Share(checked, List.of())));
         };
     }

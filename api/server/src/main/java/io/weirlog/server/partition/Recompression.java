@@ -1,0 +1,161 @@
+package io.weirlog.server.partition;
+
+import io.weirlog.common.TopicPartition;
+import io.weirlog.metadata.core.Feature;
+import io.weirlog.record.Codec;
+import io.weirlog.record.DecompressedTooLargeException;
+import io.weirlog.record.MalformedBatchException;
+import io.weirlog.record.RecordBatch;
+import io.weirlog.server.LogRateLimiter;
+import io.weirlog.server.request.RequestMemory;
+import io.weirlog.wire.ReceivedPayload;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Gives valid batches the compression of their topic, and keeps the order of each partition. Thread-safe.
+///
+/// The work has its own threads, because a high level can take a second for one batch. That would stall the other
+/// connections of a network thread, or the other partitions of a shard. Waiting batches hold request memory, which
+/// bounds them. The conversion never refuses a batch: one that it cannot convert goes on as it came.
+final class Recompression {
+    private static final Logger LOG = LoggerFactory.getLogger(Recompression.class);
+
+    private static final long HEAP_BYTES = Runtime.getRuntime().maxMemory();
+    /// A conversion holds up to four times its unpacked records, so all threads together take an eighth of the heap.
+    private static final int UNPACKED_BYTES_MAX = (int) Math.min(16 << 20, HEAP_BYTES / 32);
+
+    private static final long HEAP_BYTES_PER_THREAD = 32L * UNPACKED_BYTES_MAX;
+    private static final long IDLE_SECONDS_MAX = 5;
+    static final long WAIT_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
+
+    private final RequestMemory memory;
+    private final Executor threads;
+    private final LongSupplier nanoTime;
+    private final LogRateLimiter logLimiter = new LogRateLimiter(1, Duration.ofMinutes(1));
+    /// The future of each busy partition completes when its newest batch has gone on.
+    private final Map<TopicPartition, CompletableFuture<Void>> newest = new ConcurrentHashMap<>();
+
+    /// @param batchBytesMax the limit for the converted batch
+    record Target(Codec codec, int batchBytesMax) {
+        /// Returns empty if the batch is to stay as it is.
+        static Optional<Target> of(RecordBatch batch, TopicSettings.Settings topic, int featureLevel) {
+            var codec = topic.codec();
+            return codec.isPresent()
+                            && codec.get().compression().id() != batch.compressionId()
+                            && Feature.LEADERS_COMPRESS.isIn(featureLevel)
+                    ? Optional.of(new Target(
+                            codec.get(), topic.logConfig().batchLimits().batchBytesMax()))
+                    : Optional.empty();
+        }
+    }
+
+    Recompression(RequestMemory memory) {
+        this(memory, threads(), System::nanoTime);
+    }
+
+    Recompression(RequestMemory memory, Executor threads, LongSupplier nanoTime) {
+        this.memory = memory;
+        this.threads = threads;
+        this.nanoTime = nanoTime;
+    }
+
+    /// The threads exist only while there is work, so nothing has to stop them.
+    private static Executor threads() {
+        var count = Math.clamp(
+                HEAP_BYTES / HEAP_BYTES_PER_THREAD,
+                1,
+                Math.max(1, Runtime.getRuntime().availableProcessors() / 2));
+        var pool = new ThreadPoolExecutor(
+                count,
+                count,
+                IDLE_SECONDS_MAX,
+                TimeUnit.SECONDS,
+                new LinkedBlockingQueue<>(),
+                Thread.ofPlatform().daemon().name("weirlog-compress-", 0).factory());
+        pool.allowCoreThreadTimeOut(true);
+        return pool;
+    }
+
+    /// Passes the batch or its replacement to `next`, after the partition's earlier batches. That happens at once if
+    /// there is no target and none of them waits.
+    void pass(CheckedBatch batch, Optional<Target> target, Consumer<CheckedBatch> next) {
+        var id = batch.append().id();
+        if (target.isEmpty() && (newest.isEmpty() || !newest.containsKey(id))) {
+            next.accept(batch);
+            return;
+        }
+        // Half of the client's time stays for the append.
+        var nowNanos = nanoTime.getAsLong();
+        var lateNanos = nowNanos + Math.min(WAIT_NANOS_MAX, (batch.append().deadlineNanos() - nowNanos) / 2);
+        var passed = new CompletableFuture<Void>();
+        Runnable turn = () -> {
+            try {
+                next.accept(target.filter(_ -> nanoTime.getAsLong() - lateNanos < 0)
+                        .flatMap(wanted -> converted(batch, wanted))
+                        .orElse(batch));
+            } finally {
+                newest.remove(id, passed);
+                passed.complete(null);
+            }
+        };
+        var earlier = newest.put(id, passed);
+        if (earlier == null) {
+            start(turn);
+        } else {
+            var _ = earlier.thenRun(() -> start(turn));
+        }
+    }
+
+    /// The caller does the work if no thread can be started, because a lost turn would block its partition for ever.
+    private void start(Runnable turn) {
+        var begun = new AtomicBoolean();
+        Runnable once = () -> {
+            if (begun.compareAndSet(false, true)) {
+                turn.run();
+            }
+        };
+        try {
+            threads.execute(once);
+        } catch (OutOfMemoryError e) {
+            once.run();
+        }
+    }
+
+    /// Returns the replacement, which has taken over the batch's memory; empty if the batch has to stay.
+    private Optional<CheckedBatch> converted(CheckedBatch batch, Target target) {
+        var sent = batch.append().batch();
+        var peer = batch.append().peer();
+        ByteBuffer bytes;
+        try {
+            bytes = target.codec().convert(RecordBatch.of(sent.buffer()), UNPACKED_BYTES_MAX);
+        } catch (DecompressedTooLargeException | OutOfMemoryError e) {
+            return Optional.empty();
+        } catch (MalformedBatchException | RuntimeException | LinkageError e) {
+            logLimiter
+                    .take(nanoTime.getAsLong())
+                    .ifPresent(_ -> LOG.warn("a batch for '{}' keeps its compression", batch.topic(), e));
+            return Optional.empty();
+        }
+        // A batch may grow a thousandfold, so its growth must not exceed the memory's limit.
+        long growthBytes = Math.max(0, bytes.remaining() - sent.length());
+        if (bytes.remaining() > target.batchBytesMax() || !memory.of(peer).add(growthBytes)) {
+            return Optional.empty();
+        }
+        sent.close();
+        var replacement = batch.append().withBatch(ReceivedPayload.of(bytes, () -> memory.release(peer, growthBytes)));
+        return Optional.of(new CheckedBatch(replacement, batch.topic(), batch.offsetCount(), batch.memory()));
+    }
+}
