@@ -59,6 +59,8 @@ final class Answer {
             "user",
             "transactional_id",
             "api_key",
+            "node_id",
+            "broker_id",
             "first_offset",
             "mechanism",
             "source",
@@ -71,13 +73,16 @@ final class Answer {
     private static final Pattern OWNED = Pattern.compile("e\\d+-.*|__.*|shared");
 
     private final Map<String, String> variables;
+    private final List<String> chosen;
     private final String request;
     private final Set<String> errors = new TreeSet<>();
     private final Map<String, String> firstValues = new TreeMap<>();
     private final Object fields;
 
+    /// @param chosen further fields of which only the presence counts
     /// @param request the values that the request named, as text. Entries about other owners' names are dropped.
-    Answer(Struct response, Map<String, String> variables, String request) {
+    Answer(Struct response, Map<String, String> variables, List<String> chosen, String request) {
+        this.chosen = chosen;
         this.variables = variables;
         this.request = request;
         this.fields = fields(response);
@@ -86,6 +91,7 @@ final class Answer {
     /// Stands for a closed connection.
     Answer() {
         this.variables = Map.of();
+        this.chosen = List.of();
         this.request = "";
         this.fields = Map.of();
         errors.add("closed");
@@ -185,7 +191,7 @@ final class Answer {
         var isChosen = switch (value) {
             case Uuid id -> !id.equals(Uuid.ZERO_UUID);
             case Number number ->
-                (CHOSEN.contains(name) && number.longValue() >= 0)
+                ((CHOSEN.contains(name) || chosen.contains(name)) && number.longValue() >= 0)
                         || (COUNTERS.contains(name) && number.longValue() > 0);
             default -> (name.equals("member_id") || name.equals("leader")) && !text.isEmpty();
         };

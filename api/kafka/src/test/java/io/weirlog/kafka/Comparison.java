@@ -15,7 +15,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.IntSupplier;
+import java.util.function.IntUnaryOperator;
 import java.util.function.ToIntFunction;
 
 /// Runs scripts against Kafka and Weirlog, and collects the differences.
@@ -24,9 +24,10 @@ import java.util.function.ToIntFunction;
 /// cannot cause others.
 final class Comparison {
     private static final int DRAWS = 500;
+    private static final int NAMES_TRIED_MAX = 5_000;
 
     private final RealKafka kafka;
-    private final IntSupplier weirlogPort;
+    private final IntUnaryOperator weirlogPorts;
     private final List<Step> cleanUp;
     private final AtomicLong runs = new AtomicLong();
     private final AtomicLong requests = new AtomicLong();
@@ -35,10 +36,11 @@ final class Comparison {
 
     private record Variant(Edge edge, int version) {}
 
+    /// @param weirlogPorts by node id
     /// @param cleanUp ends each run that has a topic of its own
-    Comparison(RealKafka kafka, IntSupplier weirlogPort, List<Step> cleanUp) {
+    Comparison(RealKafka kafka, IntUnaryOperator weirlogPorts, List<Step> cleanUp) {
         this.kafka = kafka;
-        this.weirlogPort = weirlogPort;
+        this.weirlogPorts = weirlogPorts;
         this.cleanUp = cleanUp;
     }
 
@@ -102,6 +104,18 @@ final class Comparison {
         }
     }
 
+    /// Returns a run for whose names all the lookups find this node on both sides. The sides hash names differently.
+    Run coordinatedBy(int node, List<Step> lookups, Script script) throws IOException {
+        for (int tried = 0; tried < NAMES_TRIED_MAX; tried++) {
+            var run = new Run(script);
+            if (run.finds(node, lookups)) {
+                return run;
+            }
+            run.disconnect();
+        }
+        throw new AssertionError("node " + node + " coordinates none of the names");
+    }
+
     static ToIntFunction<Step> any(Random random) {
         return step -> step.versions().get(random.nextInt(step.versions().size()));
     }
@@ -139,14 +153,38 @@ final class Comparison {
             ownsTopic = script.steps().stream().anyMatch(step -> step.api().name.equals("CreateTopics"))
                     && !script.name().equals("set-up");
             var topic = ownsTopic ? own + "-topic" : "shared";
-            ofKafka = new Session(own, topic, () -> kafka.port(logsIn), kafka::awaitMetadata);
-            ofWeirlog = new Session(own, topic, weirlogPort, () -> {});
+            ofKafka = new Session(own, topic, node -> kafka.port(node, logsIn), kafka::awaitMetadata);
+            ofWeirlog = new Session(own, topic, weirlogPorts, () -> {});
         }
 
         void ordinary(List<Step> steps, ToIntFunction<Step> versions) throws IOException {
             for (var step : steps) {
                 compare(step, versions.applyAsInt(step), Optional.empty(), step.api().name, step.text());
             }
+        }
+
+        /// Sends each step to its nodes: in all versions if it reads or is varied, and otherwise in the newest.
+        void inCluster(List<Step> steps) throws IOException {
+            for (var written : steps) {
+                var all = written.versions();
+                for (var step : written.atEachNode()) {
+                    for (int version : step.reads() || step.varied() ? all : List.of(all.getLast())) {
+                        compare(step, version, Optional.empty(), step.api().name, step.text());
+                    }
+                }
+            }
+        }
+
+        private boolean finds(int node, List<Step> lookups) throws IOException {
+            for (var step : lookups) {
+                for (var side : List.of(ofKafka, ofWeirlog)) {
+                    var answer = side.ask(step, step.versions().getFirst(), Optional.empty());
+                    if (!Integer.toString(node).equals(answer.firstValues().get("node_id"))) {
+                        return false;
+                    }
+                }
+            }
+            return true;
         }
 
         /// Returns whether both brokers are as they were.

@@ -7,12 +7,15 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.kafka.network.HandlerRegistry;
+import io.weirlog.server.config.ConfigKeys;
 import io.weirlog.server.fixture.TestNode;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
@@ -27,13 +30,17 @@ import org.junit.jupiter.api.io.TempDir;
 /// sequences until it has compared that many answers. `-Dweirlog.differential.seed` chooses the seed.
 ///
 /// Edge values come from the message schemas; tagged fields get none. By default a fifth of those for requests that
-/// write is sent.
+/// write is sent. Edge values go to one node a side. Three nodes a side get the scripts of the lane `cluster`.
 @Tag("long")
 class DifferentialTest {
     private static final long REQUESTS_MIN = Long.getLong("weirlog.differential.requests", 0);
     private static final long SEED = Long.getLong("weirlog.differential.seed", 1);
     private static final double SHARE = REQUESTS_MIN > 0 ? 1 : 0.2;
     private static final int RANDOM_LANES = 6;
+    private static final String CLUSTER = "cluster";
+    private static final int NODES = 3;
+    /// This node leads the partitions and coordinates the names of all scripts of the cluster, until it stops.
+    private static final int FAILING = 2;
 
     @Test
     void answersAsKafkaDoes(@TempDir Path folder) throws Exception {
@@ -41,10 +48,10 @@ class DifferentialTest {
         var node = new AtomicReference<TestNode>(setup.start());
         var served = KafkaSide.of(node.get()).apis();
         var scripts = Script.load(served);
-        try (var kafka = new RealKafka(folder.resolve("kafka"))) {
+        try (var kafka = new RealKafka(folder.resolve("kafka"), 1)) {
             var comparison = new Comparison(
                     kafka,
-                    () -> KafkaSide.of(node.get()).port(),
+                    _ -> KafkaSide.of(node.get()).port(),
                     named(scripts, "clean-up").steps());
             try {
                 once(comparison, named(scripts, "set-up"));
@@ -54,7 +61,8 @@ class DifferentialTest {
                     var versions = Comparison.any(new Random(SEED));
                     run.ordinary(named(scripts, "before-restart").steps(), versions);
                     run.disconnect();
-                    kafka.restart();
+                    kafka.stop(1);
+                    kafka.start(1);
                     node.get().close();
                     node.set(setup.start());
                     run.ordinary(named(scripts, "after-restart").steps(), versions);
@@ -64,12 +72,61 @@ class DifferentialTest {
                 System.out.println(report(comparison, served));
             }
             assertEquals(List.of(), uncovered(comparison, served), "served, but in no script of " + Script.FILE);
-            var unexplained = unexplained(comparison);
-            assertTrue(
-                    unexplained.isEmpty(), () -> "Kafka/Weirlog differ, with the seed " + SEED + ":\n" + unexplained);
+            assertExplained(comparison);
         } finally {
             node.get().close();
         }
+    }
+
+    @Test
+    void threeNodesAnswerAsKafkasDoAcrossAFailover(@TempDir Path folder) throws Exception {
+        try (var kafka = new RealKafka(folder.resolve("kafka"), NODES);
+                var weirlog = KafkaSetup.cluster(folder.resolve("weirlog"), NODES)) {
+            for (int id = 1; id <= NODES; id++) {
+                weirlog.with(id, ConfigKeys.BROKER_RACK, "rack-" + id);
+            }
+            weirlog.with(ConfigKeys.AUTO_LEADER_REBALANCE_ENABLE, "false").startAll();
+            var served = KafkaSide.of(weirlog.node(1)).apis();
+            var scripts = Script.load(served);
+            var comparison =
+                    new Comparison(kafka, id -> KafkaSide.of(weirlog.node(id)).port(), List.of());
+            var runs = new LinkedHashMap<String, Comparison.Run>();
+            try {
+                for (var script : scripts) {
+                    if (script.lane().equals(CLUSTER)) {
+                        var run = comparison.coordinatedBy(
+                                FAILING, named(scripts, "coordinators").steps(), script);
+                        runs.put(script.name(), run);
+                        run.inCluster(script.steps());
+                    }
+                }
+                kafka.stop(FAILING);
+                weirlog.stop(FAILING);
+                resume(runs, scripts, "-stopped");
+                kafka.start(FAILING);
+                weirlog.start(FAILING);
+                resume(runs, scripts, "-returned");
+            } finally {
+                System.out.println(report(comparison, served));
+                for (var run : runs.values()) {
+                    run.close();
+                }
+            }
+            assertExplained(comparison);
+        }
+    }
+
+    private static void resume(Map<String, Comparison.Run> runs, List<Script> scripts, String phase)
+            throws IOException {
+        for (var run : runs.entrySet()) {
+            run.getValue().disconnect();
+            run.getValue().inCluster(named(scripts, run.getKey() + phase).steps());
+        }
+    }
+
+    private static void assertExplained(Comparison comparison) throws IOException {
+        var unexplained = unexplained(comparison);
+        assertTrue(unexplained.isEmpty(), () -> "Kafka/Weirlog differ, with the seed " + SEED + ":\n" + unexplained);
     }
 
     private static Script named(List<Script> scripts, String name) {
@@ -88,7 +145,7 @@ class DifferentialTest {
     private static void runScripts(Comparison comparison, List<Script> scripts) throws Exception {
         var lanes = new ArrayList<Callable<Object>>();
         scripts.stream()
-                .filter(script -> !script.lane().equals("-"))
+                .filter(script -> !script.lane().equals("-") && !script.lane().equals(CLUSTER))
                 .collect(groupingBy(Script::lane))
                 .forEach((lane, own) -> lanes.add(() -> {
                     assertAll(own.stream().map(script -> () -> {

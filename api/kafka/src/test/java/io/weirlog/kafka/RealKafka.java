@@ -2,17 +2,22 @@ package io.weirlog.kafka;
 
 import static io.weirlog.testing.Await.await;
 
+import io.weirlog.testing.FreePorts;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
+import java.io.StringReader;
 import java.io.UncheckedIOException;
 import java.lang.management.ManagementFactory;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Properties;
+import java.util.TreeMap;
 import javax.management.JMException;
 import javax.management.ObjectName;
 import kafka.server.KafkaConfig;
@@ -20,40 +25,60 @@ import kafka.server.KafkaRaftServer;
 import kafka.tools.StorageTool;
 import org.apache.kafka.common.utils.Time;
 
-/// One node of Apache Kafka in this process, on loopback.
+/// Nodes of Apache Kafka in this process, on loopback. Their ids begin at 1, and the first is the only controller.
 final class RealKafka implements AutoCloseable {
-    private final Properties settings = new Properties();
-    private final int port;
-    private final int saslPort;
-    private KafkaRaftServer server;
+    private final List<Integer> ports;
+    private final List<Integer> saslPorts;
+    private final int controllerPort = FreePorts.next();
+    private final List<Properties> settings = new ArrayList<>();
+    private final NavigableMap<Integer, KafkaRaftServer> running = new TreeMap<>();
 
-    RealKafka(Path folder) throws IOException {
-        var loopback = InetAddress.getLoopbackAddress();
-        var file = Files.createDirectories(folder).resolve("server.properties");
-        try (var plain = new ServerSocket(0, 1, loopback);
-                var sasl = new ServerSocket(0, 1, loopback);
-                var controller = new ServerSocket(0, 1, loopback)) {
-            port = plain.getLocalPort();
-            saslPort = sasl.getLocalPort();
-            Files.writeString(file, settings(folder.resolve("data"), port, saslPort, controller.getLocalPort()));
+    RealKafka(Path folder, int size) throws IOException {
+        ports = FreePorts.next(size);
+        saslPorts = FreePorts.next(size);
+        Files.createDirectories(folder);
+        try {
+            for (int id = 1; id <= size; id++) {
+                var text = settings(folder.resolve("data-" + id), id) + (size > 1 ? clusterSettings(id) : "");
+                var file = Files.writeString(folder.resolve("server-" + id + ".properties"), text);
+                settings.add(new Properties());
+                settings.getLast().load(new StringReader(text));
+                StorageTool.execute(
+                        new String[] {"format", "-t", "d2VpcmxvZy1iZW5jaC0xMg", "-c", file.toString()},
+                        new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8));
+                start(id);
+            }
+        } catch (IOException | RuntimeException e) {
+            close();
+            throw e;
         }
-        try (var reader = Files.newBufferedReader(file)) {
-            settings.load(reader);
-        }
-        StorageTool.execute(
-                new String[] {"format", "-t", "d2VpcmxvZy1iZW5jaC0xMg", "-c", file.toString()},
-                new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8));
-        server = start(settings);
+    }
+
+    /// These lines replace earlier ones. Each node has a rack, and leaders move only when they must.
+    private String clusterSettings(int id) {
+        return """
+            broker.rack=rack-%1$d
+            replica.selector.class=org.apache.kafka.common.replica.RackAwareReplicaSelector
+            auto.leader.rebalance.enable=false
+            broker.heartbeat.interval.ms=250
+            offsets.topic.replication.factor=%2$d
+            offsets.topic.num.partitions=%2$d
+            transaction.state.log.replication.factor=%2$d
+            transaction.state.log.num.partitions=%2$d
+            """.formatted(id, ports.size());
     }
 
     /// Kafka's defaults apply, except for one replica, fewer internal partitions, no delays, and SASL and rules.
-    private static String settings(Path data, int port, int saslPort, int controllerPort) {
+    private String settings(Path data, int id) {
         var login = "org.apache.kafka.common.security.scram.ScramLoginModule required;";
+        var listeners =
+                "PLAINTEXT://127.0.0.1:%d,SASL_PLAINTEXT://127.0.0.1:%d".formatted(port(id, false), port(id, true))
+                        + (id == 1 ? ",CONTROLLER://127.0.0.1:" + controllerPort : "");
         return """
-            process.roles=broker,controller
-            node.id=1
+            process.roles=%6$s
+            node.id=%2$d
             log.dirs=%1$s
-            listeners=PLAINTEXT://127.0.0.1:%2$d,SASL_PLAINTEXT://127.0.0.1:%3$d,CONTROLLER://127.0.0.1:%4$d
+            listeners=%3$s
             controller.quorum.voters=1@127.0.0.1:%4$d
             controller.listener.names=CONTROLLER
             listener.security.protocol.map=PLAINTEXT:PLAINTEXT,SASL_PLAINTEXT:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT
@@ -82,21 +107,31 @@ final class RealKafka implements AutoCloseable {
             share.coordinator.state.topic.num.partitions=2
             controller.quorum.append.linger.ms=0
             log.cleaner.dedupe.buffer.size=2097152
-            """.formatted(data, port, saslPort, controllerPort, login);
+            """.formatted(data, id, listeners, controllerPort, login, id == 1 ? "broker,controller" : "broker");
     }
 
-    private static KafkaRaftServer start(Properties settings) {
-        var server = new KafkaRaftServer(KafkaConfig.fromProps(settings, false), Time.SYSTEM);
+    void start(int id) {
+        var server = new KafkaRaftServer(KafkaConfig.fromProps(settings.get(id - 1), false), Time.SYSTEM);
         server.startup();
-        return server;
+        running.put(id, server);
     }
 
-    int port(boolean logsIn) {
-        return logsIn ? saslPort : port;
+    void stop(int id) {
+        var server = Objects.requireNonNull(running.remove(id));
+        server.shutdown();
+        server.awaitShutdown();
     }
 
-    /// Waits until the broker has applied all metadata committed so far. The controller answers before that.
+    int port(int id, boolean logsIn) {
+        return (logsIn ? saslPorts : ports).get(id - 1);
+    }
+
+    /// Waits until a single broker has applied all metadata committed so far. The controller answers before that.
+    /// Several brokers overwrite each other's metrics, so their scripts wait by themselves.
     void awaitMetadata() {
+        if (ports.size() > 1) {
+            return;
+        }
         long committed = gauge("raft-metrics", "high-watermark");
         await(
                 "Kafka's broker applies the metadata",
@@ -112,14 +147,9 @@ final class RealKafka implements AutoCloseable {
         }
     }
 
-    void restart() {
-        close();
-        server = start(settings);
-    }
-
+    /// The controller stops last, because the brokers wait for its permission.
     @Override
     public void close() {
-        server.shutdown();
-        server.awaitShutdown();
+        List.copyOf(running.descendingKeySet()).forEach(this::stop);
     }
 }

@@ -52,6 +52,30 @@ record Script(String name, String lane, List<Step> steps, List<Step> probes, Lis
             return new Step(api, versions, drawn, text, varied, until);
         }
 
+        /// The node that gets the request.
+        String at() {
+            return values.getOrDefault("at", "1");
+        }
+
+        /// Returns one step for each node that this one names.
+        List<Step> atEachNode() {
+            return Arrays.stream(at().split(",", -1))
+                    .map(node -> {
+                        var own = new HashMap<>(values);
+                        own.put("at", node);
+                        return new Step(api, versions, own, text.replace("at=" + at(), "at=" + node), varied, until);
+                    })
+                    .toList();
+        }
+
+        boolean mayBeRefused() {
+            return "no".equals(values.get("retry"));
+        }
+
+        List<String> chosen() {
+            return List.of(values.getOrDefault("chosen", "").split(",", -1));
+        }
+
         boolean reads() {
             return READING.matcher(api.name).matches();
         }
@@ -103,7 +127,7 @@ record Script(String name, String lane, List<Step> steps, List<Step> probes, Lis
         var own = words.subList(1, words.size());
         var values = new HashMap<>(defaults);
         values.putAll(values(own));
-        var until = values.getOrDefault("until", "").replace(':', '=');
+        var until = values.getOrDefault("until", "").replace(':', '=').replace('~', ' ');
         return new Step(api, versions.boxed().toList(), values, String.join(" ", own), head.group(4) != null, until);
     }
 

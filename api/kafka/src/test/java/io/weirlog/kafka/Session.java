@@ -10,17 +10,17 @@ import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.IntSupplier;
+import java.util.function.IntUnaryOperator;
 import java.util.regex.Pattern;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.MessageUtil;
 import org.apache.kafka.common.requests.ResponseHeader;
-import org.jspecify.annotations.Nullable;
 
-/// One run of a [Script] against one broker. It keeps the ids and epochs that this broker has handed out.
+/// One run of a [Script] against one cluster. It keeps the ids and epochs that this cluster has handed out.
 final class Session implements AutoCloseable {
     /// Clients repeat a request after these errors.
     private static final Pattern TRANSIENT = Pattern.compile(
@@ -31,6 +31,8 @@ final class Session implements AutoCloseable {
             List.of("topic_id", "leader_epoch"),
             ApiKeys.DESCRIBE_CLUSTER,
             List.of("cluster_id"),
+            ApiKeys.FIND_COORDINATOR,
+            List.of("node_id"),
             ApiKeys.INIT_PRODUCER_ID,
             List.of("producer_id", "producer_epoch"),
             ApiKeys.END_TXN,
@@ -50,14 +52,15 @@ final class Session implements AutoCloseable {
             "member_id", "",
             "generation_id", "-1",
             "member_epoch", "0"));
-    private final IntSupplier port;
+    private final IntUnaryOperator ports;
     private final Runnable settle;
-    private @Nullable Wire wire;
+    private final Map<Integer, Wire> wires = new HashMap<>();
 
     /// @param own the prefix of all names that belong to this run
+    /// @param ports of the nodes, by id
     /// @param settle waits until the broker has applied a change of the metadata
-    Session(String own, String topic, IntSupplier port, Runnable settle) {
-        this.port = port;
+    Session(String own, String topic, IntUnaryOperator ports, Runnable settle) {
+        this.ports = ports;
         this.settle = settle;
         variables.put("own", own);
         variables.put("topic", topic);
@@ -67,7 +70,7 @@ final class Session implements AutoCloseable {
         var body = new SchemaRequest(step.values(), variables, edge).body(step.api(), version);
         var last = new AtomicReference<>(new Answer());
         await(() -> step.api() + " " + version + " " + step.text() + " " + edge + " settles: " + last.get(), () -> {
-            last.set(exchange(step.api(), version, body.duplicate()));
+            last.set(exchange(step, version, body.duplicate()));
             return isFinal(last.get(), step, edge.isPresent());
         });
         var answer = last.get();
@@ -85,7 +88,7 @@ final class Session implements AutoCloseable {
             return !answer.errors().matches("COORDINATOR_LOAD_IN_PROGRESS|CONCURRENT_TRANSACTIONS");
         }
         // A transaction in a Prepare state is waiting for its markers.
-        return !TRANSIENT.matcher(answer.errors()).matches()
+        return (step.mayBeRefused() || !TRANSIENT.matcher(answer.errors()).matches())
                 && !(step.api() == ApiKeys.DESCRIBE_TRANSACTIONS
                         && answer.toString().contains("state=Prepare"))
                 && (step.until().isEmpty() || answer.toString().contains(step.until()));
@@ -103,9 +106,14 @@ final class Session implements AutoCloseable {
         }
     }
 
-    private Answer exchange(ApiKeys api, int version, ByteBuffer body) throws IOException {
+    private Answer exchange(Script.Step step, int version, ByteBuffer body) throws IOException {
+        var api = step.api();
+        int node = Integer.parseInt(
+                step.at().equals("coordinator") ? Objects.requireNonNull(variables.get("node_id")) : step.at());
+        var wire = wires.get(node);
         if (wire == null) {
-            wire = new Wire(port.getAsInt());
+            wire = new Wire(ports.applyAsInt(node));
+            wires.put(node, wire);
         }
         var header = wire.header(api, version);
         var head = MessageUtil.toByteBufferAccessor(header.data(), header.headerVersion())
@@ -118,19 +126,20 @@ final class Session implements AutoCloseable {
             var frame = wire.readFrame();
             ResponseHeader.parse(frame, api.responseHeaderVersion((short) version));
             var response = api.messageType.responseSchemas()[version].read(frame);
-            return new Answer(response, variables, new String(request.array(), StandardCharsets.ISO_8859_1));
+            return new Answer(
+                    response, variables, step.chosen(), new String(request.array(), StandardCharsets.ISO_8859_1));
         } catch (EOFException | SocketException e) {
             close();
             return new Answer();
         }
     }
 
-    /// Closes the connection. The next request opens another.
+    /// Closes the connections. The next request opens another.
     @Override
     public void close() throws IOException {
-        if (wire != null) {
+        for (var wire : wires.values()) {
             wire.reset();
-            wire = null;
         }
+        wires.clear();
     }
 }

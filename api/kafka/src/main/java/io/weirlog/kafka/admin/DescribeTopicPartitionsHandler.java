@@ -129,8 +129,9 @@ public final class DescribeTopicPartitionsHandler
 
     private DescribeTopicPartitionsResponsePartition describe(MetadataImage image, PartitionImage partition) {
         var known = cluster.partition(image, partition, METADATA_VERSION);
+        // Unlike Metadata, this API reports a partition without a leader by the leader's id alone.
         return new DescribeTopicPartitionsResponsePartition()
-                .setErrorCode(known.errorCode())
+                .setErrorCode(partition.leader().isEmpty() ? Errors.NONE.code() : known.errorCode())
                 .setPartitionIndex(known.partitionIndex())
                 .setLeaderId(known.leaderId())
                 .setLeaderEpoch(known.leaderEpoch())

@@ -7,6 +7,7 @@ import io.weirlog.kafka.api.Reply;
 import io.weirlog.kafka.api.RequestContext;
 import io.weirlog.metadata.access.Operation;
 import io.weirlog.metadata.access.ResourceType;
+import io.weirlog.replication.partition.PartitionView;
 import io.weirlog.server.listener.ServedBroker;
 import io.weirlog.server.partition.IsolationLevel;
 import io.weirlog.server.partition.OffsetQuery;
@@ -68,9 +69,13 @@ public final class OffsetForLeaderEpochHandler
             response.setErrorCode(stale.code());
             return CompletableFuture.completedFuture(null);
         }
-        // An epoch that the partition has not had yet has no end: the answer's defaults say so.
+        // An epoch that the partition has not had yet has no end: the answer's defaults say so. Only the
+        // leader may say that, because a consumer takes it for a truncation.
         if (wanted.leaderEpoch() < 0
                 || partitions.epochError(id.get(), wanted.leaderEpoch()) == Errors.UNKNOWN_LEADER_EPOCH) {
+            if (!(partitions.view(id.get()) instanceof PartitionView.Leading)) {
+                response.setErrorCode(Errors.NOT_LEADER_OR_FOLLOWER.code());
+            }
             return CompletableFuture.completedFuture(null);
         }
         var query = new OffsetQuery.EndOfEpoch(new LeaderEpoch(wanted.leaderEpoch()));

@@ -121,8 +121,8 @@ final class PartitionFetcher {
         }
         var nearer = nearer(id, wanted.fetchOffset());
         if (nearer.isPresent()) {
-            return CompletableFuture.completedFuture(
-                    atOnce(answer(wanted).setPreferredReadReplica(nearer.get().value())));
+            return CompletableFuture.completedFuture(atOnce(
+                    withEnds(id, wanted).setPreferredReadReplica(nearer.get().value())));
         }
         var bytesMax = Math.clamp(room.bytesLeft(), 0, Math.max(0, wanted.partitionMaxBytes()));
         var lastEpoch = wanted.lastFetchedEpoch() < 0
@@ -160,6 +160,19 @@ final class PartitionFetcher {
                         .map(replica -> new BrokerId(replica.getBrokerId()))
                         .filter(broker -> sources.cluster().endpoint(broker).isPresent())
                 : Optional.empty();
+    }
+
+    /// Returns an answer without records, but with the ends of the log, from which a consumer computes its lag.
+    private PartitionData withEnds(TopicPartition id, FetchPartition wanted) {
+        var answer = answer(wanted);
+        if (sources.partitions().view(id) instanceof PartitionView.Leading leading) {
+            answer.setHighWatermark(leading.comingEnd().value())
+                    .setLastStableOffset(leading.log()
+                            .lastStableOffset(leading.highWatermark())
+                            .value())
+                    .setLogStartOffset(leading.start().value());
+        }
+        return answer;
     }
 
     private static PartitionData answer(FetchPartition wanted) {
@@ -232,7 +245,7 @@ final class PartitionFetcher {
     private FetchedPartition refused(TopicPartition id, FetchPartition wanted, ReadRefusal refusal) {
         if (refusal instanceof ReadRefusal.Truncated(var epoch, var endOffset)) {
             // Only a client that sent its last fetched epoch gets here, so it understands `divergingEpoch`.
-            return atOnce(answer(wanted)
+            return atOnce(withEnds(id, wanted)
                     .setDivergingEpoch(
                             new EpochEndOffset().setEpoch(epoch.value()).setEndOffset(endOffset.value())));
         }
