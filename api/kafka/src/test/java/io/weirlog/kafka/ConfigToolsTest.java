@@ -146,7 +146,9 @@ class ConfigToolsTest {
         }
         assertEquals(KafkaClients.write(node, "created", 1, 0, 1), List.of(first("created")));
         var level = describe(topic("created")).get("compression.zstd.level");
-        assertTrue(known(level.documentation()).contains("no effect") && !level.isReadOnly());
+        assertTrue(known(level.documentation()).contains("compresses") && !level.isReadOnly());
+        var idle = describe(topic("created")).get("remote.copy.lag.ms");
+        assertTrue(known(idle.documentation()).contains("no effect") && !idle.isReadOnly());
         refused(InvalidConfigurationException.class, alter(topic("altered"), set("compression.zstd.level", "23")));
     }
 
