@@ -236,6 +236,13 @@ class RecordsOverHttpTest {
             error(post(1, records, body), 400, "INVALID_ARGUMENT", "");
         }
         error(post(1, records, "{\"records\": [{\"valeu\": \"x\"}]}"), 400, "INVALID_ARGUMENT", "no field 'valeu'");
+        error(post(1, records, "{\"records\": [\n{\"value\": 7}]}"), 400, "INVALID_ARGUMENT", "line 2, column 11");
+        error(
+                post(1, records, "{\"records\": [{\"value\": \"a\", \"value\": \"b\"}]}"),
+                400,
+                "INVALID_ARGUMENT",
+                "twice");
+        error(post(1, records, "{'records': [{'value': 'a'}]}"), 400, "INVALID_ARGUMENT", "double quotes");
         for (var parameters : List.of(
                 "",
                 "?partition=x",

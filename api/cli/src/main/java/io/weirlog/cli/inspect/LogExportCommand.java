@@ -1,11 +1,9 @@
 package io.weirlog.cli.inspect;
 
 import io.weirlog.cli.archive.StoreOptions;
-import io.weirlog.cli.record.JsonRecords;
 import io.weirlog.cli.support.BaseCommand;
 import io.weirlog.cli.support.CommandFailed;
 import io.weirlog.cli.support.Quantities;
-import io.weirlog.common.SafeText;
 import io.weirlog.log.inspect.CommittedWalk;
 import io.weirlog.log.inspect.LogFiles;
 import io.weirlog.record.MalformedBatchException;
@@ -13,6 +11,7 @@ import io.weirlog.record.RecordBatch;
 import io.weirlog.record.RecordReader;
 import io.weirlog.server.request.ProblemException;
 import io.weirlog.server.restore.ArchivedBatches;
+import io.weirlog.server.text.JsonRecordWriter;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -151,8 +150,7 @@ final class LogExportCommand extends BaseCommand {
         var out = streams().out();
         while (reader.next()) {
             if (reader.offset() >= startOffset) {
-                out.println(SafeText.ofJson(
-                        JsonRecords.of(topic, number, reader.record()).toString()));
+                out.println(JsonRecordWriter.line(topic, number, reader.record()));
                 partitions.add(number);
                 records++;
             }

@@ -62,6 +62,9 @@ final class QueuePutCommand extends NamedQueueCommand {
         if (delay.isPresent() && due.isPresent()) {
             throw usageError("--delay and --at exclude each other");
         }
+        flags.mistake().ifPresent(mistake -> {
+            throw usageError(mistake);
+        });
         try (var client = bootstrap.client()) {
             var target =
                     target(client.queues().describe(name).summary().topics().keySet());
@@ -122,6 +125,7 @@ final class QueuePutCommand extends NamedQueueCommand {
                     lines.separatedBy(records.separator());
                 }
             }
+            records.end();
             flush();
         }
 

@@ -74,11 +74,13 @@ public final class ConsumeCommand extends ClientCommand {
 
     @Option(
             names = "--format",
-            paramLabel = "text|hex|csv",
+            paramLabel = "FORMAT",
             defaultValue = "text",
             description = {
-                "How to print keys, values and headers: unchanged, in hexadecimal, or as CSV with a header row;"
-                        + " default text. Control characters are escaped on a terminal."
+                "How to print keys, values and headers: text, hex, csv or spreadsheet; default text.",
+                "text: unchanged. Control characters are escaped on a terminal.",
+                "csv: rows below a header.",
+                "spreadsheet: csv with an apostrophe before each field that looks like a formula."
             })
     private RecordPrinter.BytesForm form = RecordPrinter.BytesForm.TEXT;
 
@@ -212,7 +214,7 @@ public final class ConsumeCommand extends ClientCommand {
     }
 
     private void print(Consumer consumer, PrintListener listener) throws CommandFailed {
-        var printer = new RecordPrinter(streams(), output, fields, form, missing);
+        var printer = new RecordPrinter(streams(), output, fields, form, missing, streams()::report);
         long left = maxRecords.orElse(Long.MAX_VALUE);
         var idle = new IdleTimeout(timeout, System.nanoTime());
         while (left > 0) {

@@ -1,83 +1,83 @@
 package io.weirlog.cli.record;
 
-import io.weirlog.cli.support.Converters;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.gson.JsonObject;
+import io.weirlog.cli.record.CsvSyntax.Field;
 import io.weirlog.cli.support.Quantities;
-import io.weirlog.client.ProducerRecord;
-import java.io.ByteArrayOutputStream;
-import java.io.PrintStream;
-import java.nio.charset.StandardCharsets;
+import io.weirlog.server.text.GivenRecord;
+import io.weirlog.server.text.MalformedInput;
+import io.weirlog.server.text.MalformedInput.Place;
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// Reads and writes records as CSV (RFC 4180), with a heading that names the columns. Semicolons or tabs, which some
-/// spreadsheets use as separators, are detected from the heading:
+/// Converts the rows below a header to records. The header names either a record's fields, or the columns of a table:
 ///
 /// ```
-/// key,value
-/// ann,"two books, one lamp"
-/// bob,
-/// eve,""
+/// key,value                      code,name
+/// ann,"two books, one lamp"      FR,France      the value {"code":"FR","name":"France"}
 /// ```
-/// An unquoted empty field, such as Bob's, is a null value. `""` is an empty value.
+/// A table's fields are all strings. Guessing types would change `007` or `1.10`.
 final class CsvRecords {
     private static final Set<String> COLUMNS = Set.of("key", "value", "timestamp", "partition", "topic", "offset");
+    private static final String AS_TABLE = "--format table makes each row a JSON object";
+    private static final String BELOW_A_TITLE = "if a title stands above the header, give --header-line";
 
-    private static final char[] SEPARATORS = {',', ';', '\t'};
-
-    private final List<String> columns;
+    private final RecordFlags flags;
     private final char separator;
+    private final List<String> columns;
+    private final OptionalInt keyColumn;
+    private final boolean hasPaddedNames;
+    private boolean hasRows;
 
-    private CsvRecords(List<String> columns, char separator) {
-        this.columns = columns;
+    private CsvRecords(byte[] header, char separator, RecordFlags flags) throws MalformedInput {
+        this.flags = flags;
         this.separator = separator;
+        var names = CsvSyntax.fields(header, separator);
+        this.hasPaddedNames = names.stream().anyMatch(field -> field.text().startsWith(" "));
+        this.columns = names.stream()
+                .map(field -> field.text().strip())
+                .map(name -> flags.isTable() ? name : name.toLowerCase(Locale.ROOT))
+                .toList();
+        if (flags.isTable()) {
+            requireDistinctNames();
+        } else {
+            requireRecordFields();
+        }
+        this.keyColumn = flags.keyColumn().isPresent()
+                ? OptionalInt.of(find(flags.keyColumn().get()))
+                : OptionalInt.empty();
     }
 
-    char separator() {
-        return separator;
-    }
-
-    /// Prints one field of a row.
-    static void print(PrintStream out, byte @Nullable [] bytes) {
-        if (bytes == null) {
-            return;
+    /// Detects the separator. A column's name may contain another one, so each is tried.
+    ///
+    /// @param declared the separator of a spreadsheet's `sep=` line
+    static CsvRecords below(byte[] header, Optional<Character> declared, RecordFlags flags) throws MalformedInput {
+        int zero = new String(header, ISO_8859_1).indexOf(0);
+        if (zero >= 0) {
+            throw new MalformedInput("has a zero byte", "if it is UTF-16 or a workbook, save it as CSV in UTF-8")
+                    .at(Place.of(header, zero));
         }
-        if (!needsQuotes(bytes)) {
-            out.write(bytes, 0, bytes.length);
-            return;
+        if (flags.isTable()) {
+            MalformedInput.requireUtf8(header, RecordLines.TO_UTF_8);
+            return new CsvRecords(header, declared.orElseGet(() -> commonest(header)), flags);
         }
-        out.write('"');
-        for (byte one : bytes) {
-            if (one == '"') {
-                out.write('"');
-            }
-            out.write(one);
-        }
-        out.write('"');
-    }
-
-    private static boolean needsQuotes(byte[] bytes) {
-        for (byte one : bytes) {
-            if (one == '"' || one == ',' || one == '\n' || one == '\r') {
-                return true;
-            }
-        }
-        // Without quotes, a blank field would look like an empty line or a null value.
-        return new String(bytes, StandardCharsets.ISO_8859_1).isBlank();
-    }
-
-    /// @throws IllegalArgumentException if the heading does not name record fields
-    static CsvRecords below(byte[] heading) {
-        var refusals = new ArrayList<IllegalArgumentException>();
-        // The name of an unused column may contain another separator.
-        for (char separator : SEPARATORS) {
-            if (contains(heading, separator)) {
+        var refusals = new ArrayList<MalformedInput>();
+        for (int i = 0; i < CsvSyntax.SEPARATORS.length(); i++) {
+            char separator = CsvSyntax.SEPARATORS.charAt(i);
+            if (contains(header, separator)) {
                 try {
-                    return new CsvRecords(columns(heading, separator), separator);
-                } catch (IllegalArgumentException refusal) {
+                    return new CsvRecords(header, separator, flags);
+                } catch (MalformedInput refusal) {
                     refusals.add(refusal);
                 }
             }
@@ -85,48 +85,90 @@ final class CsvRecords {
         if (!refusals.isEmpty()) {
             throw refusals.getFirst();
         }
-        return new CsvRecords(columns(heading, SEPARATORS[0]), SEPARATORS[0]);
+        return new CsvRecords(header, ',', flags);
+    }
+
+    /// A comma loses a tie, because it is the likeliest to be part of a name.
+    private static char commonest(byte[] header) {
+        char best = ',';
+        for (int i = 0; i < CsvSyntax.SEPARATORS.length(); i++) {
+            char other = CsvSyntax.SEPARATORS.charAt(i);
+            int count = CsvSyntax.count(header, other);
+            if (count > 0 && count >= CsvSyntax.count(header, best) + (other == '|' ? 1 : 0)) {
+                best = other;
+            }
+        }
+        return best;
     }
 
     private static boolean contains(byte[] row, char one) {
-        return new String(row, StandardCharsets.ISO_8859_1).indexOf(one) >= 0;
+        return new String(row, ISO_8859_1).indexOf(one) >= 0;
     }
 
-    private static List<String> columns(byte[] heading, char separator) {
-        var columns = new ArrayList<String>();
-        for (var field : fields(heading, separator)) {
-            columns.add(field.map(CsvRecords::text).orElse("").toLowerCase(Locale.ROOT));
-        }
+    private void requireRecordFields() throws MalformedInput {
         var known = columns.stream().filter(COLUMNS::contains).toList();
-        var unknown = unknown(columns);
-        if (!known.contains("value") && !unknown.isEmpty()) {
-            throw new IllegalArgumentException("has a column '" + unknown.getFirst()
-                    + "' and no column value: the first line names the columns, as in key,value");
+        if (!known.contains("value") && !unknown().isEmpty()) {
+            throw new MalformedInput(
+                    "has a column '" + unknown().getFirst() + "' and no column value",
+                    "the header names a record's fields, as in key,value; " + AS_TABLE + "; " + BELOW_A_TITLE);
         }
         if (!known.contains("value") || Set.copyOf(known).size() < known.size()) {
-            throw new IllegalArgumentException("must name the column value, and each column once");
+            throw new MalformedInput("must name the column value, and each column once", AS_TABLE);
         }
-        return columns;
     }
 
-    private static List<String> unknown(List<String> columns) {
+    private void requireDistinctNames() throws MalformedInput {
+        var names = new HashSet<String>();
+        for (var name : columns) {
+            if (!name.isEmpty() && !names.add(name)) {
+                throw new MalformedInput("names the column '" + name + "' twice", "rename one of them");
+            }
+        }
+    }
+
+    /// Ignores case, unless a column has exactly this name.
+    private int find(String name) throws MalformedInput {
+        if (columns.contains(name)) {
+            return columns.indexOf(name);
+        }
+        return IntStream.range(0, columns.size())
+                .filter(index -> columns.get(index).equalsIgnoreCase(name))
+                .findFirst()
+                .orElseThrow(() -> new MalformedInput(
+                        "has no column '" + name + "'",
+                        "there are " + String.join(", ", columns) + "; " + BELOW_A_TITLE));
+    }
+
+    private List<String> unknown() {
         return columns.stream()
-                .filter(column -> !column.isEmpty() && !COLUMNS.contains(column))
+                .filter(column -> !flags.isTable() && !column.isEmpty() && !COLUMNS.contains(column))
                 .distinct()
                 .toList();
     }
 
-    /// Returns a note that lists the ignored columns, if there are any.
-    Optional<String> unusedColumns() {
+    char separator() {
+        return separator;
+    }
+
+    /// Returns a note if columns are ignored, or if the separator may have been missed.
+    Optional<String> note() {
+        if (flags.isTable() && hasOneColumn()) {
+            return Optional.of("the table has only the column '" + columns.getFirst()
+                    + "': commas, semicolons, tabs or | separate columns");
+        }
         var unused = new ArrayList<String>();
         if (columns.getFirst().isEmpty()) {
             unused.add("the first, which has no name");
         }
-        unknown(columns).forEach(column -> unused.add("'" + column + "'"));
+        unknown().forEach(column -> unused.add("'" + column + "'"));
+        var remedy = flags.isTable() ? "" : "; a record is made of key, value, timestamp and partition; " + AS_TABLE;
         return unused.isEmpty()
                 ? Optional.empty()
-                : Optional.of("these columns are ignored: " + String.join(", ", unused)
-                        + "; a record is made of key, value, timestamp and partition");
+                : Optional.of("these columns are ignored: " + String.join(", ", unused) + remedy);
+    }
+
+    boolean hasPaddedNames() {
+        return hasPaddedNames;
     }
 
     boolean hasOneColumn() {
@@ -136,85 +178,81 @@ final class CsvRecords {
     /// Returns whether a row has only separators and blanks. Spreadsheets leave such rows below their data.
     boolean isBare(byte[] row) {
         return contains(row, separator)
-                && new String(row, StandardCharsets.ISO_8859_1)
-                        .replace(separator, ' ')
-                        .isBlank();
+                && new String(row, ISO_8859_1).replace(separator, ' ').isBlank();
     }
 
-    /// @param keepPartition whether to use the row's partition; its topic and offset are always ignored
-    /// @throws IllegalArgumentException if the row is malformed or does not match the heading
-    ProducerRecord record(String topic, byte[] row, boolean keepPartition) {
-        var fields = fields(row, separator);
+    GivenRecord record(byte[] row) throws MalformedInput {
+        var fields = CsvSyntax.fields(row, separator);
+        var advice = hasRows ? "" : BELOW_A_TITLE;
         if (fields.size() != columns.size()) {
-            throw new IllegalArgumentException("has " + Quantities.count(fields.size(), "column")
-                    + ", but the header has " + Quantities.number(columns.size()));
+            throw new MalformedInput(
+                    "has " + Quantities.count(fields.size(), "column") + ", but the header has "
+                            + Quantities.number(columns.size()),
+                    advice);
         }
         // Data frames export row numbers in an unnamed first column. Data in another unnamed column may be the
         // remainder of an unquoted field.
         for (int i = 1; i < columns.size(); i++) {
-            if (columns.get(i).isEmpty() && fields.get(i).isPresent()) {
-                throw new IllegalArgumentException("has something in column " + (i + 1) + ", which has no name");
+            if (columns.get(i).isEmpty() && fields.get(i).bytes() != null) {
+                throw new MalformedInput("has something in column " + (i + 1) + ", which has no name", advice);
             }
         }
-        var record = ProducerRecord.of(
-                topic, field(fields, "key").orElse(null), field(fields, "value").orElse(null));
-        var time = field(fields, "timestamp").map(CsvRecords::text);
-        if (time.isPresent()) {
-            record = record.at(Converters.recordTime(time.get()));
+        if (flags.isTable() && hasOneColumn() && !hasRows && commonest(row) != separator) {
+            throw new MalformedInput("has several columns, but the header has 1", advice);
         }
-        var partition = field(fields, "partition").map(CsvRecords::text);
-        return keepPartition && partition.isPresent()
-                ? record.toPartition(Converters.recordPartition(partition.get()))
-                : record;
+        hasRows = true;
+        return flags.isTable() ? object(row, fields) : ofFields(row, fields);
     }
 
-    private Optional<byte[]> field(List<Optional<byte[]>> fields, String column) {
+    private GivenRecord object(byte[] row, List<Field> fields) throws MalformedInput {
+        MalformedInput.requireUtf8(row, RecordLines.TO_UTF_8);
+        var object = new JsonObject();
+        for (int i = 0; i < columns.size(); i++) {
+            if (!columns.get(i).isEmpty()) {
+                object.addProperty(columns.get(i), fields.get(i).text());
+            }
+        }
+        var key = keyColumn.isPresent() ? fields.get(keyColumn.getAsInt()).text() : "";
+        return new GivenRecord(
+                key.isEmpty() ? null : key.getBytes(UTF_8),
+                object.toString().getBytes(UTF_8),
+                List.of(),
+                Optional.empty(),
+                OptionalInt.empty());
+    }
+
+    private GivenRecord ofFields(byte[] row, List<Field> fields) throws MalformedInput {
+        Optional<Instant> time = parsed(row, fields, "timestamp", GivenRecord::parseTime);
+        Optional<Integer> partition = flags.keepPartitions()
+                ? parsed(row, fields, "partition", GivenRecord::parsePartition)
+                : Optional.empty();
+        return new GivenRecord(
+                bytes(fields, "key"),
+                bytes(fields, "value"),
+                List.of(),
+                time,
+                partition.map(OptionalInt::of).orElse(OptionalInt.empty()));
+    }
+
+    @FunctionalInterface
+    private interface Parser<T> {
+        T parse(String text) throws MalformedInput;
+    }
+
+    private <T> Optional<T> parsed(byte[] row, List<Field> fields, String column, Parser<T> parser)
+            throws MalformedInput {
+        var bytes = bytes(fields, column);
+        var text = bytes == null ? "" : new String(bytes, UTF_8).strip();
+        try {
+            return text.isEmpty() ? Optional.empty() : Optional.of(parser.parse(text));
+        } catch (MalformedInput fault) {
+            throw fault.at(Place.of(row, fields.get(columns.indexOf(column)).offset()));
+        }
+    }
+
+    private byte @Nullable [] bytes(List<Field> fields, String column) {
         int index = columns.indexOf(column);
-        return index < 0 ? Optional.empty() : fields.get(index);
-    }
-
-    private static String text(byte[] bytes) {
-        return new String(bytes, StandardCharsets.UTF_8).strip();
-    }
-
-    /// Splits a row, which may end in a carriage return. An unquoted empty field becomes an empty `Optional`.
-    private static List<Optional<byte[]>> fields(byte[] row, char separator) {
-        int end = row.length > 0 && row[row.length - 1] == '\r' ? row.length - 1 : row.length;
-        var fields = new ArrayList<Optional<byte[]>>();
-        int at = 0;
-        while (true) {
-            var field = new ByteArrayOutputStream();
-            boolean quoted = at < end && row[at] == '"';
-            at = quoted ? quoted(row, at + 1, end, field) : plain(row, at, end, separator, field);
-            fields.add(quoted || field.size() > 0 ? Optional.of(field.toByteArray()) : Optional.empty());
-            if (at == end) {
-                return fields;
-            }
-            if (row[at] != separator) {
-                throw new IllegalArgumentException("has text after a closing quote at column " + (at + 1));
-            }
-            at++;
-        }
-    }
-
-    private static int plain(byte[] row, int from, int end, char separator, ByteArrayOutputStream field) {
-        int at = from;
-        while (at < end && row[at] != separator) {
-            field.write(row[at++]);
-        }
-        return at;
-    }
-
-    private static int quoted(byte[] row, int from, int end, ByteArrayOutputStream field) {
-        for (int at = from; at < end; at++) {
-            if (row[at] == '"') {
-                if (at + 1 == end || row[at + 1] != '"') {
-                    return at + 1;
-                }
-                at++;
-            }
-            field.write(row[at]);
-        }
-        throw new IllegalArgumentException("has a quote that is not closed");
+        var bytes = index < 0 ? null : fields.get(index).bytes();
+        return bytes != null && flags.form() == RecordFlags.Form.SPREADSHEET ? CsvSyntax.unescaped(bytes) : bytes;
     }
 }

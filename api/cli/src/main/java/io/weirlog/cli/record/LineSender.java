@@ -78,5 +78,6 @@ final class LineSender {
             }
             progress.at(lines.bytes());
         }
+        records.end();
     }
 }

@@ -57,6 +57,9 @@ public final class ProduceCommand extends ClientCommand {
 
     @Override
     public Integer call() throws IOException, InterruptedException, CommandFailed {
+        records.mistake().ifPresent(mistake -> {
+            throw usageError(mistake);
+        });
         var tally = new SendTally();
         var begun = System.nanoTime();
         long bytes;

@@ -17,7 +17,9 @@ public final class RecordFlags {
         TEXT,
         HEX,
         JSON,
-        CSV;
+        CSV,
+        SPREADSHEET,
+        TABLE;
 
         @Override
         public String toString() {
@@ -50,13 +52,15 @@ public final class RecordFlags {
 
     @Option(
             names = "--format",
-            paramLabel = "text|hex|json|csv",
+            paramLabel = "FORMAT",
             defaultValue = "text",
             description = {
-                "The input format; default text.",
+                "The input format: text, hex, json, csv, spreadsheet or table; default text.",
                 "text, hex: each line is a value, or a key and a value with --key-separator.",
                 "json: each line is an object as `consume -o json` prints it.",
                 "csv: rows below a header such as key,value.",
+                "spreadsheet: csv as `consume --format spreadsheet` prints it.",
+                "table: CSV with any columns; each row becomes a JSON object.",
                 "The topic, partition and offset in JSON and CSV are ignored."
             })
     private Form form = Form.TEXT;
@@ -86,6 +90,51 @@ public final class RecordFlags {
             names = "--crlf",
             description = "The input has Windows line endings: remove carriage returns and a leading byte order mark.")
     private boolean crlf;
+
+    @Option(
+            names = "--key-column",
+            paramLabel = "NAME",
+            description = "With --format table: the column that gives each record its key.")
+    private Optional<String> keyColumn = Optional.empty();
+
+    @Option(
+            names = "--header-line",
+            paramLabel = "N",
+            description = "The line of CSV that names the columns; the lines above it are skipped.")
+    private Optional<Integer> headerLine = Optional.empty();
+
+    @Option(names = "--strict", description = "Stop at doubtful input, in place of printing a note.")
+    private boolean strict;
+
+    /// Returns why these options do not fit together.
+    public Optional<String> mistake() {
+        if (keyColumn.isPresent() && (!isTable() || keys.key.isPresent())) {
+            return Optional.of("--key-column needs --format table, and excludes --key");
+        }
+        return headerLine.isPresent() && (!hasHeader() || headerLine.get() < 1)
+                ? Optional.of("--header-line counts from 1, and needs --format csv, spreadsheet or table")
+                : Optional.empty();
+    }
+
+    boolean hasHeader() {
+        return form == Form.CSV || form == Form.SPREADSHEET || isTable();
+    }
+
+    boolean isTable() {
+        return form == Form.TABLE;
+    }
+
+    Optional<String> keyColumn() {
+        return keyColumn;
+    }
+
+    Optional<Integer> headerLine() {
+        return headerLine;
+    }
+
+    boolean strict() {
+        return strict;
+    }
 
     Optional<String> missing() {
         return missing;

@@ -3,38 +3,45 @@ package io.weirlog.cli.record;
 import io.weirlog.cli.support.CommandFailed;
 import io.weirlog.cli.support.LineReader;
 import io.weirlog.client.ProducerRecord;
+import io.weirlog.record.BatchFormat;
+import io.weirlog.server.text.GivenRecord;
+import io.weirlog.server.text.MalformedInput;
 import java.io.InputStream;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Converts input lines to records.
+/// Converts input lines to records. Input that is skipped or doubtful gets a note, once for each kind.
 public final class RecordLines {
     static final int LINE_BYTES_MAX = 32 * 1024 * 1024;
+    static final String TO_UTF_8 = "if it is text, convert it first, for example with iconv -f WINDOWS-1252 -t UTF-8";
+
     private static final byte[] BYTE_ORDER_MARK = {(byte) 0xEF, (byte) 0xBB, (byte) 0xBF};
-    /// Matches Excel's `sep=` line. It is redundant, because the separator is detected from the heading.
-    private static final Pattern SEPARATOR_LINE = Pattern.compile("\"?sep=.\"?\\r?");
-    private static final byte[] UTF_16_LE = {(byte) 0xFF, (byte) 0xFE};
-    private static final byte[] UTF_16_BE = {(byte) 0xFE, (byte) 0xFF};
+    /// Matches Excel's `sep=` line.
+    private static final Pattern SEPARATOR_LINE = Pattern.compile("\"?sep=(.)\"?\\r?");
+    private static final Pattern BARE_LINE = Pattern.compile("[\\s" + CsvSyntax.SEPARATORS + "]*");
 
     private final String topic;
     private final Optional<Integer> partition;
     private final RecordFlags flags;
     private final Optional<byte[]> keySeparator;
     private final Consumer<String> notes;
-    /// The CSV parser, present once the heading has been read.
+    private final Set<String> notedKinds = new HashSet<>();
+    /// The CSV parser, present once the header has been read.
     private Optional<CsvRecords> rows = Optional.empty();
-    /// These flags ensure that each notice is printed only once.
-    private boolean toldOfEncoding;
 
-    private boolean toldOfBareRows;
+    private Optional<Character> declaredSeparator = Optional.empty();
+    /// The line feeds within quoted fields so far. Messages count them, as an editor does.
+    private long quotedBreaks;
 
     /// @param partition the partition for all records, or empty to let the producer choose
     /// @param notes receives notices about the input for the user
@@ -52,13 +59,33 @@ public final class RecordLines {
 
     /// Cuts the input into lines. In CSV a line feed between quotes belongs to its line.
     public LineReader lines(InputStream input) {
-        return new LineReader(input, LINE_BYTES_MAX, flags.form() == RecordFlags.Form.CSV);
+        return new LineReader(keepsAllBytes() ? input : new Utf16Input(input), LINE_BYTES_MAX, flags.hasHeader());
     }
 
-    /// Returns a line's record, or empty for a line without one, such as a heading.
-    public Optional<ProducerRecord> parse(byte[] line, long number) throws CommandFailed {
+    /// Returns a line's record, or empty for a line without one, such as a header.
+    ///
+    /// @param index the number of the line among those of [#lines], from 1
+    public Optional<ProducerRecord> parse(byte[] line, long index) throws CommandFailed {
+        long number = index + quotedBreaks;
         var plain = plain(line, number);
-        return isRecord(plain, number) ? Optional.of(record(plain, number)) : Optional.empty();
+        try {
+            Optional<GivenRecord> given = switch (flags.form()) {
+                case TEXT, HEX -> Optional.of(separated(plain));
+                case JSON -> isBlank(plain) ? Optional.empty() : Optional.of(json(plain, number));
+                case CSV, SPREADSHEET, TABLE -> row(plain, number);
+            };
+            return given.isPresent() ? Optional.of(record(given.get())) : Optional.empty();
+        } catch (MalformedInput fault) {
+            throw new CommandFailed(fault.inLine(number));
+        }
+    }
+
+    /// Checks the input as a whole, after its last line.
+    public void end() throws CommandFailed {
+        if (rows.isEmpty() && flags.headerLine().isPresent()) {
+            throw new CommandFailed("the input ends before its header in line "
+                    + flags.headerLine().get());
+        }
     }
 
     /// Returns the CSV separator that [#parse] detected.
@@ -66,91 +93,89 @@ public final class RecordLines {
         return rows.map(CsvRecords::separator).orElse(',');
     }
 
-    /// Returns false for a CSV heading, and for blank lines in JSON or CSV.
-    private boolean isRecord(byte[] line, long number) throws CommandFailed {
-        return switch (flags.form()) {
-            case TEXT, HEX -> true;
-            case JSON -> !isBlank(line);
-            case CSV -> isRow(line, number);
-        };
+    private void note(String kind, String text) throws CommandFailed {
+        if (flags.strict()) {
+            throw new CommandFailed("--strict stops at this note: " + text);
+        }
+        if (notedKinds.add(kind)) {
+            notes.accept(text);
+        }
     }
 
-    private boolean isRow(byte[] line, long number) throws CommandFailed {
-        if (isBlank(line)) {
-            if (!toldOfBareRows && rows.filter(CsvRecords::hasOneColumn).isPresent()) {
-                toldOfBareRows = true;
-                notes.accept("line " + number
-                        + " is empty: such lines are skipped. For a record without a value, add a key column"
-                        + " (--print key,value) or use --format json");
-            }
-            return false;
+    private GivenRecord json(byte[] line, long number) throws MalformedInput, CommandFailed {
+        var parsed = JsonLine.parse(line, flags.keepPartitions());
+        for (var doubt : parsed.doubts()) {
+            note(doubt.problem(), doubt.inLine(number));
         }
-        if (rows.isEmpty()
-                && SEPARATOR_LINE
-                        .matcher(new String(line, StandardCharsets.ISO_8859_1))
-                        .matches()) {
-            return false;
+        return parsed.record();
+    }
+
+    private Optional<GivenRecord> row(byte[] line, long number) throws MalformedInput, CommandFailed {
+        for (byte one : line) {
+            quotedBreaks += one == '\n' ? 1 : 0;
         }
         if (rows.isEmpty()) {
-            rows = Optional.of(readAs(number, () -> CsvRecords.below(line)));
-            rows.get().unusedColumns().ifPresent(notes);
-            return false;
+            if (number >= flags.headerLine().orElse(1)) {
+                header(line);
+            }
+        } else if (isBlank(line)) {
+            if (rows.get().hasOneColumn()) {
+                var remedy =
+                        ". For a record without a value, add a key column (--print key,value) or use --format json";
+                note("empty", "line " + number + " is empty: such lines are skipped" + (flags.isTable() ? "" : remedy));
+            }
+        } else if (rows.get().isBare(line)) {
+            note("empty", "line " + number + " has nothing in any column: such lines are skipped");
+        } else {
+            var record = rows.get().record(line);
+            try {
+                MalformedInput.requireUtf8(line, TO_UTF_8);
+            } catch (MalformedInput binary) {
+                note("encoding", "line " + number + " is not UTF-8, and is sent unchanged: " + TO_UTF_8);
+            }
+            return Optional.of(record);
         }
-        if (!rows.get().isBare(line)) {
-            return true;
+        return Optional.empty();
+    }
+
+    private void header(byte[] line) throws MalformedInput, CommandFailed {
+        var text = new String(line, StandardCharsets.ISO_8859_1);
+        var declaration = SEPARATOR_LINE.matcher(text);
+        if (declaration.matches()) {
+            declaredSeparator = Optional.of(declaration.group(1).charAt(0));
+        } else if (!text.isBlank() && !BARE_LINE.matcher(text).matches()) {
+            rows = Optional.of(CsvRecords.below(line, declaredSeparator, flags));
+            var note = rows.get().note();
+            if (note.isPresent()) {
+                note("header", note.get());
+            }
+            if (rows.get().hasPaddedNames()) {
+                note("blanks", "the header has a blank after a separator; in the rows such blanks are kept");
+            }
         }
-        if (!toldOfBareRows) {
-            toldOfBareRows = true;
-            notes.accept("line " + number + " has nothing in any column: such lines are skipped");
-        }
-        return false;
     }
 
     private static boolean isBlank(byte[] line) {
         return new String(line, StandardCharsets.ISO_8859_1).isBlank();
     }
 
-    /// Checks a line's encoding, and strips a byte order mark or carriage return where the format allows that.
+    /// Strips a byte order mark or carriage return where the format allows that.
     private byte[] plain(byte[] line, long number) throws CommandFailed {
-        if (number == 1) {
-            checkEncoding(line);
-            unseen(line).ifPresent(notes);
+        if (keepsAllBytes()) {
+            var unseen = number == 1 ? unseen(line) : Optional.<String>empty();
+            if (unseen.isPresent()) {
+                note("unseen", unseen.get());
+            }
+            return line;
         }
-        if (flags.form() == RecordFlags.Form.CSV && !toldOfEncoding && !isUtf8(line)) {
-            toldOfEncoding = true;
-            notes.accept("line " + number
-                    + " is not UTF-8, and is sent unchanged: if it is text, convert it first, for example"
-                    + " with iconv -f WINDOWS-1252 -t UTF-8");
-        }
-        boolean marked = number == 1 && startsWith(line, BYTE_ORDER_MARK);
-        int from = marked && (flags.crlf() || !isPlainText()) ? BYTE_ORDER_MARK.length : 0;
+        int from = number == 1 && isMarked(line) ? BYTE_ORDER_MARK.length : 0;
         int to = flags.crlf() && endsWithReturn(line) ? line.length - 1 : line.length;
         return from == 0 && to == line.length ? line : Arrays.copyOfRange(line, from, Math.max(from, to));
     }
 
-    /// Detects UTF-16, which some editors and PowerShell's `>` write. Splitting it into lines would cut characters in
-    /// half.
-    private void checkEncoding(byte[] line) throws CommandFailed {
-        if (startsWith(line, UTF_16_LE) || startsWith(line, UTF_16_BE)) {
-            var problem = "the input is UTF-16: convert it first, for example with iconv -f UTF-16 -t UTF-8";
-            if (!isPlainText() || flags.crlf()) {
-                throw new CommandFailed(problem);
-            }
-            notes.accept(problem + "; its bytes are kept");
-        }
-    }
-
-    private static boolean isUtf8(byte[] line) {
-        try {
-            StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(line));
-            return true;
-        } catch (CharacterCodingException binary) {
-            return false;
-        }
-    }
-
-    private static boolean startsWith(byte[] line, byte[] start) {
-        return line.length >= start.length && Arrays.equals(line, 0, start.length, start, 0, start.length);
+    private static boolean isMarked(byte[] line) {
+        int length = BYTE_ORDER_MARK.length;
+        return line.length >= length && Arrays.equals(line, 0, length, BYTE_ORDER_MARK, 0, length);
     }
 
     private static boolean endsWithReturn(byte[] line) {
@@ -158,16 +183,16 @@ public final class RecordLines {
     }
 
     /// In plain text, every byte is part of the record.
-    private boolean isPlainText() {
-        return flags.form() == RecordFlags.Form.TEXT;
+    private boolean keepsAllBytes() {
+        return flags.form() == RecordFlags.Form.TEXT && !flags.crlf();
     }
 
-    /// Returns a notice if the first line has an invisible byte order mark or carriage return that will be kept.
-    private Optional<String> unseen(byte[] line) {
-        if (!isPlainText() || flags.crlf()) {
-            return Optional.empty();
+    /// Returns a notice if the first line has an invisible byte order mark or carriage return.
+    private static Optional<String> unseen(byte[] line) {
+        if (Utf16Input.isMarked(line)) {
+            return Optional.of("the input is UTF-16, and its bytes are kept; --crlf converts it to UTF-8");
         }
-        if (startsWith(line, BYTE_ORDER_MARK)) {
+        if (isMarked(line)) {
             return Optional.of("the input begins with a byte order mark, which is kept; --crlf removes it");
         }
         return endsWithReturn(line)
@@ -175,69 +200,58 @@ public final class RecordLines {
                 : Optional.empty();
     }
 
-    /// @param number the line number, from 1
-    private ProducerRecord record(byte[] line, long number) throws CommandFailed {
-        return readAs(number, () -> {
-            var record = switch (flags.form()) {
-                case TEXT, HEX -> separated(line);
-                case JSON -> keyed(JsonRecords.parse(topic, line, flags.keepPartitions()));
-                case CSV -> keyed(rows.orElseThrow().record(topic, line, flags.keepPartitions()));
-            };
-            for (var header : flags.headers()) {
-                record = record.withHeader(header.key(), header.value());
-            }
-            return partition.isPresent() ? record.toPartition(partition.get()) : record;
-        });
-    }
-
-    private static <T> T readAs(long number, Supplier<T> what) throws CommandFailed {
+    /// Applies the options that concern all records.
+    private ProducerRecord record(GivenRecord given) throws MalformedInput {
+        var key = flags.key().isPresent() ? utf8(flags.key().get()) : given.key();
+        var record = ProducerRecord.of(topic, key, given.value()).withHeaders(given.headers());
+        for (var header : flags.headers()) {
+            record = record.withHeader(header.key(), header.value());
+        }
         try {
-            return what.get();
-        } catch (IllegalArgumentException e) {
-            throw new CommandFailed("line " + number + " " + e.getMessage());
+            // HTTP shows a missing timestamp as the last millisecond of 1969.
+            long millis = given.timestamp().map(Instant::toEpochMilli).orElse(BatchFormat.NO_TIMESTAMP);
+            record = millis == BatchFormat.NO_TIMESTAMP ? record : record.at(millis);
+            if (partition.isPresent()) {
+                return record.toPartition(partition.get());
+            }
+            return given.partition().isPresent()
+                    ? record.toPartition(given.partition().getAsInt())
+                    : record;
+        } catch (IllegalArgumentException | ArithmeticException refused) {
+            throw new MalformedInput("has a timestamp or partition out of range", String.valueOf(refused.getMessage()));
         }
     }
 
-    private ProducerRecord keyed(ProducerRecord record) {
-        return flags.key().isPresent() ? withKey(record, utf8(flags.key().get())) : record;
-    }
-
-    private ProducerRecord withKey(ProducerRecord record, byte[] key) {
-        var keyed = ProducerRecord.of(topic, key, record.value()).withHeaders(record.headers());
-        if (record.timestampMillis().isPresent()) {
-            keyed = keyed.at(record.timestampMillis().getAsLong());
-        }
-        return record.partition().isPresent()
-                ? keyed.toPartition(record.partition().getAsInt())
-                : keyed;
-    }
-
-    private ProducerRecord separated(byte[] line) {
+    private GivenRecord separated(byte[] line) throws MalformedInput {
         if (keySeparator.isEmpty()) {
-            return ProducerRecord.of(topic, flags.key().map(RecordLines::utf8).orElse(null), present(line));
+            return pair(null, present(line));
         }
         var separator = keySeparator.get();
         for (int at = 0; at + separator.length <= line.length; at++) {
             if (Arrays.equals(line, at, at + separator.length, separator, 0, separator.length)) {
                 var value = Arrays.copyOfRange(line, at + separator.length, line.length);
-                return ProducerRecord.of(topic, present(Arrays.copyOf(line, at)), present(value));
+                return pair(present(Arrays.copyOf(line, at)), present(value));
             }
         }
-        throw new IllegalArgumentException("has no key separator");
+        throw new MalformedInput("has no key separator", "");
     }
 
-    private byte @Nullable [] present(byte[] bytes) {
+    private static GivenRecord pair(byte @Nullable [] key, byte @Nullable [] value) {
+        return new GivenRecord(key, value, List.of(), Optional.empty(), OptionalInt.empty());
+    }
+
+    private byte @Nullable [] present(byte[] bytes) throws MalformedInput {
         return flags.missing().filter(text -> Arrays.equals(utf8(text), bytes)).isPresent() ? null : decoded(bytes);
     }
 
-    private byte[] decoded(byte[] bytes) {
+    private byte[] decoded(byte[] bytes) throws MalformedInput {
         if (flags.form() != RecordFlags.Form.HEX) {
             return bytes;
         }
         try {
             return HexFormat.of().parseHex(new String(bytes, StandardCharsets.ISO_8859_1).strip());
         } catch (IllegalArgumentException malformed) {
-            throw new IllegalArgumentException("is not hexadecimal", malformed);
+            throw new MalformedInput("is not hexadecimal", "");
         }
     }
 }

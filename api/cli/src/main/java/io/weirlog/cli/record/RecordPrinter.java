@@ -4,7 +4,10 @@ import io.weirlog.cli.support.OutputOption;
 import io.weirlog.cli.support.Streams;
 import io.weirlog.client.ConsumerRecord;
 import io.weirlog.common.SafeText;
+import io.weirlog.record.BatchFormat;
+import io.weirlog.record.Record;
 import io.weirlog.record.RecordHeader;
+import io.weirlog.server.text.JsonRecordWriter;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -12,18 +15,24 @@ import java.time.Instant;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Prints selected fields of records as text, hexadecimal or CSV, or whole records as JSON.
 public final class RecordPrinter {
+    private static final Pattern NUMBER = Pattern.compile("[+-]\\d+(\\.\\d+)?");
+
     private final PrintStream out;
     private final OutputOption output;
     private final List<Field> fields;
     private final BytesForm form;
     private final String missing;
     private final boolean shown;
+    private final Consumer<String> notes;
     private boolean begun;
+    private boolean noted;
 
     enum Field {
         TOPIC,
@@ -44,11 +53,21 @@ public final class RecordPrinter {
     enum BytesForm {
         TEXT,
         HEX,
-        CSV
+        CSV,
+        /// CSV with escaped formulas, and a byte order mark by which a spreadsheet recognises UTF-8.
+        SPREADSHEET
     }
 
     /// @param missing the placeholder for a null key or value, except in CSV
-    RecordPrinter(Streams streams, OutputOption output, List<Field> fields, BytesForm form, String missing) {
+    /// @param notes receives one note if the output may be misread
+    RecordPrinter(
+            Streams streams,
+            OutputOption output,
+            List<Field> fields,
+            BytesForm form,
+            String missing,
+            Consumer<String> notes) {
+        this.notes = notes;
         this.out = streams.out();
         this.shown = streams.shown();
         this.missing = missing;
@@ -59,49 +78,67 @@ public final class RecordPrinter {
 
     /// Returns a printer of values as text, or of whole records as JSON.
     public static RecordPrinter ofValues(Streams streams, OutputOption output) {
-        return new RecordPrinter(streams, output, List.of(Field.VALUE), BytesForm.TEXT, "");
+        return new RecordPrinter(streams, output, List.of(Field.VALUE), BytesForm.TEXT, "", _ -> {});
     }
 
     public void print(ConsumerRecord record) {
         if (output.json()) {
-            output.print(out, record::toString, () -> JsonRecords.of(record));
+            long millis = record.timestampMillis().orElse(BatchFormat.NO_TIMESTAMP);
+            var stored = new Record(record.offset(), millis, record.key(), record.value(), record.headers());
+            out.println(JsonRecordWriter.line(record.topic(), record.partition(), stored));
             return;
         }
-        boolean csv = form == BytesForm.CSV;
-        if (csv && !begun) {
+        if (isCsv() && !begun) {
+            out.print(form == BytesForm.SPREADSHEET && !shown ? "\ufeff" : "");
             out.print(fields.stream().map(Field::toString).collect(Collectors.joining(",")) + "\n");
         }
         begun = true;
         for (int i = 0; i < fields.size(); i++) {
             if (i > 0) {
-                out.write(csv ? ',' : '\t');
+                out.write(isCsv() ? ',' : '\t');
             }
             print(fields.get(i), record);
         }
         out.write('\n');
     }
 
+    private boolean isCsv() {
+        return form == BytesForm.CSV || form == BytesForm.SPREADSHEET;
+    }
+
     private void print(Field field, ConsumerRecord record) {
         switch (field) {
-            case TOPIC -> out.print(record.topic());
+            case TOPIC -> printName(record.topic(), record);
             case PARTITION -> out.print(record.partition());
             case OFFSET -> out.print(record.offset());
-            case TIMESTAMP -> record.timestampMillis().ifPresent(millis -> out.print(Instant.ofEpochMilli(millis)));
-            case KEY -> printBytes(record.key());
-            case VALUE -> printBytes(record.value());
-            case HEADERS -> printHeaders(record.headers());
+            case TIMESTAMP ->
+                record.timestampMillis()
+                        .ifPresent(
+                                millis -> printName(Instant.ofEpochMilli(millis).toString(), record));
+            case KEY -> printBytes(record.key(), record);
+            case VALUE -> printBytes(record.value(), record);
+            case HEADERS -> printHeaders(record);
         }
     }
 
-    private void printHeaders(List<RecordHeader> headers) {
-        if (form == BytesForm.CSV) {
-            printBytes(joined(headers));
+    /// Prints text that is never hexadecimal. A topic or a year may begin with a minus.
+    private void printName(String text, ConsumerRecord record) {
+        if (isCsv()) {
+            printBytes(text.getBytes(StandardCharsets.UTF_8), record);
+        } else {
+            out.print(text);
+        }
+    }
+
+    private void printHeaders(ConsumerRecord record) {
+        if (isCsv()) {
+            printBytes(joined(record.headers()), record);
             return;
         }
         var separator = "";
-        for (var header : headers) {
+        for (var header : record.headers()) {
             out.print(separator + (shown ? harmless(header.key()) : header.key()) + "=");
-            printBytes(header.value());
+            printBytes(header.value(), record);
             separator = ",";
         }
     }
@@ -119,19 +156,41 @@ public final class RecordPrinter {
         return joined.toByteArray();
     }
 
-    private void printBytes(byte @Nullable [] bytes) {
+    private void printBytes(byte @Nullable [] bytes, ConsumerRecord record) {
         if (bytes == null) {
-            out.print(form == BytesForm.CSV ? "" : missing);
+            out.print(isCsv() ? "" : missing);
             return;
         }
         switch (form) {
             case TEXT -> {
+                if (!noted && !shown && hasLineFeed(bytes)) {
+                    note(record, "has a line break, so it takes several lines; -o json keeps records apart");
+                }
                 var plain = plain(bytes);
                 out.write(plain, 0, plain.length);
             }
             case HEX -> out.print(HexFormat.of().formatHex(bytes));
-            case CSV -> CsvRecords.print(out, plain(bytes));
+            case CSV -> {
+                if (!noted && CsvSyntax.isFormula(bytes) && !isNumber(bytes)) {
+                    note(record, "looks like a formula; --format spreadsheet keeps such fields as text");
+                }
+                CsvSyntax.print(out, plain(bytes), ",");
+            }
+            case SPREADSHEET -> CsvSyntax.print(out, CsvSyntax.escaped(plain(bytes)), CsvSyntax.SEPARATORS);
         }
+    }
+
+    private static boolean hasLineFeed(byte[] bytes) {
+        return new String(bytes, StandardCharsets.ISO_8859_1).indexOf('\n') >= 0;
+    }
+
+    private static boolean isNumber(byte[] bytes) {
+        return NUMBER.matcher(new String(bytes, StandardCharsets.ISO_8859_1)).matches();
+    }
+
+    private void note(ConsumerRecord record, String text) {
+        noted = true;
+        notes.accept("offset " + record.offset() + " of " + record.partitionRef() + " " + text);
     }
 
     private byte[] plain(byte[] bytes) {

@@ -3,7 +3,6 @@ package io.weirlog.cli.support;
 import io.weirlog.client.StartAt;
 import io.weirlog.common.BrokerId;
 import io.weirlog.server.config.Units;
-import java.math.BigDecimal;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
@@ -70,27 +69,6 @@ public final class Converters {
             return OFFSET.matcher(text).matches() ? OptionalLong.of(Long.parseLong(text)) : OptionalLong.empty();
         } catch (NumberFormatException tooLarge) {
             return OptionalLong.empty();
-        }
-    }
-
-    /// @throws IllegalArgumentException if a record cannot have this time
-    public static Instant recordTime(String text) {
-        try {
-            return Units.parseTime(text);
-        } catch (DateTimeException malformed) {
-            throw new IllegalArgumentException(
-                    "has the timestamp '" + text + "', which is not a time such as 2026-01-31T12:00:00Z", malformed);
-        }
-    }
-
-    /// Parses a partition number. It also accepts `1.0`, which programs without an integer type write.
-    ///
-    /// @throws IllegalArgumentException if a record cannot have this partition
-    public static int recordPartition(String text) {
-        try {
-            return new BigDecimal(text.strip()).intValueExact();
-        } catch (ArithmeticException | NumberFormatException malformed) {
-            throw new IllegalArgumentException("has the partition '" + text + "', which is not an integer", malformed);
         }
     }
 

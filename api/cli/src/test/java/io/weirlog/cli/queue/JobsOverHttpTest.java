@@ -1,13 +1,23 @@
 package io.weirlog.cli.queue;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import io.weirlog.client.QueueSettings;
+import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.fixture.NodeSetup;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 @Tag("long")
 class JobsOverHttpTest extends QueueNode {
@@ -38,6 +48,38 @@ class JobsOverHttpTest extends QueueNode {
         assertContains("INVALID_RECEIPT", post(400, "web/settle", "{'done': ['AAAA', " + second.get("receipt") + "]}"));
         awaitJobs("web", jobs -> jobs.done() == 1 && jobs.unfinished() == 0);
         post(200, "web/settle", "{'done': [" + second.get("receipt") + "]}");
+    }
+
+    @Test
+    void aJobWithoutMemoryForItsAnswerKeepsItsAttempt(@TempDir Path folder) throws Exception {
+        var shared = node;
+        try (var small = NodeSetup.in(folder)
+                .with(ConfigKeys.HTTP_PORT, "0")
+                .with(ConfigKeys.HTTP_RECORDS_ENABLE, "true")
+                .with(ConfigKeys.REQUEST_MEMORY_BYTES, "1MiB")
+                .with(ConfigKeys.MAX_REQUEST_BYTES, "1MiB")
+                .start()) {
+            node = small;
+            small.client()
+                    .queues()
+                    .create("large", Map.of(), QueueSettings.builder().build());
+            for (int i = 0; i < 8; i++) {
+                post(200, "large/put", "{'records': [{'value_base64': '" + "A".repeat(700_000) + "'}]}");
+            }
+            try (var reader = new Socket(
+                    InetAddress.getLoopbackAddress(), small.node.httpPort().orElseThrow())) {
+                var search = "GET /v1/topics/large/search?from=earliest HTTP/1.1\r\nHost: localhost\r\n\r\n";
+                reader.getOutputStream().write(search.getBytes(US_ASCII));
+                assertEquals("HTTP/1.1 200", new String(reader.getInputStream().readNBytes(12), US_ASCII));
+                assertContains("request.memory.bytes", post(429, "large/take", "{'lease': '1h'}"));
+            }
+            var job = taken("large", "{}");
+            assertEquals(
+                    List.of(0, 1),
+                    List.of(job.get("offset").getAsInt(), job.get("attempt").getAsInt()));
+        } finally {
+            node = shared;
+        }
     }
 
     @Test

@@ -1,5 +1,7 @@
 package io.weirlog.cli.record;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_16BE;
 import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -19,6 +21,7 @@ import java.nio.charset.Charset;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -70,8 +73,14 @@ class InputFilesTest {
                 .send(streams.in());
     }
 
+    /// @param form the format, and any further options
     private List<String> read(String input, String form) throws Exception {
-        send(input.getBytes(UTF_8), "--format", form);
+        return read(input.getBytes(UTF_8), form);
+    }
+
+    private List<String> read(byte[] input, String form) throws Exception {
+        sent.clear();
+        send(input, ("--format " + form).split(" ", -1));
         return sent.stream()
                 .map(record -> text(record.key()) + "=" + text(record.value()))
                 .toList();
@@ -82,8 +91,8 @@ class InputFilesTest {
     }
 
     private String refusal(byte[] input, String form) {
-        return String.valueOf(assertThrows(CommandFailed.class, () -> send(input, "--format", form))
-                .getMessage());
+        return String.valueOf(
+                assertThrows(CommandFailed.class, () -> read(input, form)).getMessage());
     }
 
     private String refusal(String input, String form) {
@@ -175,7 +184,9 @@ class InputFilesTest {
                 "2026-01-31 13:00:00+01",
                 "2026-01-31 12:00:00 UTC",
                 "2026-01-31T17:30:00+05:30",
-                " 2026-01-31T12:00:00.000+00:00 "
+                " 2026-01-31T12:00:00.000+00:00 ",
+                "1769860800000",
+                "1769860800000.0"
             })
     void timesMayBeSpeltInSeveralWays(String time) throws Exception {
         var noon = List.of(Instant.parse("2026-01-31T12:00:00Z").toEpochMilli());
@@ -222,14 +233,132 @@ class InputFilesTest {
     /// As some editors, and the `>` of some shells, write it.
     @Test
     void otherEncodingsAreNamed() throws Exception {
-        for (var form : List.of("csv", "json", "hex")) {
-            assertTrue(refusal("\ufeffvalue\na\n".getBytes(UTF_16LE), form).contains("is UTF-16"), form);
-        }
+        assertRefused("line 1 has a zero byte at column 2: if it is UTF-16", "a\0,\0b\0\n\0", "table");
+        assertTrue(refusal("a\nM\u00fcller".getBytes(ISO_8859_1), "table")
+                .contains("line 2 has invalid UTF-8 at column 2"));
+        notes.clear();
         send("\ufeffa\n".getBytes(UTF_16LE), "--format", "text");
         assertTrue(notes.getFirst().contains("is UTF-16"), notes::toString);
         notes.clear();
         send("value\na\nM\u00fcller\nM\u00fcller\n".getBytes(Charset.forName("windows-1252")), "--format", "csv");
         assertEquals(1, notes.size(), notes::toString);
         assertTrue(notes.getFirst().startsWith("line 3 is not UTF-8"), notes::toString);
+    }
+
+    private void assertRefused(String start, String input, String form) {
+        var message = refusal(input, form);
+        assertTrue(message.startsWith(start), message);
+    }
+
+    @Test
+    void utf16IsConverted() throws Exception {
+        var value = "\u010a\ud83d\ude00".repeat(20_000);
+        for (var charset : List.of(UTF_16LE, UTF_16BE)) {
+            var table = ("\ufeffkey\tvalue\r\na\t" + value + "\r\n").getBytes(charset);
+            assertEquals(List.of("a=" + value), read(table, "csv"));
+            assertEquals(List.of("null=a"), read("\ufeff{\"value\":\"a\"}\r\n".getBytes(charset), "json"));
+            assertEquals(List.of("null=a"), read("\ufeffa\r\n".getBytes(charset), "text --crlf"));
+            var cut = refusal(Arrays.copyOf(table, table.length - 1), "csv");
+            assertTrue(cut.startsWith("line 2 is not valid UTF-16"), cut);
+        }
+    }
+
+    @Test
+    void jsonThatWouldChangeIsRefused() {
+        assertRefused("line 1 has the word NaN at column 15", "{\"value\":{\"t\":NaN}}", "json");
+        assertRefused("line 2 has the word None at column 10", "\n{'value':None}", "json");
+        assertRefused("line 1 has the word .5 at column 11", "{\"value\":[.5]}", "json");
+        assertRefused("line 1 has an empty element at column 13", "{\"value\":[1,]}", "json");
+        assertRefused("line 1 has half of a surrogate pair at column 17", "{\"value\":\"\\ud83d\"}", "json");
+        assertRefused("line 1 has half of a surrogate pair", "{\"value\":[\"\\ud83d\"]}", "json");
+        assertRefused("line 1 has 'value' twice", "{\"value\":\"a\",\"value\":\"b\"}", "json");
+        assertRefused("line 1 has 'value' twice", "{\"value\":\"a\",\"value_base64\":\"AA==\"}", "json");
+        assertRefused("line 1 has an unknown field at column 8: there is no field 'Value'", "{\"Value\":1}", "json");
+        assertEquals(List.of(), sent);
+    }
+
+    /// Scripts rely on these.
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "{'key':'ann','value':null}",
+                "{key:ann,value:null}",
+                "{\"key\":\"ann\"}",
+                "{\"key\":\"ann\",\"value\":null,\"headers\":[{\"key\":\"h\",\"type\":\"text\"}]}"
+            })
+    void doubtfulJsonGetsOneNote(String line) throws Exception {
+        assertEquals(List.of("ann=null", "ann=null"), read(line + "\n" + line, "json"));
+        assertEquals(1, notes.size(), notes::toString);
+        assertTrue(notes.getFirst().matches("line 1 .* at column \\d+: .*"), notes::toString);
+        assertRefused("--strict stops at this note: line 1 ", line, "json --strict");
+        assertEquals(List.of(), sent);
+    }
+
+    @Test
+    void valuesThatAreNoTextAreStoredAsJson() throws Exception {
+        assertEquals(
+                List.of("12345678901234567890123={\"a\":1.10,\"a\":[true,null,\"None\"]}"),
+                read(
+                        "{\"key\":12345678901234567890123,\"value\":{\"a\": 1.10, \"a\": [true, null, \"None\"]}}",
+                        "json"));
+        assertEquals(List.of(), notes);
+        assertEquals(List.of("None=[null,\"NaN\"]"), read("{'key':'None','value':[null,'NaN']}", "json"));
+    }
+
+    @Test
+    void numbersThatAreNoMillisecondsAreRefused() throws Exception {
+        read("{\"value\":\"a\",\"timestamp\":1769860800000}", "json");
+        assertEquals(List.of(1769860800000L), times());
+        for (var time : List.of("1769860800", "1769860800000000", "1.76986E+12")) {
+            assertRefused("line 2 has the timestamp '" + time + "' at column 3", "value,timestamp\na," + time, "csv");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "code,name\nFR,\"France, \"\"la\"\"\"\n007,\n",
+                "\ufeff\"code\";\"name\"\r\n\r\n\"FR\";\"France, \"\"la\"\"\"\r\n\"007\";\"\"\r\n;\r\n",
+                "sep=|\ncode|name\nFR|France, \"la\"\n007|",
+                "\tcode \tname\t\n0\tFR\tFrance, \"la\"\t\n1\t007\t\t\n"
+            })
+    void eachRowOfATableBecomesAnObject(String input) throws Exception {
+        assertEquals(
+                List.of("FR={\"code\":\"FR\",\"name\":\"France, \\\"la\\\"\"}", "007={\"code\":\"007\",\"name\":\"\"}"),
+                read(input, "table --key-column CODE"));
+    }
+
+    @Test
+    void messagesAboutATableNameItsFormat() throws Exception {
+        assertTrue(refusal("code,name\nFR,France\n", "csv").contains("--format table"));
+        assertEquals(List.of("null=67"), read("Country,Year,Value\nFrance,2020,67\n", "csv"));
+        assertTrue(notes.getFirst().contains("--format table"), notes::toString);
+        assertRefused("line 1 has no column 'id'", "code,name\nFR,France\n", "table --key-column id");
+        assertRefused("line 1 names the column 'a' twice", "a,a\n1,2\n", "table");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"Orders\n\nkey,value\n", "Orders\n\nkey;value\n", "Orders;\n;\nkey;value\n"})
+    void aTitleIsNeverTakenForTheHeader(String top) throws Exception {
+        var input = top + (top.contains(";") ? "a;b" : "a,b");
+        for (var form : List.of("csv", "table")) {
+            assertTrue(refusal(input, form).contains("--header-line"), form);
+            assertEquals(List.of(), sent);
+        }
+        assertEquals(List.of("a=b"), read(input, "csv --header-line 3"));
+        assertEquals(List.of("null={\"key\":\"a\",\"value\":\"b\"}"), read(input, "table --header-line 3"));
+        assertRefused("the input ends before its header in line 9", input, "csv --header-line 9");
+    }
+
+    @Test
+    void blanksAfterSeparatorsAreKeptWithANote() throws Exception {
+        assertEquals(List.of("a= b"), read("key, value\na, b\n", "csv"));
+        assertTrue(notes.getFirst().contains("blanks are kept"), notes::toString);
+    }
+
+    @Test
+    void linesWithinQuotesCount() {
+        assertRefused(
+                "line 5 has text after a closing quote at column 4", "key,value\na,\"b\nc\"\nd,\"e\n\u00e9f\"g", "csv");
     }
 }

@@ -20,6 +20,10 @@ import java.util.concurrent.Executor;
 
 /// Serves in-process calls with the same deadlines and errors as remote calls.
 public final class LocalCalls implements AutoCloseable {
+    /// A larger response is copied too, because its objects may take many times the memory while it waits for its
+    /// reader.
+    private static final int UNCOPIED_BYTES_MAX = 64 << 10;
+
     private final Server server;
     private final ManagedChannel channel;
 
@@ -55,7 +59,8 @@ public final class LocalCalls implements AutoCloseable {
         @Override
         public InputStream stream(R response) {
             if (response instanceof Framed<?> framed
-                    && framed.payloads().stream().allMatch(Payload::isEmpty)) {
+                    && framed.payloads().stream().allMatch(Payload::isEmpty)
+                    && framed.message().getSerializedSize() <= UNCOPIED_BYTES_MAX) {
                 return lazy.stream(response);
             }
             try (var encoded = lazy.stream(response)) {

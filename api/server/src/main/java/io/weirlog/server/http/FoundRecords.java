@@ -1,15 +1,16 @@
 package io.weirlog.server.http;
 
-import com.google.gson.JsonArray;
 import io.weirlog.server.partition.RecordCodec;
 import io.weirlog.v1.ConsumedRecord;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.LongConsumer;
 
 /// The results of a search, bounded in number and bytes.
 ///
@@ -17,6 +18,10 @@ import java.util.TreeSet;
 /// for each partition says where the search continues, however the timestamps are ordered.
 final class FoundRecords {
     static final int BYTES_MAX = 8 << 20;
+    /// The heap that a record or a header takes beyond its content.
+    private static final long OBJECT_BYTES = 256;
+    /// A record is copied as bytes and as text while it is written.
+    private static final int WRITTEN_COPIES = 3;
 
     /// Records of one partition stay in their order, also within a millisecond.
     private static final Comparator<Found> BY_TIME = Comparator.comparingLong(Found::millis)
@@ -31,8 +36,11 @@ final class FoundRecords {
     private final boolean newest;
     private int count;
     private long bytes;
+    private long headers;
+    private long largestBytes;
+    private long chargedBytes;
 
-    private record Found(int partition, ConsumedRecord record) {
+    record Found(int partition, ConsumedRecord record) {
         long millis() {
             return RecordCodec.millis(record.getTimestamp());
         }
@@ -61,6 +69,8 @@ final class FoundRecords {
         heads.add(records.firstEntry().getValue());
         count++;
         bytes += record.getSerializedSize();
+        headers += record.getHeadersCount();
+        largestBytes = Math.max(largestBytes, record.getSerializedSize());
         while (newest && count > 1 && (count > recordsMax || bytes > BYTES_MAX)) {
             var oldest = heads.first();
             droppedEnds.put(oldest.partition, oldest.record.getOffset() + 1);
@@ -84,6 +94,7 @@ final class FoundRecords {
         heads.remove(removed);
         count--;
         bytes -= removed.record.getSerializedSize();
+        headers -= removed.record.getHeadersCount();
         if (!records.isEmpty()) {
             heads.add(records.firstEntry().getValue());
         }
@@ -105,16 +116,19 @@ final class FoundRecords {
                 && millis <= heads.first().millis();
     }
 
-    JsonArray json(boolean base64) {
-        var records = new JsonArray();
-        partitions.values().stream()
+    /// Takes the memory by which the results have grown beyond their largest size so far.
+    void charge(LongConsumer memory) {
+        long heapBytes = bytes + OBJECT_BYTES * (count + headers) + WRITTEN_COPIES * largestBytes;
+        if (heapBytes > chargedBytes) {
+            memory.accept(heapBytes - chargedBytes);
+            chargedBytes = heapBytes;
+        }
+    }
+
+    List<Found> byTime() {
+        return partitions.values().stream()
                 .flatMap(one -> one.values().stream())
                 .sorted(BY_TIME)
-                .forEach(one -> {
-                    var record = RecordsJson.record(one.record, base64);
-                    record.addProperty("partition", one.partition);
-                    records.add(record);
-                });
-        return records;
+                .toList();
     }
 }

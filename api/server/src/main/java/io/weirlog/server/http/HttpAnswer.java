@@ -8,8 +8,13 @@ import java.util.Map;
 /// An HTTP response.
 ///
 /// @param headers the headers beyond those that every response has
-record HttpAnswer(int status, String type, ByteString body, Map<String, String> headers) {
+/// @param sent to be run when the response has been sent, or cannot be
+record HttpAnswer(int status, String type, ByteString body, Map<String, String> headers, Runnable sent) {
     private static final String TEXT = "text/plain; charset=utf-8";
+
+    HttpAnswer(int status, String type, ByteString body, Map<String, String> headers) {
+        this(status, type, body, headers, () -> {});
+    }
 
     HttpAnswer(int status, String type, String body, Map<String, String> headers) {
         this(status, type, ByteString.copyFromUtf8(body), headers);
@@ -46,6 +51,10 @@ record HttpAnswer(int status, String type, ByteString body, Map<String, String> 
     HttpAnswer with(String header, String value) {
         var all = new HashMap<>(headers);
         all.put(header, value);
-        return new HttpAnswer(status, type, body, all);
+        return new HttpAnswer(status, type, body, all, sent);
+    }
+
+    HttpAnswer whenSent(Runnable action) {
+        return new HttpAnswer(status, type, body, headers, action);
     }
 }

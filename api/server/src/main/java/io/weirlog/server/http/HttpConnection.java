@@ -22,6 +22,7 @@ import io.netty.handler.codec.http.TooLongHttpLineException;
 import io.netty.util.ReferenceCountUtil;
 import io.weirlog.server.Timers;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -70,6 +71,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     private final ArrayDeque<Object> next = new ArrayDeque<>();
 
     private boolean taking;
+    private boolean removed;
 
     private record Decided(HttpCall head, HttpService.Entry entry) {}
 
@@ -86,18 +88,29 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     @Override
     public void channelActive(ChannelHandlerContext context) {
         var channel = context.channel();
+        var _ = channel.closeFuture().addListener(_ -> connections.leave(channel));
         connections
                 .enter(channel, HttpPeer.address(channel.remoteAddress()), nowMillis())
-                .ifPresent(HttpConnection::close);
+                .ifPresent(this::evict);
     }
 
-    private static void close(Channel replaced) {
-        var _ = replaced.close();
+    /// Closes a connection that has had its answer, and refuses the request of any other.
+    private void evict(Channel replaced) {
+        var other = replaced.pipeline().get(HttpConnection.class);
+        if (other == null || other.served || (other.request != null && !other.entering && other.decided == null)) {
+            var _ = replaced.close();
+            return;
+        }
+        TurnedAway.takeOver(replaced, other.request != null);
+        connections.linger(replaced, nowMillis()).ifPresent(oldest -> {
+            var _ = oldest.close();
+        });
     }
 
+    /// Runs when the connection is closed or turned away.
     @Override
-    public void channelInactive(ChannelHandlerContext context) {
-        connections.leave(context.channel());
+    public void handlerRemoved(ChannelHandlerContext context) {
+        removed = true;
         next.forEach(ReferenceCountUtil::release);
         next.clear();
         if (!served) {
@@ -128,8 +141,8 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     }
 
     private void takeNext(ChannelHandlerContext context) {
-        if (taking) {
-            return; // A synchronous response has re-entered this method.
+        if (taking || removed) {
+            return; // A synchronous response may re-enter this method.
         }
         taking = true;
         while (!served && !entering && !next.isEmpty()) {
@@ -199,13 +212,13 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
 
     private void entered(ChannelHandlerContext context, HttpRequest head, Decided outcome) {
         decided = outcome;
-        if (!context.channel().isActive()) {
+        if (removed) {
             leave();
             return;
         }
         room().flatMap(HttpService.Room::user)
                 .flatMap(user -> connections.loggedIn(context.channel(), user))
-                .ifPresent(HttpConnection::close);
+                .ifPresent(this::evict);
         if (HttpUtil.is100ContinueExpected(head)) {
             bodyBytes = Math.max(0, HttpUtil.getContentLength(head, 0L));
             if (room().isEmpty() || isTooLarge()) {
@@ -283,7 +296,9 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         var response = new DefaultFullHttpResponse(
                 HttpVersion.HTTP_1_1,
                 HttpResponseStatus.valueOf(answer.status()),
-                Unpooled.wrappedBuffer(answer.body().asReadOnlyByteBuffer()));
+                Unpooled.wrappedBuffer(
+                        Integer.MAX_VALUE,
+                        answer.body().asReadOnlyByteBufferList().toArray(ByteBuffer[]::new)));
         var headers = response.headers();
         headers.set(HttpHeaderNames.CONTENT_TYPE, answer.type());
         headers.set(HttpHeaderNames.CONTENT_LENGTH, response.content().readableBytes());
@@ -294,7 +309,9 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         var staysOpen = goesOn && head != null && HttpUtil.isKeepAlive(head);
         HttpUtil.setKeepAlive(headers, head == null ? HttpVersion.HTTP_1_1 : head.protocolVersion(), staysOpen);
         connections.becomes(context.channel(), HttpConnections.State.LISTENING, nowMillis());
+        var release = answer.sent(); // The listener must not keep the body, which the transport copies.
         var _ = context.writeAndFlush(response).addListener((ChannelFutureListener) sent -> {
+            release.run();
             leave();
             if (sent.isSuccess() && staysOpen) {
                 served = false;

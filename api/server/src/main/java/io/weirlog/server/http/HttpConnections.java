@@ -9,6 +9,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.SequencedMap;
+import java.util.stream.Stream;
 
 /// Tracks the connections to the HTTP port and decides which to close. Used by one thread.
 ///
@@ -24,11 +26,16 @@ import java.util.Optional;
 /// A connection on which a user has logged in moves to a second set of slots, which users share in the same way. So
 /// unauthenticated clients never evict it.
 ///
+/// A connection that is evicted while it asks may linger without a slot, to get its refusal.
+///
 /// @param <C> a connection
 final class HttpConnections<C> {
     static final int CONNECTIONS_MAX = 128;
+    static final int LINGERING_MAX = 1_024;
 
     private final Map<C, Place> places = new LinkedHashMap<>();
+    /// The time at which each connection began to linger, oldest first.
+    private final SequencedMap<C, Long> lingering = new LinkedHashMap<>();
 
     enum State {
         ASKING(10),
@@ -107,18 +114,32 @@ final class HttpConnections<C> {
         places.computeIfPresent(connection, (_, place) -> new Place(place.address, place.user, state, nowMillis));
     }
 
+    /// Lets an evicted connection stay for as long as a request may take to arrive.
+    ///
+    /// @return the lingering connection to close, if there are too many
+    Optional<C> linger(C connection, long nowMillis) {
+        lingering.put(connection, nowMillis);
+        return lingering.size() > LINGERING_MAX
+                ? Optional.of(lingering.pollFirstEntry().getKey())
+                : Optional.empty();
+    }
+
     void leave(C connection) {
         places.remove(connection);
+        lingering.remove(connection);
     }
 
     /// Returns the connections that have exceeded the time limit of their state.
     List<C> overdue(long nowMillis) {
-        return places.entrySet().stream()
+        var refused = lingering.entrySet().stream()
+                .filter(entry -> nowMillis - entry.getValue() >= State.ASKING.secondsMax * 1_000L)
+                .map(Map.Entry::getKey);
+        var placed = places.entrySet().stream()
                 .filter(entry -> {
                     var place = Objects.requireNonNull(entry.getValue());
                     return nowMillis - place.sinceMillis >= place.state.secondsMax * 1_000L;
                 })
-                .map(Map.Entry::getKey)
-                .toList();
+                .map(Map.Entry::getKey);
+        return Stream.concat(refused, placed).toList();
     }
 }

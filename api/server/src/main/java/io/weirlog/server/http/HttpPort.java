@@ -9,6 +9,7 @@ import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.netty.handler.codec.http.HttpDecoderConfig;
 import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.weirlog.scheduler.Scheduler;
@@ -41,6 +42,10 @@ public final class HttpPort implements AutoCloseable {
     private static final int CHUNK_BYTES_MAX = 64 * 1024;
     private static final long CLOSE_MILLIS_MAX = 2_000;
 
+    private static final long SCRAPES_BYTES_MAX = 32 << 20;
+    /// A scrape holds snapshots of all meters, and its text several times.
+    private static final int SCRAPE_FACTOR = 8;
+
     private final EventLoopGroup network = new MultiThreadIoEventLoopGroup(
             1, new DefaultThreadFactory("weirlog-http", true), NioIoHandler.newFactory());
     private final ExecutorService executor = Executors.newThreadPerTaskExecutor(
@@ -52,7 +57,13 @@ public final class HttpPort implements AutoCloseable {
     private final HttpLogins logins;
     private final Optional<HttpsGate> https;
     private final RequestPermits permits = new RequestPermits();
+    /// Scrapes have memory of their own, so that an overloaded node can be watched.
+    private final HttpMemory scrapes = new HttpMemory(SCRAPES_BYTES_MAX, SCRAPES_BYTES_MAX / 2, HttpMemory.WAIT_MAX);
+
     private final Channel listening;
+    /// The size of the last scrape, or a guess, predicts that of the next.
+    private volatile long scrapeBytes = 1 << 20;
+
     private volatile Optional<JsonApi> api = Optional.empty();
     private volatile Optional<ConsolePages> console = Optional.empty();
 
@@ -104,10 +115,13 @@ public final class HttpPort implements AutoCloseable {
         @Override
         protected void initChannel(SocketChannel channel) {
             https.ifPresent(gate -> channel.pipeline().addLast(gate.newHandler()));
-            channel.pipeline()
-                    .addLast(
-                            new HttpServerCodec(LINE_CHARS_MAX, HEADER_BYTES_MAX, CHUNK_BYTES_MAX),
-                            new HttpConnection(routes, connections, executor));
+            var decoder = new HttpDecoderConfig()
+                    .setMaxInitialLineLength(LINE_CHARS_MAX)
+                    .setMaxHeaderSize(HEADER_BYTES_MAX)
+                    .setMaxChunkSize(CHUNK_BYTES_MAX)
+                    .setHeadersFactory(new BoundedHeaders())
+                    .setTrailersFactory(new BoundedHeaders());
+            channel.pipeline().addLast(new HttpServerCodec(decoder), new HttpConnection(routes, connections, executor));
         }
     }
 
@@ -181,9 +195,16 @@ public final class HttpPort implements AutoCloseable {
                     : probed(call);
         }
 
+        private HttpAnswer scraped(HttpMemory.Account memory) {
+            memory.take(SCRAPE_FACTOR * scrapeBytes);
+            var answer = new HttpAnswer(200, PROMETHEUS_TEXT, meters.scrape(), Map.of());
+            scrapeBytes = answer.body().size();
+            return answer;
+        }
+
         private HttpAnswer probed(HttpCall call) {
             return switch (call.path()) {
-                case "/metrics" -> new HttpAnswer(200, PROMETHEUS_TEXT, meters.scrape(), Map.of());
+                case "/metrics" -> scrapes.serve(call.client(), this::scraped);
                 case "/healthz" -> HttpAnswer.text(200, "alive");
                 case "/readyz" ->
                     switch (readiness.state()) {

@@ -8,6 +8,7 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.stub.MetadataUtils;
 import io.weirlog.server.ServerProblems;
 import io.weirlog.server.config.HttpConfig;
+import io.weirlog.server.config.NodeConfig;
 import io.weirlog.server.request.RequestOrigin;
 import io.weirlog.wire.Problems;
 import java.util.List;
@@ -19,7 +20,7 @@ import org.slf4j.LoggerFactory;
 /// the same limits and errors apply, and any broker can answer.
 ///
 /// Each request waits no longer than its deadline, and holds a body of at most [RequestBody#BYTES_MAX].
-/// [RequestPermits] limits their number.
+/// [RequestPermits] limits their number, and [HttpMemory] what they allocate.
 public final class JsonApi {
     static final String PREFIX = "/v1/";
     static final String RECORDS_OFF = "topics and records are not served here: see http.records.enable";
@@ -34,15 +35,23 @@ public final class JsonApi {
     private final HttpConfig.Records records;
     private final Masks masks;
     private final OriginCheck originCheck;
+    private final HttpMemory allMemory;
 
     /// @param channel a channel to the services of this node
     /// @param ownNames this node's host names, in lower case
-    public JsonApi(Channel channel, Set<String> ownNames, HttpConfig config) {
+    public JsonApi(Channel channel, Set<String> ownNames, HttpConfig config, NodeConfig.Limits limits) {
         this.channel = channel;
         this.records = config.records();
         this.rpcs = new RpcCalls(!acceptsChanges());
         this.masks = new Masks(config.maskedFields());
         this.originCheck = new OriginCheck(ownNames);
+        this.allMemory =
+                new HttpMemory(limits.requestMemoryBytes(), limits.requestMemoryBytesPerAddress(), HttpMemory.WAIT_MAX);
+    }
+
+    /// Returns the memory that requests and their unread answers hold.
+    public long bytesInUse() {
+        return allMemory.bytesInUse();
     }
 
     private boolean acceptsChanges() {
@@ -55,11 +64,20 @@ public final class JsonApi {
     }
 
     HttpAnswer answer(HttpCall call) {
+        return allMemory.serve(call.client(), memory -> answer(call, memory));
+    }
+
+    private HttpAnswer answer(HttpCall call, HttpMemory.Account memory) {
         try {
-            return routed(call);
+            return routed(call, memory);
         } catch (HttpRefusal refusal) {
             return HttpAnswer.of(refusal);
+        } catch (HttpMemory.Exhausted full) {
+            return full.answer();
         } catch (StatusRuntimeException e) {
+            if (e.getCause() instanceof HttpMemory.Exhausted full) {
+                return full.answer();
+            }
             return HttpAnswer.of(new HttpRefusal(Problems.fromThrowable(e)));
         } catch (RuntimeException e) {
             LOG.error("a request over HTTP failed", e);
@@ -75,31 +93,31 @@ public final class JsonApi {
                 channel, MetadataUtils.newAttachHeadersInterceptor(headers), RequestOrigin.onBehalfOf(call.client()));
     }
 
-    private HttpAnswer routed(HttpCall call) throws HttpRefusal {
+    private HttpAnswer routed(HttpCall call, HttpMemory.Account memory) throws HttpRefusal {
         var path = call.path().substring(PREFIX.length());
         if (path.isEmpty()) {
             only(call, "GET");
             return served();
         }
         if (path.equals("topics") || path.startsWith("topics/")) {
-            return topics(call, path.split("/", -1));
+            return topics(call, memory, path.split("/", -1));
         }
         if (path.equals("queues") || path.startsWith("queues/")) {
-            return queues(call, path.split("/", -1));
+            return queues(call, memory, path.split("/", -1));
         }
         if (path.startsWith("explain/")) {
             only(call, "GET");
-            return explained(call, List.of(path.split("/", -1)));
+            return explained(call, memory, List.of(path.split("/", -1)));
         }
         if (rpcs.has(path)) {
             only(call, "POST");
             query(call, Set.of());
-            return rpcs.call(servicesFor(call), path, RequestBody.json(call));
+            return rpcs.call(servicesFor(call), memory, path, RequestBody.json(call, memory));
         }
         throw HttpRefusal.of(404, "nothing is served at this address: /v1/ lists the calls, and /v1/topics the topics");
     }
 
-    private HttpAnswer queues(HttpCall call, String[] path) throws HttpRefusal {
+    private HttpAnswer queues(HttpCall call, HttpMemory.Account memory, String[] path) throws HttpRefusal {
         if (!acceptsChanges()) {
             throw HttpRefusal.of(404, "jobs are not served here: see http.records.enable");
         }
@@ -109,20 +127,20 @@ public final class JsonApi {
         }
         only(call, "POST");
         query(call, Set.of());
-        var calls = new QueueCalls(servicesFor(call), masks, Query.decoded(path[1]));
-        var body = RequestBody.json(call);
+        var calls = new QueueCalls(servicesFor(call), masks, memory, Query.decoded(path[1]));
         return switch (path[2]) {
-            case "put" -> calls.put(body);
-            case "take" -> calls.take(body);
-            default -> calls.settle(body);
+            case "put" -> calls.put(RequestBody.withRecords(call, memory));
+            case "take" -> calls.take(RequestBody.json(call, memory));
+            default -> calls.settle(RequestBody.json(call, memory));
         };
     }
 
-    private HttpAnswer explained(HttpCall call, List<String> path) throws HttpRefusal {
+    private HttpAnswer explained(HttpCall call, HttpMemory.Account memory, List<String> path) throws HttpRefusal {
         if (path.get(1).equals("user") && !acceptsChanges()) {
             throw HttpRefusal.of(404, "users are not served here: see http.records.enable");
         }
-        return new ExplainCalls(servicesFor(call)).explain(path.subList(1, path.size()), call.query());
+        return new ExplainCalls(ChargedResponses.of(servicesFor(call), memory))
+                .explain(path.subList(1, path.size()), call.query());
     }
 
     private HttpAnswer served() {
@@ -134,11 +152,11 @@ public final class JsonApi {
         return new HttpAnswer(200, json);
     }
 
-    private HttpAnswer topics(HttpCall call, String[] path) throws HttpRefusal {
+    private HttpAnswer topics(HttpCall call, HttpMemory.Account memory, String[] path) throws HttpRefusal {
         if (records == HttpConfig.Records.NONE) {
             throw HttpRefusal.of(404, RECORDS_OFF);
         }
-        var calls = new JsonCalls(servicesFor(call), masks);
+        var calls = new JsonCalls(servicesFor(call), masks, memory);
         if (path.length == 1) {
             only(call, "GET");
             return calls.topics(query(call, JsonCalls.LIST_PARAMETERS));
@@ -151,11 +169,11 @@ public final class JsonApi {
         }
         if (path.length == 3 && path[2].equals("records")) {
             only(call, "GET", "POST");
-            return records(calls, call, topic);
+            return records(calls, call, memory, topic);
         }
         if (path.length == 3 && path[2].equals("search")) {
             only(call, "GET", "POST");
-            return calls.search(topic, searched(call));
+            return calls.search(topic, searched(call, memory));
         }
         throw HttpRefusal.of(
                 404,
@@ -163,15 +181,16 @@ public final class JsonApi {
     }
 
     /// Reads search parameters from the URL or a POST body. A cursor over hundreds of partitions is too long for a URL.
-    private static Query searched(HttpCall call) throws HttpRefusal {
+    private static Query searched(HttpCall call, HttpMemory.Account memory) throws HttpRefusal {
         if (call.method().equals("GET")) {
             return query(call, SearchCalls.PARAMETERS);
         }
         query(call, Set.of());
-        return Query.of(RequestBody.json(call), SearchCalls.PARAMETERS);
+        return Query.of(RequestBody.json(call, memory), SearchCalls.PARAMETERS);
     }
 
-    private HttpAnswer records(JsonCalls calls, HttpCall call, String topic) throws HttpRefusal {
+    private HttpAnswer records(JsonCalls calls, HttpCall call, HttpMemory.Account memory, String topic)
+            throws HttpRefusal {
         if (call.method().equals("GET")) {
             return calls.read(topic, query(call, JsonCalls.READ_PARAMETERS));
         }
@@ -179,7 +198,7 @@ public final class JsonApi {
             throw HttpRefusal.of(403, "records can only be read here: appends need http.records.enable");
         }
         query(call, Set.of());
-        return calls.append(topic, RequestBody.json(call));
+        return calls.append(topic, RequestBody.withRecords(call, memory));
     }
 
     private static Query query(HttpCall call, Set<String> known) throws HttpRefusal {

@@ -1,10 +1,10 @@
 package io.weirlog.server.http;
 
 import com.google.gson.JsonArray;
-import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import io.grpc.Channel;
 import io.grpc.stub.AbstractBlockingStub;
+import io.weirlog.server.text.JsonRecordWriter;
 import io.weirlog.v1.AdminServiceGrpc;
 import io.weirlog.v1.AppendResult;
 import io.weirlog.v1.ConsumerServiceGrpc;
@@ -40,13 +40,17 @@ final class JsonCalls {
     private static final int FETCH_BYTES_MAX = 1 << 20;
 
     private final Channel channel;
+    private final Channel reading;
     private final Masks masks;
+    private final HttpMemory.Account memory;
     private final SearchCalls searches;
 
-    JsonCalls(Channel channel, Masks masks) {
+    JsonCalls(Channel channel, Masks masks, HttpMemory.Account memory) {
         this.channel = channel;
+        this.reading = ChargedResponses.of(channel, memory);
+        this.memory = memory;
         this.masks = masks;
-        this.searches = new SearchCalls(this::consumer, this::admin, masks);
+        this.searches = new SearchCalls(this::consumer, this::admin, masks, memory);
     }
 
     HttpAnswer search(String topic, Query query) throws HttpRefusal {
@@ -58,14 +62,14 @@ final class JsonCalls {
     }
 
     private ConsumerServiceGrpc.ConsumerServiceBlockingStub consumer(Duration wait) {
-        return within(ConsumerServiceGrpc.newBlockingStub(channel), wait);
+        return within(ConsumerServiceGrpc.newBlockingStub(reading), wait);
     }
 
     private AdminServiceGrpc.AdminServiceBlockingStub admin() {
-        return within(AdminServiceGrpc.newBlockingStub(channel), Duration.ZERO);
+        return within(AdminServiceGrpc.newBlockingStub(reading), Duration.ZERO);
     }
 
-    HttpAnswer append(String topic, JsonElement body) throws HttpRefusal {
+    HttpAnswer append(String topic, RequestBody body) throws HttpRefusal {
         var request = RecordsJson.request(topic, body);
         var timeout = Duration.ofSeconds(
                 request.getTimeout().getSeconds(), request.getTimeout().getNanos());
@@ -92,7 +96,7 @@ final class JsonCalls {
         var bytesMax = (int) query.integer("max_bytes", 1, FETCH_BYTES_MAX).orElse(FETCH_BYTES_MAX);
         var wait = query.text("wait");
         var waitMax = wait.isPresent() ? JsonFields.duration("wait", wait.get(), WAIT_MAX) : Duration.ZERO;
-        var base64 = isBase64(query.text("encoding"));
+        var form = form(query.text("encoding"));
         var isolation = isolation(query);
         var request = FetchRequest.newBuilder()
                 .setIsolation(isolation)
@@ -107,13 +111,21 @@ final class JsonCalls {
         if (fetched.hasProblem()) {
             throw new HttpRefusal(fetched.getProblem());
         }
-        return new HttpAnswer(200, RecordsJson.fetched(masks.of(fetched), recordsMax, base64));
+        var records = fetched.getRecords().getRecordsList();
+        var shown = records.subList(0, Math.min(records.size(), recordsMax));
+        long next = shown.size() < records.size() ? shown.getLast().getOffset() + 1 : fetched.getNextOffset();
+        return AnswerBody.withArray(
+                memory,
+                RecordsJson.frame(fetched, next),
+                "records",
+                shown,
+                (out, record) -> RecordsJson.write(out, masks.of(record), form));
     }
 
-    static boolean isBase64(Optional<String> encoding) throws HttpRefusal {
+    static JsonRecordWriter form(Optional<String> encoding) throws HttpRefusal {
         return switch (encoding.orElse("text")) {
-            case "text" -> false;
-            case "base64" -> true;
+            case "text" -> JsonRecordWriter.ANSWER;
+            case "base64" -> JsonRecordWriter.ANSWER_IN_BASE64;
             default -> throw HttpRefusal.of("'encoding' must be text or base64");
         };
     }

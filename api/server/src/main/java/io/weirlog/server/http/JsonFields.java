@@ -5,7 +5,6 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
 import io.weirlog.server.ServerProblems;
 import io.weirlog.server.config.Units;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -42,17 +41,9 @@ record JsonFields(JsonObject object, String where) {
             return Optional.empty();
         }
         if (element.get() instanceof JsonPrimitive primitive && primitive.isString()) {
-            return Optional.of(whole(primitive.getAsString(), "'" + name + "' of " + where));
+            return Optional.of(primitive.getAsString());
         }
         throw HttpRefusal.of("'" + name + "' of " + where + " must be text");
-    }
-
-    /// Rejects an unpaired surrogate, which JSON allows but UTF-8 cannot encode.
-    static String whole(String text, String where) throws HttpRefusal {
-        if (StandardCharsets.UTF_8.newEncoder().canEncode(text)) {
-            return text;
-        }
-        throw HttpRefusal.of(where + " holds half of a surrogate pair: give bytes as {\"base64\": \"…\"}");
     }
 
     OptionalLong integer(String name, long min, long max) throws HttpRefusal {

@@ -7,13 +7,11 @@ import com.google.gson.stream.JsonWriter;
 import com.google.gson.stream.MalformedJsonException;
 import com.google.protobuf.ByteString;
 import io.weirlog.v1.ConsumedRecord;
-import io.weirlog.v1.FetchedPartition;
 import io.weirlog.v1.Header;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.StringReader;
 import java.io.StringWriter;
-import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -33,21 +31,6 @@ record Masks(Set<String> fields) {
     /// Serializers that use a schema registry write a zero byte and the schema's number first.
     private static final int SCHEMA_BYTES = 5;
     private static final ByteString MASK_BYTES = ByteString.copyFromUtf8(MASK);
-
-    FetchedPartition of(FetchedPartition fetched) {
-        if (fields.isEmpty()) {
-            return fetched;
-        }
-        var masked = fetched.toBuilder();
-        masked.setRecords(masked.getRecordsBuilder()
-                .clearRecords()
-                .addAllRecords(of(fetched.getRecords().getRecordsList())));
-        return masked.build();
-    }
-
-    private List<ConsumedRecord> of(List<ConsumedRecord> records) {
-        return records.stream().map(this::of).toList();
-    }
 
     ConsumedRecord of(ConsumedRecord record) {
         if (fields.isEmpty()) {

@@ -10,7 +10,9 @@ import io.grpc.Channel;
 import io.weirlog.server.ProtoTimes;
 import io.weirlog.server.ServerProblems;
 import io.weirlog.server.Uuids;
+import io.weirlog.server.text.JsonRecordWriter;
 import io.weirlog.v1.DescribeQueueRequest;
+import io.weirlog.v1.Job;
 import io.weirlog.v1.JobOutcome;
 import io.weirlog.v1.PutRequest;
 import io.weirlog.v1.QueueServiceGrpc;
@@ -19,6 +21,7 @@ import io.weirlog.v1.RefusedReceipt;
 import io.weirlog.v1.SettleRequest;
 import io.weirlog.v1.Settlement;
 import io.weirlog.v1.TakeRequest;
+import io.weirlog.v1.TakeResponse;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -34,6 +37,8 @@ final class QueueCalls {
     private static final Duration WAIT_DEFAULT = Duration.ofSeconds(20);
     private static final long CALL_SECONDS_MAX = 45;
     private static final int JOBS_MAX = 10_000;
+    /// The heap that a refused receipt takes in an answer.
+    private static final long REFUSAL_BYTES = 2_048;
 
     /// The service validates delays and leases. This bound only keeps them within protobuf's range.
     private static final Duration DURATION_MAX = Duration.ofDays(10_000);
@@ -48,18 +53,20 @@ final class QueueCalls {
 
     private final QueueServiceGrpc.QueueServiceBlockingStub service;
     private final Masks masks;
+    private final HttpMemory.Account memory;
     private final String queue;
 
-    QueueCalls(Channel channel, Masks masks, String queue) {
+    QueueCalls(Channel channel, Masks masks, HttpMemory.Account memory, String queue) {
         this.service = QueueServiceGrpc.newBlockingStub(channel).withDeadlineAfter(CALL_SECONDS_MAX, TimeUnit.SECONDS);
         this.masks = masks;
+        this.memory = memory;
         this.queue = queue;
     }
 
-    HttpAnswer put(JsonElement body) throws HttpRefusal {
-        var fields = JsonFields.of(body, "the request", PUT_FIELDS);
-        var request = PutRequest.newBuilder()
-                .addAllRecords(RecordsJson.records(fields).getRecordsList());
+    HttpAnswer put(RequestBody body) throws HttpRefusal {
+        var fields = JsonFields.of(body.fields(), "the request", PUT_FIELDS);
+        var request =
+                PutRequest.newBuilder().addAllRecords(body.requiredRecords().getRecordsList());
         fields.integer("partition", 0, Integer.MAX_VALUE).ifPresent(number -> request.setPartition((int) number));
         fields.duration("delay", DURATION_MAX).map(RecordsJson::proto).ifPresent(request::setDelay);
         var due = fields.text("due_time");
@@ -101,7 +108,7 @@ final class QueueCalls {
 
     HttpAnswer take(JsonElement body) throws HttpRefusal {
         var fields = JsonFields.of(body, "the request", TAKE_FIELDS);
-        var base64 = JsonCalls.isBase64(fields.text("encoding"));
+        var form = JsonCalls.form(fields.text("encoding"));
         var request = TakeRequest.newBuilder()
                 .setQueue(queue)
                 .addAllSettlements(settlements(fields))
@@ -111,26 +118,46 @@ final class QueueCalls {
         fields.duration("lease", DURATION_MAX).map(RecordsJson::proto).ifPresent(request::setLease);
         requestId(fields).ifPresent(request::setRequestId);
         var response = service.take(request.build());
-        var jobs = new JsonArray();
-        for (var job : response.getJobsList()) {
-            var one = RecordsJson.record(masks.of(job.getRecord()), base64);
-            one.addProperty("topic", job.getTopic());
-            one.addProperty("partition", job.getPartition());
-            one.addProperty("attempt", job.getAttempt());
-            one.addProperty("suspect", job.getSuspect());
-            one.addProperty("receipt", text(job.getReceipt()));
-            jobs.add(one);
+        try {
+            return taken(response, form);
+        } catch (HttpMemory.Exhausted full) {
+            // A repetition with the same id gets the same leases. Any other would wait until they run out.
+            if (request.getRequestId().isEmpty() && response.getJobsCount() > 0) {
+                release(response.getJobsList());
+            }
+            throw full;
         }
+    }
+
+    private HttpAnswer taken(TakeResponse response, JsonRecordWriter form) {
+        long bytes = (long) ChargedResponses.RECORDS_FACTOR * response.getSerializedSize();
+        memory.take(bytes + REFUSAL_BYTES * response.getRefusedCount(), bytes);
         var json = new JsonObject();
-        json.add("jobs", jobs);
+        json.add("jobs", new JsonArray());
         json.addProperty("lease_ms", ProtoTimes.millis(response.getLease()));
         json.add("refused", refused(response.getRefusedList()));
-        return new HttpAnswer(200, json);
+        return AnswerBody.withArray(memory, json, "jobs", response.getJobsList(), (out, job) -> {
+            RecordsJson.write(out, masks.of(job.getRecord()), form);
+            out.name("topic").value(job.getTopic());
+            out.name("partition").value(job.getPartition());
+            out.name("attempt").value(job.getAttempt());
+            out.name("suspect").value(job.getSuspect());
+            out.name("receipt").value(text(job.getReceipt()));
+        });
+    }
+
+    private void release(List<Job> jobs) {
+        var request = SettleRequest.newBuilder().setQueue(queue);
+        jobs.forEach(job -> request.addSettlementsBuilder()
+                .setReceipt(job.getReceipt())
+                .setOutcome(JobOutcome.JOB_OUTCOME_RELEASE));
+        var _ = service.settle(request.build());
     }
 
     /// Answers with the status of the first refused receipt, as an append does for its partitions.
     HttpAnswer settle(JsonElement body) throws HttpRefusal {
         var settlements = settlements(JsonFields.of(body, "the request", SETTLE_FIELDS));
+        memory.take(REFUSAL_BYTES * settlements.size());
         var refused = service.settle(SettleRequest.newBuilder()
                         .setQueue(queue)
                         .addAllSettlements(settlements)

@@ -17,6 +17,7 @@ import java.util.SequencedSet;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.LongConsumer;
 
 /// Searches partitions of a topic forwards. It ends when it has found enough, has used its time or its bytes, or has
 /// reached the end of each partition.
@@ -34,6 +35,7 @@ final class RecordSearch {
     private final Masks masks;
     private final RecordFilter filter;
     private final FoundRecords found;
+    private final LongConsumer memory;
 
     /// The next offset to search in each partition.
     private final SortedMap<Integer, Long> positions;
@@ -64,6 +66,7 @@ final class RecordSearch {
         this.filter = scope.filter();
         this.masks = scope.masks();
         this.found = found;
+        this.memory = scope.memory();
     }
 
     /// @param wait how long to wait for a first record if all partitions are at their ends
@@ -112,6 +115,7 @@ final class RecordSearch {
         for (var fetched : answers) {
             moved |= fetched.hasProblem() ? failed(fetched) : take(fetched, anyRecords);
         }
+        found.charge(memory);
         return moved;
     }
 

@@ -6,7 +6,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/// Bounds the JSON calls in flight, and with them the memory of their bodies and answers. Thread-safe.
+/// Bounds the JSON calls in flight, and with them the memory of their unparsed bodies. Thread-safe.
 ///
 /// A user gets a permit while more are free than the user holds. So nobody holds more than half of what the others
 /// leave. Anonymous clients of a node that demands logins have a few permits of their own.

@@ -29,22 +29,24 @@ final class RpcCalls {
 
     private final Map<String, Offered> rpcs = new TreeMap<>();
 
-    private record Offered(MethodDescriptor<Message, Message> method, Message request) {}
+    private record Offered(MethodDescriptor<Message, Message> method, Message request, boolean onlyReads) {}
 
     /// @param onlyReading whether to leave out RPCs that change state or show users and their rights
     RpcCalls(boolean onlyReading) {
         for (var row : RpcTable.table()) {
             if (row.http() == Rpc.Http.ALWAYS || (row.http() == Rpc.Http.WHEN_ENABLED && !onlyReading)) {
-                rpcs.put(row.method().substring(row.method().lastIndexOf('.') + 1), rpc(row.descriptor()));
+                rpcs.put(row.method().substring(row.method().lastIndexOf('.') + 1), rpc(row));
             }
         }
     }
 
     @SuppressWarnings("unchecked") // All messages of generated services are protobuf's.
-    private static Offered rpc(MethodDescriptor<?, ?> method) {
+    private static Offered rpc(Rpc row) {
+        var method = row.descriptor();
         var typed = (MethodDescriptor<Message, Message>) method;
         if (typed.getRequestMarshaller() instanceof PrototypeMarshaller<Message> marshaller) {
-            return new Offered(typed, Objects.requireNonNull(marshaller.getMessagePrototype()));
+            return new Offered(
+                    typed, Objects.requireNonNull(marshaller.getMessagePrototype()), row.kind() == Rpc.Kind.MONITORING);
         }
         throw new IllegalStateException(method.getFullMethodName() + " takes no message of protobuf");
     }
@@ -62,7 +64,7 @@ final class RpcCalls {
 
     /// @param services a channel that carries the client's identity
     /// @param name the name of an exposed RPC
-    HttpAnswer call(Channel services, String name, JsonElement body) throws HttpRefusal {
+    HttpAnswer call(Channel services, HttpMemory.Account memory, String name, JsonElement body) throws HttpRefusal {
         var rpc = rpcs.get(name);
         if (rpc == null) {
             throw HttpRefusal.of(404, "there is no call '" + ServerProblems.shortened(name) + "' here");
@@ -76,9 +78,15 @@ final class RpcCalls {
                     + ServerProblems.shortened(String.valueOf(e.getMessage())));
         }
         var options = CallOptions.DEFAULT.withDeadlineAfter(CALL_SECONDS_MAX, TimeUnit.SECONDS);
+        var json = JsonFormat.printer().preservingProtoFieldNames().omittingInsignificantWhitespace();
+        if (rpc.onlyReads) {
+            var charged = ChargedResponses.of(services, memory);
+            var response = ClientCalls.blockingUnaryCall(charged, rpc.method, options, request.build());
+            return AnswerBody.json(memory, out -> json.appendTo(response, out));
+        }
+        // This call may change something, so its answer is never refused: 429 would say that nothing has happened.
         var response = ClientCalls.blockingUnaryCall(services, rpc.method, options, request.build());
         try {
-            var json = JsonFormat.printer().preservingProtoFieldNames().omittingInsignificantWhitespace();
             return new HttpAnswer(200, RequestBody.JSON, json.print(response) + "\n", Map.of());
         } catch (InvalidProtocolBufferException e) {
             throw new IllegalStateException("an answer has no form in JSON", e);

@@ -4,6 +4,7 @@ import com.google.gson.JsonObject;
 import io.weirlog.server.Positions;
 import io.weirlog.server.ProtoTimes;
 import io.weirlog.server.config.Units;
+import io.weirlog.server.text.JsonRecordWriter;
 import io.weirlog.v1.AdminServiceGrpc.AdminServiceBlockingStub;
 import io.weirlog.v1.ConsumerServiceGrpc.ConsumerServiceBlockingStub;
 import io.weirlog.v1.DescribeTopicRequest;
@@ -25,6 +26,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
@@ -53,21 +55,27 @@ final class SearchCalls {
     private final Function<Duration, ConsumerServiceBlockingStub> consumer;
     private final Supplier<AdminServiceBlockingStub> admin;
     private final Masks masks;
+    private final HttpMemory.Account memory;
 
     /// The records that a search can see and looks for.
     ///
     /// @param consumer returns a stub whose deadline allows for the given wait
+    /// @param memory takes memory for the results
     record Scope(
             Function<Duration, ConsumerServiceBlockingStub> consumer,
             String topic,
             Isolation isolation,
             Masks masks,
-            RecordFilter filter) {}
+            RecordFilter filter,
+            LongConsumer memory) {}
 
     /// The form of an answer.
     ///
     /// @param waitMax how long to wait for a first record if there is none
-    private record Page(int recordsMax, Duration waitMax, boolean base64) {}
+    private record Page(int recordsMax, Duration waitMax, JsonRecordWriter form) {}
+
+    /// @param frame the answer without its records
+    private record Answer(JsonObject frame, FoundRecords found) {}
 
     /// The start offset of a search in each partition.
     ///
@@ -81,7 +89,9 @@ final class SearchCalls {
     SearchCalls(
             Function<Duration, ConsumerServiceBlockingStub> consumer,
             Supplier<AdminServiceBlockingStub> admin,
-            Masks masks) {
+            Masks masks,
+            HttpMemory.Account memory) {
+        this.memory = memory;
         this.consumer = consumer;
         this.admin = admin;
         this.masks = masks;
@@ -92,19 +102,18 @@ final class SearchCalls {
         var page = new Page(
                 (int) query.integer("max_records", 1, RECORDS_MAX).orElse(RECORDS_DEFAULT),
                 wait.isPresent() ? JsonFields.duration("wait", wait.get(), JsonCalls.WAIT_MAX) : Duration.ZERO,
-                JsonCalls.isBase64(query.text("encoding")));
-        var scope = new Scope(consumer, topic, JsonCalls.isolation(query), masks, RecordFilter.of(query));
+                JsonCalls.form(query.text("encoding")));
+        var scope = new Scope(consumer, topic, JsonCalls.isolation(query), masks, RecordFilter.of(query), memory::take);
         var next = text(query, "next");
         var previous = text(query, "previous");
         if (next.isPresent() && previous.isPresent()) {
             throw HttpRefusal.of("a search continues with 'next' or with 'previous', not with both");
         }
         if (next.isPresent()) {
-            return new HttpAnswer(200, forward(scope, new Beginnings(positions("next", next.get())), page));
+            return written(forward(scope, new Beginnings(positions("next", next.get())), page), page);
         }
         if (previous.isPresent()) {
-            return new HttpAnswer(
-                    200, backward(scope, new Beginnings(positions("previous", previous.get())), false, page));
+            return written(backward(scope, new Beginnings(positions("previous", previous.get())), false, page), page);
         }
         int count = partitions(topic);
         var partitions = chosen(topic, count, text(query, "partitions"));
@@ -114,28 +123,35 @@ final class SearchCalls {
                 ? backward(scope, listed(scope, partitions, Positions.LATEST), true, page)
                 : forward(scope, beginnings(scope, partitions, from), page);
         if (text(query, "partitions").isEmpty() && count > partitions.size()) {
-            answer.addProperty("left_out_partitions", count - partitions.size());
+            answer.frame.addProperty("left_out_partitions", count - partitions.size());
         }
-        return new HttpAnswer(200, answer);
+        return written(answer, page);
     }
 
-    private static JsonObject forward(Scope scope, Beginnings beginnings, Page page) throws HttpRefusal {
-        return new RecordSearch(scope, beginnings, Map.of(), new FoundRecords(page.recordsMax, false))
+    private HttpAnswer written(Answer answer, Page page) {
+        return AnswerBody.withArray(memory, answer.frame, "records", answer.found.byTime(), (out, one) -> {
+            RecordsJson.write(out, one.record(), page.form);
+            out.name("partition").value(one.partition());
+        });
+    }
+
+    private static Answer forward(Scope scope, Beginnings beginnings, Page page) throws HttpRefusal {
+        var result = new RecordSearch(scope, beginnings, Map.of(), new FoundRecords(page.recordsMax, false))
                 .run(page.waitMax)
-                .result()
-                .json(scope.topic, page.base64);
+                .result();
+        return new Answer(result.frame(scope.topic), result.found());
     }
 
     /// @param atEnd whether `ends` are the current ends of the logs
-    private JsonObject backward(Scope scope, Beginnings ends, boolean atEnd, Page page) throws HttpRefusal {
+    private Answer backward(Scope scope, Beginnings ends, boolean atEnd, Page page) throws HttpRefusal {
         var starts = listed(scope, ends.positions.keySet(), Positions.EARLIEST);
         var search = new BackwardSearch(scope, starts, ends, page.recordsMax);
         var result = search.run(atEnd);
         var answer = atEnd && result.scannedRecords() == 0 && !page.waitMax.isZero()
                 ? forward(scope, ends, page)
-                : result.json(scope.topic, page.base64);
-        answer.addProperty("previous", SearchResult.cursor(search.previous()));
-        answer.addProperty("older_offsets", search.olderOffsets());
+                : new Answer(result.frame(scope.topic), result.found());
+        answer.frame.addProperty("previous", SearchResult.cursor(search.previous()));
+        answer.frame.addProperty("older_offsets", search.olderOffsets());
         return answer;
     }
 

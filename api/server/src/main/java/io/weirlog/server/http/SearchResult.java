@@ -1,5 +1,6 @@
 package io.weirlog.server.http;
 
+import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import io.weirlog.v1.Problem;
 import java.util.SortedMap;
@@ -16,14 +17,16 @@ record SearchResult(
         long scannedRecords,
         SortedMap<Integer, Problem> problems) {
 
+    /// Returns the answer without its records.
+    ///
     /// @throws HttpRefusal if no partition could be read
-    JsonObject json(String topic, boolean base64) throws HttpRefusal {
+    JsonObject frame(String topic) throws HttpRefusal {
         if (scannedRecords == 0 && !problems.isEmpty() && problems.keySet().containsAll(next.keySet())) {
             throw new HttpRefusal(problems.firstEntry().getValue());
         }
         var json = new JsonObject();
         json.addProperty("topic", topic);
-        json.add("records", found.json(base64));
+        json.add("records", new JsonArray());
         json.addProperty("next", cursor(next));
         json.addProperty("at_end", atEnd);
         json.addProperty("scanned_records", scannedRecords);

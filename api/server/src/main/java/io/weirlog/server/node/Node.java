@@ -192,7 +192,9 @@ public final class Node implements AutoCloseable {
         http.ifPresent(port -> {
             boolean records = network.http().records() != HttpConfig.Records.NONE;
             if (records || console) {
-                port.serve(new JsonApi(served.localClients(), names, network.http()));
+                var api = new JsonApi(served.localClients(), names, network.http(), config.limits());
+                served.monitor().measure("http", api::bytesInUse);
+                port.serve(api);
             }
             if (records) {
                 LOG.info("topics and records are served over HTTP too, to any client that can reach that port");

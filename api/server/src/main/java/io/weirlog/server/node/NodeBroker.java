@@ -18,6 +18,7 @@ import io.weirlog.server.http.Readiness;
 import io.weirlog.server.metrics.BrokerMeters;
 import io.weirlog.server.metrics.NodeMeters;
 import io.weirlog.server.metrics.ReplicationMeters;
+import io.weirlog.server.metrics.RequestMonitor;
 import io.weirlog.server.node.directory.CleanShutdownFile;
 import io.weirlog.server.partition.BrokerMetadataPublisher;
 import io.weirlog.server.peer.NodeIdentity;
@@ -329,6 +330,10 @@ final class NodeBroker implements AutoCloseable {
     /// Returns an in-process channel to the client services.
     Channel localClients() {
         return ports.local();
+    }
+
+    RequestMonitor monitor() {
+        return services.context.monitor;
     }
 
     int clientPort() {

@@ -95,7 +95,8 @@ class BackwardSearchTest {
                     "topic",
                     Isolation.ISOLATION_READ_COMMITTED,
                     new Masks(Set.of()),
-                    new RecordFilter(Optional.empty(), Optional.empty(), Optional.empty())));
+                    new RecordFilter(Optional.empty(), Optional.empty(), Optional.empty()),
+                    _ -> {}));
             for (int partition : starts.keySet()) {
                 assertEquals(
                         List.of(),
@@ -116,9 +117,8 @@ class BackwardSearchTest {
         for (int page = 0; page < 500; page++) {
             var search = new BackwardSearch(scope, new Beginnings(starts), new Beginnings(ends), 11);
             var result = search.run(false);
-            for (var element : result.found().json(false)) {
-                var record = element.getAsJsonObject();
-                assertTrue(found.add(record.get("partition") + ":" + record.get("offset")), "repeated: " + record);
+            for (var one : result.found().byTime()) {
+                assertTrue(found.add(one.partition() + ":" + one.record().getOffset()), "repeated: " + one);
             }
             if (search.olderOffsets() == 0 && result.problems().isEmpty()) {
                 return found;

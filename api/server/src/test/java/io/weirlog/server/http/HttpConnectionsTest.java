@@ -60,6 +60,16 @@ class HttpConnectionsTest {
     }
 
     @Test
+    void lingeringIsBoundedInNumberAndTime() {
+        for (int i = 0; i < HttpConnections.LINGERING_MAX; i++) {
+            assertEquals(Optional.empty(), connections.linger("c" + i, i));
+        }
+        assertEquals(Optional.of("c0"), connections.linger("late", 5_000));
+        connections.leave("c1");
+        assertEquals(List.of("c2"), connections.overdue(10_002));
+    }
+
+    @Test
     void everyStateHasItsTime() throws Exception {
         List<String> names = new ArrayList<>();
         for (var state : HttpConnections.State.values()) {

@@ -141,7 +141,7 @@ class HttpPortTest {
             }
             var first = hoarded.getFirst();
             first.setSoTimeout(5_000);
-            assertEquals(-1, first.getInputStream().read(), "it was closed");
+            assertEquals("HTTP/1.1 429 Too Many Requests", head(first).getFirst(), "it has lost its slot");
         } finally {
             for (var socket : hoarded) {
                 socket.close();
@@ -189,6 +189,8 @@ class HttpPortTest {
                         "400",
                         "GET /" + "x".repeat(20_000) + " HTTP/1.1\r\n\r\n",
                         "414",
+                        "GET / HTTP/1.1\r\n" + "X: x\r\n".repeat(BoundedHeaders.HEADERS_MAX + 1) + "\r\n",
+                        "431",
                         "GET / HTTP/1.1\r\nX: " + "x".repeat(100_000) + "\r\n\r\n",
                         "431")
                 .entrySet()) {

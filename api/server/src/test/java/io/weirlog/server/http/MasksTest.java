@@ -6,8 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import io.weirlog.v1.ConsumedRecord;
-import io.weirlog.v1.ConsumedRecordList;
-import io.weirlog.v1.FetchedPartition;
 import io.weirlog.v1.Header;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -17,17 +15,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 class MasksTest {
     private final Masks masks = new Masks(Set.of("iban", "pass word", "a/b"));
 
-    private static FetchedPartition fetched(ConsumedRecord.Builder record) {
-        return FetchedPartition.newBuilder()
-                .setNextOffset(7)
-                .setRecords(ConsumedRecordList.newBuilder().addRecords(record))
-                .build();
-    }
-
     private String shown(String value) {
-        return masks.of(fetched(ConsumedRecord.newBuilder().setValue(ByteString.copyFromUtf8(value))))
-                .getRecords()
-                .getRecords(0)
+        return masks.of(ConsumedRecord.newBuilder()
+                        .setValue(ByteString.copyFromUtf8(value))
+                        .build())
                 .getValue()
                 .toStringUtf8();
     }
@@ -71,8 +62,10 @@ class MasksTest {
     @Test
     void aLogLineWithABackslashIsNotHidden() {
         var line = "[INFO] opened C:\\temp";
-        var fetched = fetched(ConsumedRecord.newBuilder().setValue(ByteString.copyFromUtf8(line)));
-        assertEquals(fetched, new Masks(Set.of("iban")).of(fetched));
+        var record = ConsumedRecord.newBuilder()
+                .setValue(ByteString.copyFromUtf8(line))
+                .build();
+        assertEquals(record, new Masks(Set.of("iban")).of(record));
     }
 
     /// Each level costs a pass over the value and a frame of the stack.
@@ -95,7 +88,7 @@ class MasksTest {
                 ConsumedRecord.newBuilder().setValue(schema.concat(ByteString.copyFromUtf8("{\"iban\":\"AT61\"}")));
         assertEquals(
                 schema.concat(ByteString.copyFromUtf8("{\"iban\":\"•••\"}")),
-                masks.of(fetched(record)).getRecords().getRecords(0).getValue());
+                masks.of(record.build()).getValue());
     }
 
     @Test
@@ -106,9 +99,8 @@ class MasksTest {
                 .addHeaders(Header.newBuilder().setKey("iban").setValue(ByteString.copyFromUtf8("AT61")))
                 .addHeaders(Header.newBuilder().setKey("iban"))
                 .addHeaders(Header.newBuilder().setKey("from").setValue(ByteString.copyFrom(new byte[] {-1})));
-        var masked = masks.of(fetched(record));
-        assertEquals(7, masked.getNextOffset());
-        var shown = masked.getRecords().getRecords(0);
+        var shown = masks.of(record.build());
+        assertEquals(6, shown.getOffset());
         assertEquals("{\"iban\":\"•••\"}", shown.getKey().toStringUtf8());
         assertEquals("•••", shown.getHeaders(0).getValue().toStringUtf8());
         assertEquals(record.getHeaders(1), shown.getHeaders(1));
@@ -117,7 +109,9 @@ class MasksTest {
 
     @Test
     void withoutMasksNothingIsLookedAt() {
-        var fetched = fetched(ConsumedRecord.newBuilder().setValue(ByteString.copyFromUtf8("{\"iban\":1}")));
-        assertSame(fetched, new Masks(Set.of()).of(fetched));
+        var record = ConsumedRecord.newBuilder()
+                .setValue(ByteString.copyFromUtf8("{\"iban\":1}"))
+                .build();
+        assertSame(record, new Masks(Set.of()).of(record));
     }
 }
