@@ -9,12 +9,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.grpc.StatusRuntimeException;
 import io.weirlog.client.GroupOptions;
+import io.weirlog.server.config.ConfigKeys;
 import io.weirlog.server.fixture.Shared;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.v1.CreateQueueRequest;
 import io.weirlog.v1.DescribeGroupRequest;
 import io.weirlog.v1.GroupsServiceGrpc;
 import io.weirlog.v1.QueueServiceGrpc;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -48,6 +50,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.api.io.TempDir;
 
 /// Members with `group.protocol=consumer` follow Kafka's rules where those of gRPC members differ.
 @Timeout(120)
@@ -224,18 +227,66 @@ class ConsumerProtocolTest {
     }
 
     @Test
-    void shareGroupKeepsItsName() throws Exception {
-        var group = topic("workers");
-        createShareGroup(group);
-        try (var members = members(group)) {
-            members.add(group, Map.of());
-            assertThrows(GroupIdNotFoundException.class, () -> members.untilShared(1));
+    void newGroupMayHaveTheNameOfAShareGroup() throws Exception {
+        try (var log = LogLines.collect()) {
+            for (var protocol : List.of("consumer", "classic")) {
+                var group = topic("workers-" + protocol);
+                createShareGroup(group);
+                try (var members = new Members(node, group, Map.of("group.protocol", protocol))) {
+                    members.add(group, Map.of());
+                    members.untilShared(1);
+                }
+            }
+            var group = topic("committed");
+            createShareGroup(group);
+            commit(group);
+            await(() -> !log.containing(group).isEmpty());
+            log.onlyWithAll(group, "kafka.group.names.strict");
         }
-        try (var members = new Members(node, group, Map.of())) {
-            members.add(group, Map.of());
-            assertThrows(InconsistentGroupProtocolException.class, () -> members.untilShared(1));
+    }
+
+    @Test
+    @Tag("long")
+    void shareGroupKeepsItsNameIfNamesAreStrict(@TempDir Path folder) throws Exception {
+        var group = "workers";
+        var partition = new TopicPartition(group, 0);
+        try (var strict = KafkaSetup.in(folder)
+                        .with(ConfigKeys.KAFKA_GROUP_NAMES_STRICT, "true")
+                        .start();
+                var own = Admin.create(
+                        Map.of("bootstrap.servers", KafkaSide.of(strict).address()))) {
+            strict.create(group, 1);
+            own.alterShareGroupOffsets(group, Map.of(partition, 0L)).all().get();
+            try (var members = new Members(strict, group, Map.of("group.protocol", "consumer"))) {
+                members.add(group, Map.of());
+                assertThrows(GroupIdNotFoundException.class, () -> members.untilShared(1));
+            }
+            try (var members = new Members(strict, group, Map.of())) {
+                members.add(group, Map.of());
+                assertThrows(InconsistentGroupProtocolException.class, () -> members.untilShared(1));
+            }
+            var offsets = Map.of(partition, new OffsetAndMetadata(0));
+            assertFails(
+                    GroupIdNotFoundException.class,
+                    () -> own.alterConsumerGroupOffsets(group, offsets).all().get());
+            own.alterConsumerGroupOffsets("other", offsets).all().get();
+
+            // Neither a queue of gRPC nor a group that exists is concerned.
+            strict.create("mail", 1);
+            QueueServiceGrpc.newBlockingStub(strict.channel)
+                    .createQueue(
+                            CreateQueueRequest.newBuilder().setQueue("mail").build());
+            own.alterConsumerGroupOffsets("mail", offsets).all().get();
+            KafkaClients.write(strict, group, 1, 0, 1);
+            try (var grpc = strict.client()
+                    .groupConsumer(GroupOptions.builder(group).topic(group).build())) {
+                assertEquals(1, grpc.poll(Duration.ofSeconds(30)).size());
+            }
+            try (var members = new Members(strict, group, Map.of("group.protocol", "consumer"))) {
+                members.add(group, Map.of());
+                members.untilShared(1);
+            }
         }
-        assertFails(GroupIdNotFoundException.class, () -> commit(group));
     }
 
     @Test

@@ -44,7 +44,7 @@ class DifferentialTest {
 
     @Test
     void answersAsKafkaDoes(@TempDir Path folder) throws Exception {
-        var setup = KafkaSetup.in(folder.resolve("weirlog"));
+        var setup = KafkaSetup.in(folder.resolve("weirlog")).with(ConfigKeys.KAFKA_GROUP_NAMES_STRICT, "true");
         var node = new AtomicReference<TestNode>(setup.start());
         var served = KafkaSide.of(node.get()).apis();
         var scripts = Script.load(served);

@@ -54,7 +54,7 @@ public final class GroupCalls {
         return new GroupCalls(groups, topics, executor, context.client().principalName(), names);
     }
 
-    /// Returns a copy that creates no group under the name of a share group. A group that already exists keeps working.
+    /// Returns a copy that creates a group only if [ConsumerGroups#admits] its name. An existing group keeps working.
     public GroupCalls checking(ConsumerGroups consumers) {
         return new GroupCalls(groups, topics, executor, user, Optional.of(consumers));
     }
@@ -92,10 +92,9 @@ public final class GroupCalls {
         var refusal = new Answer.Given<GroupReply>(
                 new GroupReply.Refused(error, "a share group has this name: choose another group id"));
         return names.orElseThrow()
-                .isTaken(group.value())
+                .admits(group.value())
                 .thenComposeAsync(
-                        isTaken -> isTaken ? CompletableFuture.completedFuture(refusal) : send(request, true),
-                        executor);
+                        admits -> admits ? send(request, true) : CompletableFuture.completedFuture(refusal), executor);
     }
 
     private CompletableFuture<Answer<GroupReply>> send(GroupRequest request, boolean mayCreate) {

@@ -37,8 +37,7 @@ public final class ShareGroups {
         long bytesMax = broker.config().coordination().memoryBytes() / MEMORY_DIVISOR;
         var clock = broker.dependencies().clock();
         this.queues = new ShareQueues(broker.entries().queues(), broker.topics());
-        var limits = broker.config().coordination().groups();
-        this.consumers = new ConsumerGroups(queues, limits.sessionMillisMin(), limits.sessionMillisMax());
+        this.consumers = new ConsumerGroups(queues, broker.config(), clock::nanoTime);
         this.members = new ShareMembers(bytesMax, () -> TimeUnit.NANOSECONDS.toMillis(clock.nanoTime()));
         this.sessions = new ShareSessions(bytesMax, broker.entries().queues()::settleHeld);
         // The task ends with the node's timers.

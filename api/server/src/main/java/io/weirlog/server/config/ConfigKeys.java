@@ -146,6 +146,12 @@ public final class ConfigKeys {
             "3000",
             "Brokers: how long an empty group of Kafka clients waits for more members after the first one joins, so"
                     + " that members that start together share one rebalance.");
+    public static final ConfigKey<Boolean> KAFKA_GROUP_NAMES_STRICT = key(
+            "kafka.group.names.strict",
+            ConfigTypes.trueOrFalse(),
+            "false",
+            "Brokers: whether a new consumer group of Kafka clients is refused if a share group has its name, as in"
+                    + " Kafka. Otherwise the broker logs a warning. Both need feature level 4.");
     public static final ConfigKey<TlsMode> TLS_MODE = key(
             "tls.mode",
             ConfigTypes.tlsMode(),

@@ -131,7 +131,8 @@ public record NodeConfig(
     /// @param port that of the default listener; 0: any free one
     /// @param createsTopics whether missing topics are created when clients look them up
     /// @param initialRebalanceMillis how long an empty group of Kafka clients waits for further members
-    public record KafkaPort(int port, boolean createsTopics, int initialRebalanceMillis) {}
+    /// @param strictGroupNames whether a new consumer group is refused if a share group has its name
+    public record KafkaPort(int port, boolean createsTopics, int initialRebalanceMillis, boolean strictGroupNames) {}
 
     /// How connections are secured.
     ///

@@ -304,7 +304,8 @@ public final class NodeConfigLoader {
                 : Optional.of(new NodeConfig.KafkaPort(
                         port.getAsInt(),
                         value(settings, ConfigKeys.AUTO_CREATE_TOPICS_ENABLE),
-                        value(settings, ConfigKeys.GROUP_INITIAL_REBALANCE_DELAY_MS)));
+                        value(settings, ConfigKeys.GROUP_INITIAL_REBALANCE_DELAY_MS),
+                        value(settings, ConfigKeys.KAFKA_GROUP_NAMES_STRICT)));
     }
 
     private static NodeConfig.Logs logs(Map<String, Setting> settings) {

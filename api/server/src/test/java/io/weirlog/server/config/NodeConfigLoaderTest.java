@@ -381,7 +381,7 @@ class NodeConfigLoaderTest {
         var served = new ArrayList<>(elsewhere);
         served.add(new Flag("kafka.port", "9092", "-c"));
         assertEquals(
-                Optional.of(new NodeConfig.KafkaPort(9092, false, 3_000)),
+                Optional.of(new NodeConfig.KafkaPort(9092, false, 3_000, false)),
                 valid(sources(served)).config().network().kafka());
         assertEquals(address(9092, "kafka.example.org", OptionalInt.of(19_092)), lastListener(served));
     }
