@@ -44,7 +44,11 @@ record ReplicaRead(TieredLog log, PartitionRead read) {
         if (lacksReadEpoch(lastEpoch, known)) {
             long shared =
                     Math.min(known.endOffset().value(), read.epochReadFrom().orElseThrow());
-            return Optional.of(new ReadRefusal.Truncated(known.epoch(), new Offset(shared)));
+            // At a deleted offset a group would start anew, perhaps at the end, and skip records that still exist.
+            long resumed = Math.max(shared, log.readableStart().value());
+            if (resumed < read.from()) {
+                return Optional.of(new ReadRefusal.Truncated(known.epoch(), new Offset(resumed)));
+            }
         }
         boolean diverged = known.endOffset().value() < read.from()
                 ? OffsetSearch.withGap(log, known.endOffset()).value() < read.from()

@@ -160,6 +160,35 @@ class LeaderReadsTest {
         }
     }
 
+    /// The reader has offsets 1 to 3 from epoch 1, and the leader has deleted its own first records.
+    @ParameterizedTest
+    @ValueSource(ints = {2, 4})
+    void aLostEpochSendsNoReaderToADeletedOffset(int start) throws Exception {
+        var config = LogConfig.builder().deleting(false).build();
+        var identity = new PartitionIdentity(TOPIC, LedPartition.ID);
+        try (var log = PartitionLog.open(new FileStorage(), folder.resolve(TOPIC + "-0"), identity, config)) {
+            for (int offset = 0; offset < 6; offset++) {
+                log.appendAsFollower(batch(offset, 0));
+            }
+            log.deleteRecordsBefore(new Offset(start));
+        }
+        try (var led = new LedPartition(folder, List.of(LedPartition.SELF), config, new LeaderEpoch(3))) {
+            var wanted = new PartitionReader.Wanted(
+                    TOPIC, LedPartition.ID, 4, OptionalInt.of(1), false, READ_UNCOMMITTED, OptionalLong.of(1));
+            var outcome = LedReads.reader(led).read(wanted, 1_000).join();
+            if (start == 4) {
+                assertInstanceOf(PartitionReader.Outcome.Data.class, outcome)
+                        .found()
+                        .slice()
+                        .close();
+            } else {
+                var problem = assertInstanceOf(PartitionReader.Outcome.Failed.class, outcome)
+                        .problem();
+                assertEquals("2", problem.getMetadataOrThrow("end_offset"));
+            }
+        }
+    }
+
     private static ByteBuffer batch(long baseOffset, int leaderEpoch) {
         var builder = new RecordBatchBuilder(Compression.NONE, 128);
         builder.append(1, new byte[1], new byte[10], List.of());
