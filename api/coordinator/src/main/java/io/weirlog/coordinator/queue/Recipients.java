@@ -1,37 +1,49 @@
 package io.weirlog.coordinator.queue;
 
+import io.weirlog.coordinator.queue.message.Verdict;
 import java.util.List;
 import java.util.stream.Stream;
 
 /// The calls of one take that have got a lease, and may have delivered its records.
 ///
 /// A repeated take gets the same lease, so several calls may have it, and any of them may reach the worker. Only the
-/// last one that gives the records back can end the lease (Q1).
+/// last one that gives the records back can end the lease (Q1). A call whose broker has died never does. Such a lease
+/// runs out, but it must not cost an attempt of a job that no worker has seen.
 ///
-/// @param calls empty if they are unknown: another coordinator has granted the lease, or they were too many. No call
-///     can end the lease then.
-record Recipients(List<Long> calls) {
-    static final Recipients UNKNOWN = new Recipients(List.of());
+/// @param calls in the order of their arrival
+/// @param areAll false if another coordinator has granted the lease, or the calls were too many. No call can end the
+///     lease then.
+/// @param seemsUndelivered whether the newest call has given the records back while its client waited for it, and no
+///     worker has extended the lease since
+record Recipients(List<Long> calls, boolean areAll, boolean seemsUndelivered) {
+    static final Recipients UNKNOWN = new Recipients(List.of(), false, false);
     static final int CALLS_MAX = 4;
 
     static Recipients of(long call) {
-        return new Recipients(List.of(call));
+        return new Recipients(List.of(call), true, false);
     }
 
     boolean isOnly(long call) {
-        return calls.equals(List.of(call));
+        return areAll && calls.equals(List.of(call));
     }
 
     Recipients with(long call) {
-        if (calls.isEmpty() || calls.contains(call)) {
-            return this;
-        }
-        return calls.size() == CALLS_MAX
-                ? UNKNOWN
-                : new Recipients(Stream.concat(calls.stream(), Stream.of(call)).toList());
+        var earlier = others(call);
+        boolean fits = earlier.size() < CALLS_MAX;
+        var kept = Stream.concat(earlier.stream().skip(fits ? 0 : 1), Stream.of(call));
+        return new Recipients(kept.toList(), areAll && fits, false);
     }
 
-    Recipients without(long call) {
-        return new Recipients(calls.stream().filter(each -> each != call).toList());
+    Recipients without(Verdict.Call call) {
+        boolean isNewest = calls.isEmpty() || calls.getLast() == call.number();
+        return new Recipients(others(call.number()), areAll, seemsUndelivered || (isNewest && call.isAwaited()));
+    }
+
+    Recipients delivered() {
+        return seemsUndelivered ? new Recipients(calls, areAll, false) : this;
+    }
+
+    private List<Long> others(long call) {
+        return calls.stream().filter(each -> each != call).toList();
     }
 }

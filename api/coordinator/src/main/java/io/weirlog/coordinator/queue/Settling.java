@@ -11,6 +11,7 @@ import io.weirlog.coordinator.queue.message.Verdict;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 
 /// Ends the leases of one queue, by a verdict or by expiry. [Slot] has the table of transitions.
@@ -186,18 +187,26 @@ final class Settling {
                 long millis = wished.orElse(lease.millis());
                 // Store the duration only if it has grown. A new coordinator restarts the lease with it.
                 var longest = lease.lastingAtLeast(millis);
-                queue.slots().replace(open, open.with(slot.resumed(longest), changes.nowMillis() + millis), changes);
+                var extended = open.with(slot.resumed(longest), changes.nowMillis() + millis);
+                queue.slots().replace(open, extended.with(open.recipients().delivered()), changes);
             }
         }
         changes.mayEndPart();
     }
 
-    private void giveBack(OpenSlot open, Slot slot, OptionalLong call, Changes changes) {
-        if (call.isEmpty() || open.recipients().isOnly(call.getAsLong())) {
+    private void giveBack(OpenSlot open, Slot slot, Optional<Verdict.Call> call, Changes changes) {
+        if (call.isEmpty()
+                || open.lease().ofMover()
+                || open.recipients().isOnly(call.get().number())) {
             int attempts = slot.attempts() - (open.lease().ofMover() ? 0 : 1);
             release(open, slot.settled(Slot.READY, attempts), EXHAUSTED, changes);
+            return;
+        }
+        var others = open.recipients().without(call.get());
+        if (others.seemsUndelivered() && !open.slot().isHeld()) {
+            release(open, slot.revoked(), EXHAUSTED, changes);
         } else {
-            queue.slots().replace(open, open.with(open.recipients().without(call.getAsLong())), changes);
+            queue.slots().replace(open, open.with(others), changes);
         }
     }
 
@@ -269,7 +278,7 @@ final class Settling {
             var slot = open.slot();
             if (open.slot().isHeld() && !open.lease().ofMover()) {
                 open.source().count(Totals.Kind.EXPIRED, open.count(), changes);
-                slot = Attempts.crashed(slot, queue);
+                slot = open.recipients().seemsUndelivered() ? slot.revoked() : Attempts.crashed(slot, queue);
             }
             release(open, slot.in(Slot.READY), EXPIRED, changes);
             changes.mayEndPart();

@@ -20,7 +20,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.function.Predicate;
 
@@ -173,8 +172,9 @@ final class Takes {
         if (waiter != null && waiter.take().call() == call) {
             endWait(request, changes);
         }
+        var giveBack = new Verdict.GiveBack(Optional.of(new Verdict.Call(call, false)));
         for (var open : queue.slots().leasedBy(request)) {
-            queue.settling().apply(open, new Verdict.GiveBack(OptionalLong.of(call)), changes);
+            queue.settling().apply(open, giveBack, changes);
         }
     }
 

@@ -13,11 +13,9 @@ import io.weirlog.coordinator.queue.message.Totals;
 import io.weirlog.coordinator.queue.message.Verdict;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.UUID;
 import java.util.function.Predicate;
 
@@ -65,9 +63,11 @@ final class JobModel {
         long key;
         long waitMillis;
         long dueMillis;
-        /// The calls that have the lease; empty if the coordinator cannot know them.
-        final Set<Long> calls = new HashSet<>();
+        /// The calls that the coordinator knows to have the lease, the newest last.
+        final List<Long> calls = new ArrayList<>();
 
+        boolean knowsAllCalls;
+        boolean seemsUndelivered;
         QueueRequest.Transaction transaction = new QueueRequest.Transaction(0, 0);
 
         Job(SimPartition partition, Identity identity) {
@@ -212,11 +212,18 @@ final class JobModel {
             apply(job, new Verdict.GiveBack(call));
             return;
         }
-        if (verdict instanceof Verdict.GiveBack(var call)
-                && call.isPresent()
-                && !(job.calls.remove(call.getAsLong()) && job.calls.isEmpty())) {
-            return;
+        if (verdict instanceof Verdict.GiveBack(var call) && call.isPresent()) {
+            Long number = call.get().number();
+            job.seemsUndelivered |= call.get().isAwaited() && job.calls.indexOf(number) == job.calls.size() - 1;
+            if (!(job.calls.remove(number) && job.calls.isEmpty() && job.knowsAllCalls)) {
+                if (job.seemsUndelivered && !job.isHeld()) {
+                    resume(job);
+                    revoke(job);
+                }
+                return;
+            }
         }
+        job.seemsUndelivered = false;
         resume(job);
         job.phase = Phase.READY;
         job.receiptCounts = verdict instanceof Verdict.Extend;
@@ -256,6 +263,12 @@ final class JobModel {
     void resume(Job job) {
         job.dying = job.lease.ofMover();
         job.crashes -= job.isHeld() || job.dying || job.crashes == 0 ? 0 : 1;
+    }
+
+    private static void revoke(Job job) {
+        job.attempts--;
+        job.leaseNumber = 0;
+        job.receiptCounts = false;
     }
 
     private void crash(Job job) {
@@ -317,7 +330,9 @@ final class JobModel {
             var job = jobs.get(i);
             if ((job.phase == Phase.LEASED || job.phase == Phase.WAITING) && job.dueMillis <= nowMillis) {
                 totals = totals.plus(Totals.Kind.EXPIRED, job.isWithWorker() ? 1 : 0);
-                if (job.isWithWorker()) {
+                if (job.isWithWorker() && job.seemsUndelivered) {
+                    revoke(job);
+                } else if (job.isWithWorker()) {
                     crash(job);
                 }
                 job.phase = Phase.READY;

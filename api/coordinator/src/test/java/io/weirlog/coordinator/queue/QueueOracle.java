@@ -191,7 +191,8 @@ final class QueueOracle {
                         .forEach(job -> model.apply(job, held.verdict()));
             case QueueRequest.Withdraw withdraw ->
                 model.where(Job::isWithWorker)
-                        .forEach(job -> model.apply(job, new Verdict.GiveBack(OptionalLong.of(withdraw.call()))));
+                        .forEach(job -> model.apply(
+                                job, new Verdict.GiveBack(Optional.of(new Verdict.Call(withdraw.call(), false)))));
             case QueueRequest.Control control -> {
                 if (reply.orElseThrow() instanceof QueueReply.Controlled(var jobs)) {
                     check(jobs == model.control(control.action()), "Q3: %s has changed %d jobs", control, jobs);

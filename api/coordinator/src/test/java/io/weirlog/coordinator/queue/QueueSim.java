@@ -15,7 +15,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.SplittableRandom;
 import java.util.UUID;
 import java.util.function.Consumer;
@@ -231,7 +230,9 @@ final class QueueSim {
         private void failToRead(String queue, long call, QueueReply reply) {
             if (reply instanceof QueueReply.Taken taken && !taken.ranges().isEmpty() && fails(50)) {
                 count("reads of withdrawn takes failed");
-                var unread = taken.ranges().getLast().settle(new Verdict.Unreadable(OptionalLong.of(call)));
+                // Its broker may not have noticed that the client has gone.
+                var failed = new Verdict.Call(call, random.nextBoolean());
+                var unread = taken.ranges().getLast().settle(new Verdict.Unreadable(Optional.of(failed)));
                 time.after(random.nextInt(200), () -> tell(new QueueRequest.Settle(queue, List.of(unread))));
             }
         }

@@ -4,12 +4,14 @@ import static io.weirlog.coordinator.queue.QueueBench.QUEUE;
 import static io.weirlog.coordinator.queue.QueueBench.put;
 import static io.weirlog.coordinator.queue.QueueBench.settings;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.weirlog.coordinator.queue.message.LeasedRange;
 import io.weirlog.coordinator.queue.message.QueueRequest;
 import io.weirlog.coordinator.queue.message.Settlement.Outcome;
 import io.weirlog.coordinator.queue.message.Verdict;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.UUID;
 import org.junit.jupiter.api.BeforeEach;
@@ -32,7 +34,11 @@ class RepeatedTakesTest {
     }
 
     private void failToRead(long call, LeasedRange range) {
-        bench.settle(range.settle(new Verdict.Unreadable(OptionalLong.of(call))));
+        failToRead(new Verdict.Call(call, true), range);
+    }
+
+    private void failToRead(Verdict.Call call, LeasedRange range) {
+        bench.settle(range.settle(new Verdict.Unreadable(Optional.of(call))));
         bench.pass(Takes.PAUSE_MILLIS);
     }
 
@@ -86,6 +92,72 @@ class RepeatedTakesTest {
         bench.ask(new QueueRequest.Withdraw(QUEUE, request, 1));
         failToRead(2, range);
         assertEquals(1, bench.take(1).getFirst().attempt());
+    }
+
+    private int attemptAfterExpiry() {
+        bench.pass(30_000);
+        return bench.take(1).getFirst().attempt();
+    }
+
+    @Test
+    void aCallWhoseBrokerHasDiedCostsNoAttempt() {
+        call(1);
+        failToRead(2, call(2));
+        failToRead(3, call(3));
+        bench.pass(30_000);
+        var next = bench.take(1).getFirst();
+        assertEquals(1, next.attempt());
+        assertFalse(next.suspect());
+    }
+
+    @Test
+    void aMoveOfTheCoordinatorDuringTheReadCostsNoAttempt() {
+        var range = call(1);
+        bench.reload();
+        failToRead(1, range);
+        assertEquals(1, attemptAfterExpiry());
+    }
+
+    @Test
+    void aReadThatOutlastsItsLeaseCostsNoAttempt() {
+        call(1);
+        var range = call(2);
+        bench.pass(30_000);
+        failToRead(2, range);
+        assertEquals(1, bench.take(1).getFirst().attempt());
+    }
+
+    @Test
+    void aLateWorkerLearnsThatItsLeaseWasRevoked() {
+        var range = call(1);
+        failToRead(2, call(2));
+        bench.pass(30_000);
+        assertEquals(Outcome.STALE, bench.settle(range.settle(Verdict.DONE)));
+    }
+
+    @Test
+    void theAttemptCountsIfAWorkerExtendsTheLease() {
+        var range = call(1);
+        failToRead(2, call(2));
+        bench.settle(range.settle(new Verdict.Extend(OptionalLong.empty())));
+        assertEquals(2, attemptAfterExpiry());
+    }
+
+    @Test
+    void theAttemptCountsIfTheFailedCallHasNoClient() {
+        call(1);
+        failToRead(new Verdict.Call(2, false), call(2));
+        assertEquals(2, attemptAfterExpiry());
+    }
+
+    @Test
+    void theAttemptCountsIfALaterCallMayHaveDeliveredTheJob() {
+        call(1);
+        var range = call(2);
+        failToRead(2, range);
+        call(3);
+        failToRead(2, range);
+        assertEquals(2, attemptAfterExpiry());
     }
 
     @Test

@@ -31,12 +31,15 @@ final class TakeOracle {
     private final StoredState.Queue stored;
     private final JobModel model;
     private final Map<RequestNumber, Waiter> waiting = new LinkedHashMap<>();
-    private final Map<TopicPartition, Asked> demands = new HashMap<>();
+    private final Map<Asker, Asked> demands = new HashMap<>();
     /// One past the last job that was offered.
     private final Map<TopicPartition, Long> offeredEnds = new HashMap<>();
 
     /// @param repeats the jobs that an earlier call of the request still holds
     private record Waiter(QueueRequest.Take take, List<Boolean> settled, List<Job> repeats, long deadlineMillis) {}
+
+    /// The feed and the scan of a kick may each have a demand for one partition.
+    private record Asker(TopicPartition partition, boolean isScan) {}
 
     private record Asked(Demand demand, long atMillis) {}
 
@@ -61,10 +64,15 @@ final class TakeOracle {
                 new Waiter(take, settled, repeats, model.nowMillis + take.wish().waitMillis()));
     }
 
+    /// The tickets of scans are complements of the feed's.
+    private Asker asker(Demand demand) {
+        return new Asker(demand.partition(), (demand.ticket() ^ model.incarnation) < 0);
+    }
+
     void offered(Demand demand, Offer offer) {
-        var asked = demands.get(demand.partition());
+        var asked = demands.get(asker(demand));
         if (asked != null && asked.demand().equals(demand)) {
-            demands.remove(demand.partition());
+            demands.remove(asker(demand));
             if (offer instanceof Offer.Records records && !records.runs().isEmpty()) {
                 offeredEnds.put(
                         demand.partition(), records.runs().getLast().end().value());
@@ -87,7 +95,7 @@ final class TakeOracle {
     void stepped(QueueResult result, boolean isAtRest) {
         for (var demand : result.demands()) {
             if (demand.queue().equals(name)) {
-                demands.put(demand.partition(), new Asked(demand, model.nowMillis));
+                demands.put(asker(demand), new Asked(demand, model.nowMillis));
                 var cursor = Objects.requireNonNull(stored.cursors.get(demand.partition()));
                 if (cursor.unresolved().isPresent()
                         || demand.from()
@@ -148,8 +156,12 @@ final class TakeOracle {
                             "Q1: a repeated take gets %s",
                             job);
                     job.dueMillis = model.nowMillis + job.lease.millis();
-                    if (!job.calls.isEmpty() && job.calls.add(take.call()) && job.calls.size() > Recipients.CALLS_MAX) {
-                        job.calls.clear();
+                    job.seemsUndelivered = false;
+                    job.calls.remove(Long.valueOf(take.call()));
+                    job.calls.add(take.call());
+                    if (job.calls.size() > Recipients.CALLS_MAX) {
+                        job.calls.removeFirst();
+                        job.knowsAllCalls = false;
                     }
                     sim.count("leases repeated");
                 }
@@ -185,6 +197,8 @@ final class TakeOracle {
         job.lease = lease;
         job.receiptCounts = true;
         job.calls.clear();
+        job.knowsAllCalls = true;
+        job.seemsUndelivered = false;
         job.dueMillis = model.nowMillis + lease.millis();
         sim.history.leased(range.lease(), job.identity);
     }

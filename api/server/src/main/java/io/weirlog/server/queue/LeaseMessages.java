@@ -80,12 +80,12 @@ public final class LeaseMessages {
                 switch (verdict) {
                     case Verdict.Done() -> JobVerdict.Kind.KIND_DONE;
                     case Verdict.GiveBack(var call) -> {
-                        call.ifPresent(message::setCall);
+                        call.ifPresent(one -> message.setCall(one.number()).setCallAwaited(one.isAwaited()));
                         yield JobVerdict.Kind.KIND_GIVE_BACK;
                     }
                     case Verdict.Gone() -> JobVerdict.Kind.KIND_GONE;
                     case Verdict.Unreadable(var call) -> {
-                        call.ifPresent(message::setCall);
+                        call.ifPresent(one -> message.setCall(one.number()).setCallAwaited(one.isAwaited()));
                         yield JobVerdict.Kind.KIND_UNREADABLE;
                     }
                     case Verdict.Bury(var reason) -> {
@@ -113,7 +113,9 @@ public final class LeaseMessages {
 
     public static Verdict decodeVerdict(JobVerdict message) {
         var millis = message.hasMillis() ? OptionalLong.of(message.getMillis()) : OptionalLong.empty();
-        var call = message.hasCall() ? OptionalLong.of(message.getCall()) : OptionalLong.empty();
+        var call = message.hasCall()
+                ? Optional.of(new Verdict.Call(message.getCall(), message.getCallAwaited()))
+                : Optional.<Verdict.Call>empty();
         return switch (message.getKind()) {
             case KIND_DONE -> Verdict.DONE;
             case KIND_GIVE_BACK -> new Verdict.GiveBack(call);

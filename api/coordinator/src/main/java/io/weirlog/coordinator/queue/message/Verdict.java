@@ -1,13 +1,19 @@
 package io.weirlog.coordinator.queue.message;
 
+import java.util.Optional;
 import java.util.OptionalLong;
 
 /// The outcome that a caller reports for leased records.
 public sealed interface Verdict {
     Verdict DONE = new Done();
-    Verdict GIVE_BACK = new GiveBack(OptionalLong.empty());
+    Verdict GIVE_BACK = new GiveBack(Optional.empty());
     Verdict GONE = new Gone();
-    Verdict UNREADABLE = new Unreadable(OptionalLong.empty());
+    Verdict UNREADABLE = new Unreadable(Optional.empty());
+
+    /// The call of a take that has not delivered the records.
+    ///
+    /// @param isAwaited whether its client still waits for it, and so has hardly got the records from another call
+    record Call(long number, boolean isAwaited) {}
 
     record Done() implements Verdict {}
 
@@ -41,12 +47,12 @@ public sealed interface Verdict {
     ///
     /// @param call present if only this call of a take has not delivered the record. The lease then stays while
     ///     another call may have done so.
-    record GiveBack(OptionalLong call) implements Verdict {}
+    record GiveBack(Optional<Call> call) implements Verdict {}
 
     /// The record cannot be read now. It is given back, and its partition pauses, so that takes get other records.
     ///
     /// @param call as in [GiveBack]
-    record Unreadable(OptionalLong call) implements Verdict {}
+    record Unreadable(Optional<Call> call) implements Verdict {}
 
     /// The log no longer has the record, or has one of another leader epoch at its offset.
     record Gone() implements Verdict {}

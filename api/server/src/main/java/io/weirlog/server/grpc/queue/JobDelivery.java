@@ -27,6 +27,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /// Turns leased ranges into jobs for a gRPC worker, and checks its rights to their topics. Thread-safe.
@@ -90,41 +91,60 @@ final class JobDelivery {
     /// Reads the leased ranges into jobs. Blocks. Records that are gone, unreadable or beyond `bytesMax` are handed
     /// back to the coordinator before this method returns, so the result may be empty.
     ///
-    /// @param call the call that has got the ranges; empty if no other call can have the take's id
+    /// @param call describes the call that has got the ranges, once they are read; empty if no other call can have
+    ///     the take's id
     /// @throws ProblemException below feature level 4, if the worker may not read one of the topics. All ranges are
     ///     given back, because an older coordinator would lease them to each take
-    Delivered deliver(String queue, List<LeasedRange> ranges, OptionalLong call, long bytesMax, CallRights rights) {
-        var giveBack = new Verdict.GiveBack(call);
-        var reading = new Reading(queue, giveBack, bytesMax);
+    Delivered deliver(
+            String queue,
+            List<LeasedRange> ranges,
+            Supplier<Optional<Verdict.Call>> call,
+            long bytesMax,
+            CallRights rights) {
+        var reading = new Reading(queue, bytesMax);
         for (var range : ranges) {
             var topic = topics.image().topic(range.partition().topicId()).map(TopicImage::name);
             var refusal = topic.flatMap(rights::currentReadRefusal);
             if (refusal.isPresent()
                     && Feature.QUEUE_CONTROLS.isIn(topics.image().featureLevel())) {
                 // The right was withdrawn a moment ago, and the next take leaves the topic out.
-                reading.returned.add(range.settle(giveBack));
+                reading.returned.add(range.settle(Verdict.GIVE_BACK));
                 continue;
             }
             if (refusal.isPresent()) {
-                settle(queue, ranges.stream().map(each -> each.settle(giveBack)).toList());
+                settle(
+                        queue,
+                        ranges.stream()
+                                .map(each -> each.settle(Verdict.GIVE_BACK))
+                                .toList(),
+                        call.get());
                 throw new ProblemException(refusal.get());
             }
             reading.add(range, topic);
         }
-        settle(queue, reading.returned);
+        settle(queue, reading.returned, call.get());
         return new Delivered(reading.jobs, reading.receipts, reading.bytes);
     }
 
     /// Settles jobs and ignores a failure, because their leases then simply expire.
-    private void settle(String queue, List<Settlement> settlements) {
+    private void settle(String queue, List<Settlement> settlements, Optional<Verdict.Call> call) {
         if (!settlements.isEmpty()) {
-            queues.settle(queue, settlements).exceptionally(_ -> List.of()).join();
+            var named = settlements.stream().map(one -> by(call, one)).toList();
+            queues.settle(queue, named).exceptionally(_ -> List.of()).join();
         }
+    }
+
+    private static Settlement by(Optional<Verdict.Call> call, Settlement one) {
+        if (one.verdict() instanceof Verdict.Gone) {
+            return one;
+        }
+        Verdict verdict =
+                one.verdict() instanceof Verdict.Unreadable ? new Verdict.Unreadable(call) : new Verdict.GiveBack(call);
+        return new Settlement(one.claim(), one.partition(), one.start(), one.count(), verdict);
     }
 
     private final class Reading {
         private final String queue;
-        private final Verdict.GiveBack giveBack;
         private final long bytesMax;
         private final List<Job> jobs = new ArrayList<>();
         private final List<Receipt> receipts = new ArrayList<>();
@@ -134,15 +154,14 @@ final class JobDelivery {
         private long bytes;
         private boolean full;
 
-        Reading(String queue, Verdict.GiveBack giveBack, long bytesMax) {
+        Reading(String queue, long bytesMax) {
             this.queue = queue;
-            this.giveBack = giveBack;
             this.bytesMax = bytesMax;
         }
 
         void add(LeasedRange range, Optional<String> topic) {
             if (full || unreadable.contains(range.partition())) {
-                returned.add(range.settle(giveBack));
+                returned.add(range.settle(Verdict.GIVE_BACK));
                 return;
             }
             var read = topic.flatMap(_ -> read(range));
@@ -150,7 +169,7 @@ final class JobDelivery {
                 addJobs(range, topic.orElseThrow(), read.get());
             } else {
                 unreadable.add(range.partition());
-                returned.add(range.settle(new Verdict.Unreadable(giveBack.call())));
+                returned.add(range.settle(Verdict.UNREADABLE));
             }
         }
 
@@ -188,7 +207,7 @@ final class JobDelivery {
                 receipts.add(receipt);
             }
             giveUp(range, next, end, Verdict.GONE);
-            giveUp(range, end, range.end().value(), giveBack);
+            giveUp(range, end, range.end().value(), Verdict.GIVE_BACK);
         }
 
         private void giveUp(LeasedRange range, long from, long to, Verdict verdict) {

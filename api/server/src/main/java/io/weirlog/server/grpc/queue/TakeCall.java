@@ -6,6 +6,7 @@ import io.weirlog.coordinator.queue.message.LeasedRange;
 import io.weirlog.coordinator.queue.message.QueueLimits;
 import io.weirlog.coordinator.queue.message.QueueReply;
 import io.weirlog.coordinator.queue.message.Settlement;
+import io.weirlog.coordinator.queue.message.Verdict;
 import io.weirlog.metadata.access.QuotaKey;
 import io.weirlog.server.ProtoTimes;
 import io.weirlog.server.grpc.OpenStreams;
@@ -25,6 +26,7 @@ import io.weirlog.v1.TakeRequest;
 import io.weirlog.v1.TakeResponse;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -175,8 +177,13 @@ final class TakeCall implements OpenStreams.OpenStream {
         JobDelivery.Delivered delivered;
         unread.add(taken.ranges().stream().mapToLong(LeasedRange::bytes).sum());
         try {
-            delivered =
-                    shared.delivery().deliver(queue, taken.ranges(), OptionalLong.of(taking.call()), bytesMax, rights);
+            delivered = shared.delivery()
+                    .deliver(
+                            queue,
+                            taken.ranges(),
+                            () -> Optional.of(new Verdict.Call(taking.call(), !context.isCancelled())),
+                            bytesMax,
+                            rights);
         } finally {
             unread.clear();
         }

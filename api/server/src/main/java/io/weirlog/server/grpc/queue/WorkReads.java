@@ -10,7 +10,6 @@ import io.weirlog.wire.Framed;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -92,7 +91,7 @@ final class WorkReads {
     }
 
     private Read singly(List<LeasedRange> ranges, long bytes) {
-        var delivered = shared.delivery().deliver(queue, ranges, OptionalLong.empty(), bytes, stream.rights());
+        var delivered = shared.delivery().deliver(queue, ranges, Optional::empty, bytes, stream.rights());
         var response = WorkResponse.newBuilder().setJobs(WorkJobs.newBuilder().addAllJobs(delivered.jobs()));
         return new Read(Framed.of(response.build()), delivered.receipts());
     }
