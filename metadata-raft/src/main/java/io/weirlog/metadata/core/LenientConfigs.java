@@ -55,6 +55,11 @@ public final class LenientConfigs {
         return "compression." + compression + ".level";
     }
 
+    /// Whether the config sets a level of compression.
+    public static boolean isLevel(String name) {
+        return KEYS.containsKey(name) && name.startsWith("compression.");
+    }
+
     /// Returns the additional configs by name. Only the levels of compression have an effect.
     public static SortedMap<String, TopicConfigKey> keys() {
         return KEYS;

@@ -54,6 +54,13 @@ final class CopyConfigs {
         } else if (!original.tiering().isEmpty()) {
             notes.accept("it is tiered in Kafka, but this cluster has no archive, so all of it stays on the disks");
         }
+        wanted.forEach((key, value) -> {
+            if (ConfigNames.isLevel(key)
+                    && !ConfigNames.isDefaultLevel(key, value)
+                    && !ConfigNames.exists(key, featureLevel)) {
+                notes.accept(key + "=" + value + " is left out: it needs feature level 4");
+            }
+        });
         wanted.keySet().removeIf(key -> !ConfigNames.exists(key, featureLevel));
         for (var own : List.of(ConfigNames.IMPORTING, ConfigNames.MIGRATION)) {
             wanted.remove(own);
@@ -121,6 +128,9 @@ final class CopyConfigs {
                     }
                 });
         var changes = new TreeMap<>(carried);
+        changes.entrySet()
+                .removeIf(one ->
+                        !present.containsKey(one.getKey()) && ConfigNames.isDefaultLevel(one.getKey(), one.getValue()));
         changes.putAll(given);
         changes.entrySet().removeAll(present.entrySet());
         changes.forEach((key, value) -> {

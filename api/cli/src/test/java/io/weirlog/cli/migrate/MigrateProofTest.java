@@ -81,6 +81,17 @@ class MigrateProofTest {
     }
 
     @Test
+    void theLevelOfCompressionIsCarried() {
+        clusters.fill("packed", Map.of("compression.type", "zstd", "compression.zstd.level", "9"));
+        assertEquals("", clusters.migrate(0, "packed"));
+        assertEquals("9", config(clusters.target, "packed", "compression.zstd.level"));
+        assertSays("whole number", clusters.migrate(1, "packed", "-c", "compression.zstd.level=23"));
+        original.admin().alterTopic("packed", Map.of(), Set.of("compression.zstd.level"));
+        clusters.migrate(0, "packed", "--finish");
+        assertEquals("3", config(clusters.target, "packed", "compression.zstd.level"));
+    }
+
+    @Test
     void optionsThatCannotBeAppliedAreRefused() {
         clusters.fill("fixed", Map.of());
         clusters.migrate(0, "fixed");

@@ -38,7 +38,8 @@ public final class KafkaTopicConfigs {
     }
 
     public static boolean hasNoEffectWithoutArchive(String name) {
-        return LenientConfigs.keys().containsKey(name) || TopicConfigs.concernsArchive(name);
+        return (LenientConfigs.keys().containsKey(name) && !LenientConfigs.isLevel(name))
+                || TopicConfigs.concernsArchive(name);
     }
 
     static boolean isOwn(String name) {
@@ -70,7 +71,7 @@ public final class KafkaTopicConfigs {
                 throw Errors.INVALID_CONFIG.exception(name + ": the value is missing");
             }
             var value = find(name).map(key -> plain(key, text)).orElse(text);
-            if (hasNoEffectWithoutArchive(name) && !isStored(name, featureLevel)) {
+            if ((hasNoEffectWithoutArchive(name) || LenientConfigs.isLevel(name)) && !isStored(name, featureLevel)) {
                 if (name.equals(TopicConfigs.REMOTE_STORAGE_ENABLE) && Boolean.parseBoolean(value)) {
                     throw Errors.INVALID_CONFIG.exception(
                             name + ": the archive needs feature level " + Feature.ARCHIVE.since());

@@ -1,5 +1,7 @@
 package io.weirlog.kafka.migrate;
 
+import io.weirlog.metadata.core.Feature;
+import io.weirlog.metadata.core.LenientConfigs;
 import io.weirlog.metadata.core.TopicConfigs;
 
 /// The topic configs that a migration decides about. The command is a client, and does not use the metadata's classes.
@@ -20,6 +22,18 @@ public final class ConfigNames {
 
     /// Returns whether a cluster at this feature level has the config.
     public static boolean exists(String name, int featureLevel) {
-        return TopicConfigs.unknown(name, featureLevel).isEmpty();
+        return isLevel(name)
+                ? Feature.LEADERS_COMPRESS.isIn(featureLevel)
+                : TopicConfigs.unknown(name, featureLevel).isEmpty();
+    }
+
+    /// Returns whether the config sets a level of compression. A topic lists those only if they are set.
+    public static boolean isLevel(String name) {
+        return LenientConfigs.isLevel(name);
+    }
+
+    public static boolean isDefaultLevel(String name, String value) {
+        var key = LenientConfigs.keys().get(name);
+        return key != null && isLevel(name) && key.defaultValue().equals(value);
     }
 }

@@ -72,15 +72,21 @@ final class RequestedConfigs {
 
     private List<String> problems(Map<String, String> configs, boolean lenient, int replicationFactor) {
         var problems = new ArrayList<String>();
-        if (machineIsLenient() && lenient) {
-            new TreeMap<>(configs)
-                    .forEach(
-                            (name, value) -> LenientConfigs.problem(name, value).ifPresent(problems::add));
-        } else if (machineIsLenient()) {
-            // The replication factor is below 1 if it is illegal or the topic is unknown. Both are refused later.
-            problems.addAll(ConfigRules.strictProblems(
-                    configs, replicationFactor < 1 ? Integer.MAX_VALUE : replicationFactor, image.featureLevel()));
+        if (!machineIsLenient()) {
+            return problems;
         }
+        var strict = new TreeMap<String, String>();
+        var levelsHaveEffect = Feature.LEADERS_COMPRESS.isIn(image.featureLevel());
+        new TreeMap<>(configs).forEach((name, value) -> {
+            if (lenient || (levelsHaveEffect && LenientConfigs.isLevel(name))) {
+                LenientConfigs.problem(name, value).ifPresent(problems::add);
+            } else {
+                strict.put(name, value);
+            }
+        });
+        // The replication factor is below 1 if it is illegal or the topic is unknown. Both are refused later.
+        problems.addAll(ConfigRules.strictProblems(
+                strict, replicationFactor < 1 ? Integer.MAX_VALUE : replicationFactor, image.featureLevel()));
         return problems;
     }
 
