@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.server.fixture.Shared;
 import io.weirlog.server.fixture.TestNode;
+import io.weirlog.testing.Await;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -106,6 +107,29 @@ class TopicCompressionTest {
                 batch.forEach(record -> records.add(new SimpleRecord(record)));
                 assertEquals(List.of(sample()), records);
                 assertEquals(TIME + 6, batch.maxTimestamp());
+            }
+        }
+    }
+
+    /// The producer sends more requests than a connection has in flight, and leaves before they are converted.
+    @Test
+    void batchesWithoutAcksOutliveTheirConnectionAndGetTheTimeOfTheirAppend() throws IOException {
+        var topic = SHARED.name("unanswered");
+        node.create(topic, 1, Map.of("compression.type", "gzip", "message.timestamp.type", "LogAppendTime"));
+        var values = IntStream.range(0, 100).mapToObj(Integer::toString).toList();
+        try (var client = Wire.to(node)) {
+            for (var value : values) {
+                var sent = value.endsWith("0") ? Compression.gzip().build() : Compression.NONE;
+                var records = MemoryRecords.withRecords(sent, new SimpleRecord(TIME, value.getBytes(UTF_8)));
+                var _ = client.send(ApiKeys.PRODUCE, VERSION, Samples.produce(topic, 0, records));
+            }
+        }
+        Await.await("all batches are stored", () -> node.values(topic, 0).size() == values.size());
+        assertEquals(values, node.values(topic, 0));
+        try (var client = Wire.to(node)) {
+            for (var batch : stored(client, topic)) {
+                assertEquals(CompressionType.GZIP, batch.compressionType());
+                assertTrue(batch.iterator().next().timestamp() > TIME);
             }
         }
     }

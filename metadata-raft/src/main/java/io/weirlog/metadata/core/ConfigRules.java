@@ -96,11 +96,27 @@ public final class ConfigRules {
             if (stopsCompaction(topic.configs(), configs)) {
                 configs.put(TopicConfigs.ONCE_COMPACTED, "true");
             }
+            // A deletion that leaves the value as it is does not count: MirrorMaker repeats those by itself.
+            if (command.set().containsKey(TopicConfigs.COMPRESSION_TYPE)
+                    || !compression(configs).equals(compression(topic.configs()))) {
+                markCompression(state, configs);
+            }
             if (SwitchOffRules.canDefer(state, configs) && SwitchOffRules.needsDownloads(topic, configs)) {
                 configs.put(SwitchOffRules.PENDING, Long.toString(state.index()));
             }
         }
         return problems.rejection().map(Decision::reject).orElseGet(() -> altered(state, topic, configs));
+    }
+
+    /// Records in `configs` that their `compression.type` has just been chosen.
+    static void markCompression(MetadataState state, Map<String, String> configs) {
+        if (state.has(Feature.LEADERS_COMPRESS) && !compression(configs).equals("producer")) {
+            configs.put(TopicConfigs.LEADERS_COMPRESS, "true");
+        }
+    }
+
+    private static String compression(Map<String, String> configs) {
+        return TopicConfigs.effective(configs).text(TopicConfigs.COMPRESSION_TYPE);
     }
 
     /// Rejects changes that conflict with existing records: another durability or, without lenient configs, the end of

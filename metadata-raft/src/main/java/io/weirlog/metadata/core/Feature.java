@@ -114,8 +114,9 @@ public enum Feature {
     KAFKA_GROUPS(4, "Kafka's consumer groups have configs, and can change their protocol while they run."),
     /// The metadata keep the quota `request_percentage`.
     REQUEST_PERCENTAGE(4, "Kafka's quota request_percentage is accepted and stored. It has no effect."),
-    /// Leaders convert the batches of Kafka's producers. The level keeps all brokers of an upgrade alike.
-    LEADERS_COMPRESS(4, "Batches of Kafka's producers are stored with the topic's compression.type, as in Kafka."),
+    /// Topics get the mark [TopicConfigs#LEADERS_COMPRESS], and their leaders convert the batches of Kafka's producers.
+    LEADERS_COMPRESS(
+            4, "A compression.type that is set at this level also applies to the batches of Kafka's producers."),
     /// The metadata keep each password's time and session key, and brokers accept signed session tokens.
     PASSWORD_DETAILS(4, "Session tokens are signed, and the list of users shows when each password was set."),
     /// Logs save recovery points (L11).

@@ -130,7 +130,7 @@ final class RestoreRules {
     }
 
     private static Decision create(MetadataState state, ArchiveRequest.RestoreTopic request) {
-        var plain = TopicRules.create(state, withoutMark(state, request.topic()));
+        var plain = TopicRules.create(state, withoutMarks(state, request.topic()));
         if (plain.events().isEmpty() || !(plain.events().getFirst() instanceof MetadataEvent.TopicCreated(var topic))) {
             return plain;
         }
@@ -144,10 +144,11 @@ final class RestoreRules {
                 .toList();
         var heads = new TreeMap<>(request.heads());
         heads.replaceAll((_, head) -> head.withoutBacklog().withVersion(state.index()));
-        var configs = new TreeMap<>(topic.configs());
-        if (request.topic().configs().containsKey(TopicConfigs.ONCE_COMPACTED)) {
-            configs.put(TopicConfigs.ONCE_COMPACTED, "true");
-        }
+        // The topic has the records and the readers of its source, so it gets exactly the source's marks.
+        var configs = TopicConfigs.withoutMarks(topic.configs());
+        TopicConfigs.MARKS.stream()
+                .filter(request.topic().configs()::containsKey)
+                .forEach(mark -> configs.put(mark, "true"));
         var archive = new TopicArchive(heads.isEmpty() ? topic.id() : request.archiveId(), heads, request.origin());
         var events = new ArrayList<MetadataEvent>();
         events.add(
@@ -158,20 +159,17 @@ final class RestoreRules {
         return new Decision(events, plain.reply());
     }
 
-    /// Omits `once.compacted` for validation. Users cannot set it, but a restored topic inherits it with its log gaps.
-    private static NewTopic withoutMark(MetadataState state, NewTopic topic) {
+    private static NewTopic withoutMarks(MetadataState state, NewTopic topic) {
         if (!state.has(Feature.RECORDED_RESTORES)) {
             return topic;
         }
-        var configs = new TreeMap<>(topic.configs());
-        configs.remove(TopicConfigs.ONCE_COMPACTED);
         return new NewTopic(
                 topic.name(),
                 topic.topicId(),
                 topic.partitions(),
                 topic.replicationFactor(),
                 topic.replicas(),
-                configs);
+                TopicConfigs.withoutMarks(topic.configs()));
     }
 
     private static Optional<String> problem(MetadataState state, ArchiveRequest.RestoreTopic request) {

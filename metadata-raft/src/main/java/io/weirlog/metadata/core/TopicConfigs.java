@@ -55,6 +55,13 @@ public final class TopicConfigs {
     /// Marks a topic that is no longer compacted: its logs may still have gaps. Only the metadata machine sets it.
     public static final String ONCE_COMPACTED = "once.compacted";
 
+    /// Marks a topic whose `compression.type` was set with [Feature#LEADERS_COMPRESS]. The readers of other topics may
+    /// lack that codec, so their leaders convert nothing. Only the metadata machine and restores set it.
+    public static final String LEADERS_COMPRESS = "leaders.compress";
+
+    /// The marks that a restored topic inherits. Users cannot set them, so validation must not see them.
+    static final List<String> MARKS = List.of(ONCE_COMPACTED, LEADERS_COMPRESS);
+
     static final String INHERITED_PREFIX = "topic.defaults.";
 
     private static final long FOREVER = Long.MAX_VALUE;
@@ -270,6 +277,12 @@ public final class TopicConfigs {
     /// [Feature#LENIENT_CONFIGS] on. The topic's own value takes precedence.
     public static String inherited(String name) {
         return INHERITED_PREFIX + name;
+    }
+
+    static SortedMap<String, String> withoutMarks(Map<String, String> configs) {
+        var settable = new TreeMap<>(configs);
+        MARKS.forEach(settable::remove);
+        return settable;
     }
 
     static Optional<String> problem(String name, String value, int featureLevel) {

@@ -21,10 +21,7 @@ public final class TopicRules {
 
     /// Returns the highest replication factor up to `wanted` that a new topic with these configs can get; 0 if none.
     public static int placeableReplicas(MetadataState state, int wanted, Map<String, String> configs) {
-        // A restored topic may inherit this mark, which is not validated with the other configs.
-        var settable = new TreeMap<>(configs);
-        settable.remove(TopicConfigs.ONCE_COMPACTED);
-        return new NewPartitions(0, 1, wanted, List.of(), settable).placeableReplicas(state);
+        return new NewPartitions(0, 1, wanted, List.of(), TopicConfigs.withoutMarks(configs)).placeableReplicas(state);
     }
 
     static Decision create(MetadataState state, CreateTopic command) {
@@ -56,8 +53,9 @@ public final class TopicRules {
         ArchiveRules.checkConfigs(state, topic.name(), Map.of(), topic.configs(), problems);
         CapacityRules.checkPartitions(state, topic.name(), topic.partitions(), problems);
         return problems.refusal().orElseGet(() -> {
-            var image =
-                    new TopicImage(topic.name(), topic.topicId(), partitions.create(state, List.of()), topic.configs());
+            var configs = new TreeMap<>(topic.configs());
+            ConfigRules.markCompression(state, configs);
+            var image = new TopicImage(topic.name(), topic.topicId(), partitions.create(state, List.of()), configs);
             return new Decision(
                     List.of(new MetadataEvent.TopicCreated(image)),
                     new MetadataReply.TopicCreated(image.id(), state.index()));

@@ -250,6 +250,22 @@ class ArchiveRulesTest {
         }
     }
 
+    @Test
+    void aRestoredTopicHasExactlyTheMarksOfItsSource() throws Exception {
+        beginRestore();
+        var type = TopicConfigs.COMPRESSION_TYPE;
+        for (var configs : List.of(
+                Map.of(type, "zstd"),
+                Map.of(type, "zstd", TopicConfigs.LEADERS_COMPRESS, "true", TopicConfigs.ONCE_COMPACTED, "true"))) {
+            cluster.accepted(Commands.delete("t"));
+            var topic = Commands.create("t", 1, 1, configs).topic();
+            cluster.accepted(command(
+                    new ArchiveRequest.RestoreTopic(topic, topic.topicId(), Map.of(), FIRST, 0, Optional.empty())));
+            assertEquals(configs, cluster.topic().configs());
+            assertSnapshotHasAll();
+        }
+    }
+
     private void beginRestore() {
         cluster.accepted(new MetadataCommand.FinalizeFeatureLevel(Commands.request(), 4));
         cluster.accepted(command(new ArchiveRequest.RecordRestore(

@@ -1,6 +1,8 @@
 package io.weirlog.metadata.core;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.metadata.Commands;
 import io.weirlog.metadata.command.Election;
@@ -104,6 +106,28 @@ class ConfigRulesTest {
         var configs = TopicConfigs.effective(applied(state, alter(Map.of(), "cleanup.policy")));
 
         assertEquals(List.of(false, true), List.of(configs.isCompacted(), configs.wasCompacted()));
+    }
+
+    @Test
+    void leadersCompressOnlyIfTheTypeWasChosenAtLevelFour() {
+        var type = TopicConfigs.COMPRESSION_TYPE;
+        var inherited = TopicConfigs.inherited(type);
+        var mark = TopicConfigs.LEADERS_COMPRESS;
+        var state = atLevel3(Map.of(type, "zstd")).evolve(new MetadataEvent.FeatureLevelFinalized(4));
+
+        assertFalse(applied(state, alter(Map.of("retention.ms", "1"))).containsKey(mark));
+        assertFalse(applied(state, alter(Map.of(inherited, "zstd"), type)).containsKey(mark));
+        assertTrue(applied(state, alter(Map.of(inherited, "lz4"), type)).containsKey(mark));
+        assertTrue(applied(state, alter(Map.of(type, "zstd"))).containsKey(mark));
+
+        cluster.accepted(new MetadataCommand.FinalizeFeatureLevel(Commands.request(), 4));
+        assertEquals(
+                RejectReason.INVALID_CONFIG,
+                cluster.rejection(alter(Map.of(mark, "true"))).reason());
+        cluster.accepted(Commands.delete("t"));
+        cluster.create("t", 1, Map.of(inherited, "zstd"));
+        cluster.accepted(alter(Map.of("retention.ms", "1")));
+        assertTrue(cluster.topic().configs().containsKey(mark));
     }
 
     @Test

@@ -111,11 +111,9 @@ public final class BatchAppends {
             case Admission.Refused(var refusal) -> outcomes.accept(new AppendResult.NotAppended(refusal));
             case Admission.Admitted(var checked, var topic) -> {
                 var header = RecordBatch.of(append.batch().buffer());
-                var target =
-                        Recompression.Target.of(header, topic, metadata.image().featureLevel());
                 recompression.pass(
                         checked,
-                        target,
+                        Recompression.Target.of(header, topic),
                         batch -> append(batch, batch.append().batch(), outcome -> {
                             batch.memory().release();
                             outcomes.accept(outcome);

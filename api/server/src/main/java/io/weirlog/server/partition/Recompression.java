@@ -1,7 +1,6 @@
 package io.weirlog.server.partition;
 
 import io.weirlog.common.TopicPartition;
-import io.weirlog.metadata.core.Feature;
 import io.weirlog.record.Codec;
 import io.weirlog.record.DecompressedTooLargeException;
 import io.weirlog.record.MalformedBatchException;
@@ -13,10 +12,12 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.PriorityBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -47,15 +48,19 @@ final class Recompression {
     private final LogRateLimiter logLimiter = new LogRateLimiter(1, Duration.ofMinutes(1));
     /// The future of each busy partition completes when its newest batch has gone on.
     private final Map<TopicPartition, CompletableFuture<Void>> newest = new ConcurrentHashMap<>();
+    /// The next turn of each busy partition, the most urgent first. In the order of a plain queue each batch would wait
+    /// anew behind all other partitions, so the waits of a partition's batches would add up.
+    private final Queue<Turn> ready = new PriorityBlockingQueue<>(1, (a, b) -> Long.signum(a.lateNanos - b.lateNanos));
+
+    /// @param lateNanos when the batch goes on without a conversion
+    private record Turn(long lateNanos, Runnable work) {}
 
     /// @param batchBytesMax the limit for the converted batch
     record Target(Codec codec, int batchBytesMax) {
         /// Returns empty if the batch is to stay as it is.
-        static Optional<Target> of(RecordBatch batch, TopicSettings.Settings topic, int featureLevel) {
-            var codec = topic.codec();
-            return codec.isPresent()
-                            && codec.get().compression().id() != batch.compressionId()
-                            && Feature.LEADERS_COMPRESS.isIn(featureLevel)
+        static Optional<Target> of(RecordBatch batch, TopicSettings.Settings topic) {
+            var codec = topic.conversion();
+            return codec.isPresent() && codec.get().compression().id() != batch.compressionId()
                     ? Optional.of(new Target(
                             codec.get(), topic.logConfig().batchLimits().batchBytesMax()))
                     : Optional.empty();
@@ -93,7 +98,7 @@ final class Recompression {
     /// there is no target and none of them waits.
     void pass(CheckedBatch batch, Optional<Target> target, Consumer<CheckedBatch> next) {
         var id = batch.append().id();
-        if (target.isEmpty() && (newest.isEmpty() || !newest.containsKey(id))) {
+        if (target.isEmpty() && !newest.containsKey(id)) {
             next.accept(batch);
             return;
         }
@@ -101,7 +106,7 @@ final class Recompression {
         var nowNanos = nanoTime.getAsLong();
         var lateNanos = nowNanos + Math.min(WAIT_NANOS_MAX, (batch.append().deadlineNanos() - nowNanos) / 2);
         var passed = new CompletableFuture<Void>();
-        Runnable turn = () -> {
+        var turn = new Turn(lateNanos, () -> {
             try {
                 next.accept(target.filter(_ -> nanoTime.getAsLong() - lateNanos < 0)
                         .flatMap(wanted -> converted(batch, wanted))
@@ -110,7 +115,7 @@ final class Recompression {
                 newest.remove(id, passed);
                 passed.complete(null);
             }
-        };
+        });
         var earlier = newest.put(id, passed);
         if (earlier == null) {
             start(turn);
@@ -120,11 +125,12 @@ final class Recompression {
     }
 
     /// The caller does the work if no thread can be started, because a lost turn would block its partition for ever.
-    private void start(Runnable turn) {
+    private void start(Turn turn) {
+        ready.add(turn);
         var begun = new AtomicBoolean();
         Runnable once = () -> {
             if (begun.compareAndSet(false, true)) {
-                turn.run();
+                ready.remove().work().run();
             }
         };
         try {

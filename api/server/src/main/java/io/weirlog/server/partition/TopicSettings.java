@@ -23,14 +23,16 @@ public final class TopicSettings {
     private final Map<TopicId, Parsed> byTopic = new ConcurrentHashMap<>();
     private final Duration producerExpiration;
 
-    /// @param codec `compression.type` with its level; empty if the producer chooses
+    /// @param compression the codec for plain records; empty if the producer chooses
+    /// @param conversion the codec for the batches of Kafka's producers; empty if they stay as sent
     /// @param minInSyncReplicas `min.insync.replicas`
     /// @param uncleanElection `unclean.leader.election.enable`
-    public record Settings(LogConfig logConfig, Optional<Codec> codec, int minInSyncReplicas, boolean uncleanElection) {
-        public Optional<Compression> compression() {
-            return codec.map(Codec::compression);
-        }
-    }
+    public record Settings(
+            LogConfig logConfig,
+            Optional<Compression> compression,
+            Optional<Codec> conversion,
+            int minInSyncReplicas,
+            boolean uncleanElection) {}
 
     /// @param producerExpiration `producer.id.expiration.ms`, which is the node's and not a topic's
     public TopicSettings(Duration producerExpiration) {
@@ -51,9 +53,11 @@ public final class TopicSettings {
 
     private Settings parse(TopicImage topic) {
         var effective = TopicConfigs.effective(topic.configs());
+        var codec = codec(topic, effective.text(TopicConfigs.COMPRESSION_TYPE));
         return new Settings(
                 logConfig(topic, effective).build(),
-                codec(topic, effective.text(TopicConfigs.COMPRESSION_TYPE)),
+                codec.map(Codec::compression),
+                codec.filter(_ -> topic.configs().containsKey(TopicConfigs.LEADERS_COMPRESS)),
                 effective.intValue(TopicConfigs.MIN_INSYNC_REPLICAS),
                 effective.booleanValue(TopicConfigs.UNCLEAN_LEADER_ELECTION_ENABLE));
     }

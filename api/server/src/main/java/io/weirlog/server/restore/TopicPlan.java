@@ -160,6 +160,9 @@ record TopicPlan(
             configs.remove(TopicConfigs.ONCE_COMPACTED);
         }
         configs.putAll(from.request().getConfigsMap());
+        if (from.request().containsConfigs(TopicConfigs.COMPRESSION_TYPE)) {
+            configs.put(TopicConfigs.LEADERS_COMPRESS, "true");
+        }
         configs.put(TopicConfigs.IMPORTING, "true");
         return configs;
     }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.TopicPartition;
+import io.weirlog.metadata.core.TopicConfigs;
 import io.weirlog.metadata.image.PartitionImage;
 import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.record.Codec;
@@ -115,20 +116,44 @@ class RecompressionTest {
     }
 
     @Test
-    void onlyAnotherCompressionAtLevelFourIsConverted() {
-        assertEquals(Optional.of(Compression.ZSTD), target("zstd", 4));
-        assertEquals(Optional.of(Compression.NONE), target("uncompressed", 4));
-        assertEquals(Optional.empty(), target("zstd", 3));
-        assertEquals(Optional.empty(), target("lz4", 4));
-        assertEquals(Optional.empty(), target("producer", 4));
+    void theBatchesOfABusyPartitionDoNotWaitBehindLaterOnes() {
+        for (int i = 0; i < 3; i++) {
+            recompression.pass(batch(OTHER, Compression.NONE, 1000), to(Compression.ZSTD, 1000), passed::add);
+        }
+        nowNanos += Recompression.WAIT_NANOS_MAX;
+        recompression.pass(batch(LedPartition.ID, Compression.NONE, 1000), to(Compression.GZIP, 1000), passed::add);
+        assertEquals(List.of(Compression.NONE, Compression.NONE, Compression.NONE, Compression.GZIP), work());
     }
 
-    private static Optional<Compression> target(String type, int featureLevel) {
+    @Test
+    void aBatchWithAShortTimeoutGoesFirst() {
+        recompression.pass(batch(OTHER, Compression.NONE, 1000), to(Compression.ZSTD, 1000), passed::add);
+        var batch = batch(LedPartition.ID, Compression.NONE, 1000);
+        var urgent = batch.append().withDeadlineNanos(nowNanos + TimeUnit.SECONDS.toNanos(1));
+        recompression.pass(
+                new CheckedBatch(urgent, batch.topic(), 1, batch.memory()), to(Compression.GZIP, 1000), passed::add);
+        assertEquals(List.of(Compression.GZIP, Compression.ZSTD), work());
+    }
+
+    @Test
+    void onlyAnotherCompressionOfAMarkedTopicIsConverted() {
+        assertEquals(Optional.of(Compression.ZSTD), target("zstd", true));
+        assertEquals(Optional.of(Compression.NONE), target("uncompressed", true));
+        assertEquals(Optional.empty(), target("zstd", false));
+        assertEquals(Optional.empty(), target("lz4", true));
+        assertEquals(Optional.empty(), target("producer", true));
+    }
+
+    private static Optional<Compression> target(String type, boolean marked) {
         var self = List.of(LedPartition.SELF);
         var partition = new PartitionImage(0, self, self, Optional.empty(), new LeaderEpoch(1), 1);
-        var topic = new TopicImage("orders", OTHER.topicId(), List.of(partition), Map.of("compression.type", type));
+        var configs = marked
+                ? Map.of("compression.type", type, TopicConfigs.LEADERS_COMPRESS, "true")
+                : Map.of("compression.type", type);
+        var topic = new TopicImage("orders", OTHER.topicId(), List.of(partition), configs);
         var settings = new TopicSettings(Duration.ofDays(1)).of(topic);
-        return Target.of(RecordBatch.of(TestNode.batch(Compression.LZ4, "x")), settings, featureLevel)
+        assertEquals(type.equals("producer"), settings.compression().isEmpty(), "plain records need no mark");
+        return Target.of(RecordBatch.of(TestNode.batch(Compression.LZ4, "x")), settings)
                 .map(target -> target.codec().compression());
     }
 }
