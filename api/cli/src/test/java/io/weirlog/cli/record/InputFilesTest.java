@@ -23,6 +23,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -271,8 +272,6 @@ class InputFilesTest {
         assertRefused("line 1 has an empty element at column 13", "{\"value\":[1,]}", "json");
         assertRefused("line 1 has half of a surrogate pair at column 17", "{\"value\":\"\\ud83d\"}", "json");
         assertRefused("line 1 has half of a surrogate pair", "{\"value\":[\"\\ud83d\"]}", "json");
-        assertRefused("line 1 has 'value' twice", "{\"value\":\"a\",\"value\":\"b\"}", "json");
-        assertRefused("line 1 has 'value' twice", "{\"value\":\"a\",\"value_base64\":\"AA==\"}", "json");
         assertRefused("line 1 has an unknown field at column 8: there is no field 'Value'", "{\"Value\":1}", "json");
         assertEquals(List.of(), sent);
     }
@@ -284,6 +283,8 @@ class InputFilesTest {
                 "{'key':'ann','value':null}",
                 "{key:ann,value:null}",
                 "{\"key\":\"ann\"}",
+                "{\"key\":\"bob\",\"value\":null,\"key\":\"ann\"}",
+                "{\"key_base64\":\"YW5u\",\"key\":\"bob\",\"value\":null}",
                 "{\"key\":\"ann\",\"value\":null,\"headers\":[{\"key\":\"h\",\"type\":\"text\"}]}"
             })
     void doubtfulJsonGetsOneNote(String line) throws Exception {
@@ -292,6 +293,22 @@ class InputFilesTest {
         assertTrue(notes.getFirst().matches("line 1 .* at column \\d+: .*"), notes::toString);
         assertRefused("--strict stops at this note: line 1 ", line, "json --strict");
         assertEquals(List.of(), sent);
+    }
+
+    @Test
+    void fieldsMayRepeatIfNothingIsLost() throws Exception {
+        var lines = """
+            {"topic":"a","key":null,"value":"v","headers":[],"topic":"b","key":"k","value":"v","headers":[]}
+            {"value":"","value_base64":"dg=="}
+            {"value":"\\ufffd","value_base64":"/w=="}
+            """;
+        assertEquals(List.of("k=v", "null=v", "null=\ufffd"), read(lines, "json --strict"));
+        assertEquals(1, Objects.requireNonNull(sent.getLast().value()).length);
+    }
+
+    @Test
+    void bareWordsWithoutADigitBeforeTheExponentAreText() throws Exception {
+        assertEquals(List.of("null=[\"e4\",\"-\",\".\"]"), read("{value:[e4,-,.]}", "json"));
     }
 
     @Test

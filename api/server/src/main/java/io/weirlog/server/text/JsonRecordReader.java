@@ -17,13 +17,14 @@ import org.jspecify.annotations.Nullable;
 
 /// Reads a record in each form that [JsonRecordWriter] writes, without building a tree.
 ///
-/// A file may do three things that a request may not, because released commands allowed them:
+/// A file may do four things that a request may not, because released commands allowed them:
 ///
 /// | In a file | Result |
 /// |---|---|
 /// | a key or value that is a number, a boolean, an array or an object | it is stored as JSON text |
 /// | no `value` | a null value, and a doubt |
 /// | an unknown field in a header | it is ignored, with a doubt |
+/// | a field that replaces other content | the later one or that in base64 counts, with a doubt |
 public final class JsonRecordReader {
     private static final Pattern BASE64_OBJECT = Pattern.compile("\\{\"base64\":\"([^\"]*+)\"}");
 
@@ -51,7 +52,8 @@ public final class JsonRecordReader {
     private final class Bytes {
         private final String name;
         private boolean named;
-        private byte @Nullable [] content;
+        private byte @Nullable [] plain;
+        private byte @Nullable [] exact;
 
         Bytes(String name) {
             this.name = name;
@@ -59,59 +61,53 @@ public final class JsonRecordReader {
 
         void read(String field) throws MalformedInput {
             named = true;
-            if (in.skipsNull()) {
-                return;
+            if (field.equals(name)) {
+                plain = replacing(plain, in.skipsNull() ? null : bytes(field));
+            } else {
+                exact = replacing(exact, in.skipsNull() ? null : decoded(text(field), field));
             }
-            var given = field.equals(name) ? bytes(field) : decoded(text(field), field);
-            if (content != null && !Arrays.equals(content, given)) {
-                throw twice(name);
+            if (plain != null && exact != null) {
+                // Some programs put a readable form beside the exact bytes.
+                var _ = replacing(plain, new String(exact, StandardCharsets.UTF_8).getBytes(StandardCharsets.UTF_8));
             }
-            content = given;
+        }
+
+        private byte @Nullable [] replacing(byte @Nullable [] earlier, byte @Nullable [] later) throws MalformedInput {
+            if (earlier != null && earlier.length > 0 && !Arrays.equals(earlier, later)) {
+                doubt(twice(name));
+            }
+            return later;
+        }
+
+        byte @Nullable [] content() {
+            return exact == null ? plain : exact;
         }
     }
 
     private final class Fields {
-        private final List<String> names = new ArrayList<>();
         private final Bytes key = new Bytes("key");
         private final Bytes value = new Bytes("value");
-        private final List<RecordHeader> headers = new ArrayList<>();
+        private Optional<List<RecordHeader>> headers = Optional.empty();
         private Optional<Instant> timestamp = Optional.empty();
-        private OptionalInt partition = OptionalInt.empty();
-        private @Nullable String headerKey;
+        private Optional<Integer> partition = Optional.empty();
+        private Optional<String> headerKey = Optional.empty();
 
         void ofRecord(String name) throws MalformedInput {
-            once(name);
             switch (name) {
                 case "key", "key_base64" -> key.read(name);
                 case "value", "value_base64" -> value.read(name);
-                case "headers" -> readHeaders();
-                case "timestamp" -> timestamp = in.skipsNull() ? timestamp : Optional.of(time(in.text()));
-                case "partition" -> partition = in.skipsNull() ? partition : partition(in.text());
+                case "headers" -> headers = replacing(name, headers, JsonRecordReader.this::headers);
+                case "timestamp" -> timestamp = replacing(name, timestamp, () -> Optional.of(time(in.text())));
+                case "partition" -> partition = replacing(name, partition, () -> partition(in.text()));
                 case "topic", "offset" -> in.text();
                 default -> throw unknown(name, "key, value, headers, timestamp, topic, partition and offset");
             }
         }
 
-        private void readHeaders() throws MalformedInput {
-            if (in.skipsNull()) {
-                return;
-            }
-            if (in.peek() != JsonToken.BEGIN_ARRAY) {
-                throw in.fault("has headers that are not an array", "give objects with 'key' and 'value'");
-            }
-            in.array(() -> headers.add(header()));
-        }
-
         void ofHeader(String name) throws MalformedInput {
             switch (name) {
-                case "key" -> {
-                    once(name);
-                    headerKey = in.skipsNull() ? null : text(name);
-                }
-                case "value", "value_base64" -> {
-                    once(name);
-                    value.read(name);
-                }
+                case "key" -> headerKey = replacing(name, headerKey, () -> Optional.of(text(name)));
+                case "value", "value_base64" -> value.read(name);
                 default -> {
                     doubt(unknown(name, "key and value in a header"));
                     in.text();
@@ -119,12 +115,19 @@ public final class JsonRecordReader {
             }
         }
 
-        private void once(String name) throws MalformedInput {
-            if (names.contains(name)) {
-                throw twice(name);
+        private <T> Optional<T> replacing(String name, Optional<T> earlier, Value<T> next) throws MalformedInput {
+            Optional<T> later = in.skipsNull() ? Optional.empty() : next.read();
+            if (earlier.isPresent() && !earlier.equals(later)) {
+                doubt(twice(name));
             }
-            names.add(name);
+            return later;
         }
+    }
+
+    /// Reads a value that is not null. The result is empty if the value adds nothing to the record.
+    @FunctionalInterface
+    private interface Value<T> {
+        Optional<T> read() throws MalformedInput;
     }
 
     /// Reads the next value as a record.
@@ -136,16 +139,29 @@ public final class JsonRecordReader {
                     "has a record without 'value'", "give null for none, which deletes the key in a compacted topic"));
         }
         return new GivenRecord(
-                fields.key.content, fields.value.content, fields.headers, fields.timestamp, fields.partition);
+                fields.key.content(),
+                fields.value.content(),
+                fields.headers.orElse(List.of()),
+                fields.timestamp,
+                fields.partition.map(OptionalInt::of).orElse(OptionalInt.empty()));
+    }
+
+    private Optional<List<RecordHeader>> headers() throws MalformedInput {
+        if (in.peek() != JsonToken.BEGIN_ARRAY) {
+            throw in.fault("has headers that are not an array", "give objects with 'key' and 'value'");
+        }
+        var headers = new ArrayList<RecordHeader>();
+        in.array(() -> headers.add(header()));
+        return headers.isEmpty() ? Optional.empty() : Optional.of(headers);
     }
 
     private RecordHeader header() throws MalformedInput {
         var fields = new Fields();
         object("a header", fields::ofHeader);
-        if (fields.headerKey == null) {
+        if (fields.headerKey.isEmpty()) {
             throw in.fault("has a header without 'key'", "");
         }
-        return new RecordHeader(fields.headerKey, fields.value.content);
+        return new RecordHeader(fields.headerKey.get(), fields.value.content());
     }
 
     private void object(String what, JsonInput.Field field) throws MalformedInput {
@@ -195,16 +211,16 @@ public final class JsonRecordReader {
         }
     }
 
-    private OptionalInt partition(String text) throws MalformedInput {
+    private Optional<Integer> partition(String text) throws MalformedInput {
         try {
-            return keepsPartition ? OptionalInt.of(GivenRecord.parsePartition(text)) : OptionalInt.empty();
+            return keepsPartition ? Optional.of(GivenRecord.parsePartition(text)) : Optional.empty();
         } catch (MalformedInput fault) {
             throw in.placed(fault);
         }
     }
 
     private MalformedInput twice(String name) {
-        return in.fault("has '" + name + "' twice", "one of them would be lost");
+        return in.fault("has '" + name + "' twice", "only one of them can be stored");
     }
 
     private MalformedInput unknown(String name, String known) {

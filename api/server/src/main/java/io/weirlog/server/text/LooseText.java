@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
 final class LooseText extends Reader {
     private static final Pattern NOTHING = Pattern.compile("None|nil|undefined");
     private static final Pattern NUMBER =
-            Pattern.compile("(?i)[+-]?(nan|inf|infinity|0x\\p{XDigit}+|\\d*\\.?\\d*(e[+-]?\\d+)?)");
+            Pattern.compile("(?i)[+-]?(nan|inf|infinity|0x\\p{XDigit}+|(\\d+\\.?\\d*|\\.\\d+)(e[+-]?\\d+)?)");
 
     private final String text;
     private int taken;
