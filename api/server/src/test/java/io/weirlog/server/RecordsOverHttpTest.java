@@ -6,9 +6,12 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import com.google.protobuf.util.Durations;
 import io.weirlog.server.config.ConfigKeys;
 import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.testing.Await;
+import io.weirlog.v1.FetchPartition;
+import io.weirlog.v1.FetchRequest;
 import java.io.BufferedReader;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -96,6 +99,36 @@ class RecordsOverHttpTest {
         assertEquals(code, error.get("code").getAsString(), error::toString);
         assertTrue(error.get("message").getAsString().contains(part), error::toString);
         return error;
+    }
+
+    /// Reads over HTTP rely on this limit, at the leader and at a broker that relays.
+    @Test
+    void aFetchDecodesNoMoreRecordsThanItAsksFor() throws Exception {
+        var written = ok(post(1, "/v1/topics/orders/records", """
+            {"partition": 0, "records": [{"value": "a"}, {"value": "b"}, {"value": "c"}]}\
+            """));
+        long base = written.getAsJsonArray("results")
+                .get(0)
+                .getAsJsonObject()
+                .get("base_offset")
+                .getAsLong();
+        var request = FetchRequest.newBuilder()
+                .setMinBytes(60)
+                .setMaxWait(Durations.fromSeconds(50))
+                .addPartitions(FetchPartition.newBuilder()
+                        .setTopic("orders")
+                        .setOffset(base)
+                        .setMaxRecords(1))
+                .build();
+        for (int node = 1; node <= 2; node++) {
+            var fetched = cluster.node(node)
+                    .consumer()
+                    .withDeadlineAfter(20, TimeUnit.SECONDS)
+                    .fetch(request)
+                    .getPartitions(0);
+            assertEquals(1, fetched.getRecords().getRecordsCount());
+            assertEquals(base + 1, fetched.getNextOffset());
+        }
     }
 
     @Test

@@ -50,7 +50,7 @@ public final class FetchReader {
         for (var each : wanted) {
             var entry = read(each, bytesLeft);
             // An incomplete read is a pending refusal, which uses no bytes.
-            bytesLeft -= entry.isDone() ? entry.join().sizeBytes() : 0;
+            bytesLeft -= entry.isDone() ? entry.join().spentBytes() : 0;
             entries.add(entry);
         }
         return Futures.all(entries);
@@ -115,22 +115,24 @@ public final class FetchReader {
             if (!aborted.isEmpty()) {
                 entry.addAllAbortedTransactions(aborted.transactions());
             }
-            return new FetchedEntry(entry.build(), new SlicePayload(slice), readTo, found.download());
+            return new FetchedEntry(entry.build(), new SlicePayload(slice), readTo, found.download(), 0);
         }
         try (slice) {
             if (slice.length() > 0) {
-                var room = new BatchDecoder.Room(RECORDS_MAX, maxBytes, false);
+                var room = new BatchDecoder.Room(recordsMax(wanted), maxBytes, false);
                 var records = new RecordMessages();
                 put(reader.decode(id, slice, aborted, wanted.getOffset(), room, records), records, entry);
             }
-            return new FetchedEntry(entry.build(), Payload.NONE, readTo, found.download());
+            boolean isCut =
+                    wanted.getMaxRecords() > 0 && entry.getRecords().getRecordsCount() == wanted.getMaxRecords();
+            return new FetchedEntry(entry.build(), Payload.NONE, readTo, found.download(), isCut ? slice.length() : 0);
         }
     }
 
     /// Converts another broker's entry from encoded batches to the form that the request asks for.
     ///
     /// @param bytesMax the size limit of the whole response
-    FetchedEntry inWantedForm(FetchPartition wanted, FetchedEntry entry, long bytesMax) {
+    private FetchedEntry inWantedForm(FetchPartition wanted, FetchedEntry entry, long bytesMax) {
         var id = topics.image()
                 .topic(wanted.getTopic())
                 .map(topic -> new TopicPartition(topic.id(), wanted.getPartition()));
@@ -143,13 +145,17 @@ public final class FetchReader {
         try (entry) {
             var aborted = AbortedBatches.of(entry.partition().getAbortedTransactionsList());
             var decoded = entry.partition().toBuilder().clearAbortedTransactions();
-            var room = new BatchDecoder.Room(RECORDS_MAX, bytesMax(wanted, bytesMax), false);
+            var room = new BatchDecoder.Room(recordsMax(wanted), bytesMax(wanted, bytesMax), false);
             var source =
                     new BatchDecoder.Source(batches.buffer(), aborted, wanted.getOffset(), decoded.getNextOffset());
             var records = new RecordMessages();
             put(reader.decode(id.get(), source, room, records), records, decoded);
             return new FetchedEntry(decoded.build(), Payload.NONE);
         }
+    }
+
+    private static int recordsMax(FetchPartition wanted) {
+        return wanted.getMaxRecords() > 0 ? Math.min(wanted.getMaxRecords(), RECORDS_MAX) : RECORDS_MAX;
     }
 
     private static long bytesMax(FetchPartition wanted, long ofAll) {
@@ -168,13 +174,14 @@ public final class FetchReader {
 
     /// Returns whether the reader must fetch again from a later offset instead of waiting. This applies if more records
     /// follow a read that yielded nothing, such as only aborted records. It also applies in the archive, where a
-    /// read ends with its block however long it waits.
+    /// read ends with its block however long it waits, and at `max_records`.
     boolean mustGoOn(List<FetchedEntry> entries) {
         for (int i = 0; i < entries.size(); i++) {
             var found = entries.get(i).partition();
-            if ((entries.get(i).sizeBytes() == 0 || isArchived(found))
-                    && found.getNextOffset() > request.getPartitions(i).getOffset()
-                    && found.getNextOffset() < end(found)) {
+            if (entries.get(i).cutBytes() > 0
+                    || ((entries.get(i).sizeBytes() == 0 || isArchived(found))
+                            && found.getNextOffset() > request.getPartitions(i).getOffset()
+                            && found.getNextOffset() < end(found))) {
                 return true;
             }
         }
@@ -231,21 +238,26 @@ public final class FetchReader {
         };
     }
 
-    /// Trims the entries to the response's size limit, in request order. Records that do not fit are left for the next
-    /// fetch.
-    static void fit(FetchRequest request, List<FetchedEntry> entries, long bytesMax) {
+    /// Converts the entries to the wanted form and trims them to the response's size limit, in request order. Records
+    /// that do not fit are left for the next fetch. Each entry is judged before the next is decoded, because it
+    /// may decompress to the whole limit.
+    List<FetchedEntry> fitted(List<FetchedEntry> entries, long bytesMax) {
+        List<FetchedEntry> fitted = new ArrayList<>(entries.size());
         long bytes = 0;
         for (int i = 0; i < entries.size(); i++) {
-            var entry = entries.get(i);
+            var entry = inWantedForm(request.getPartitions(i), entries.get(i), bytesMax);
             if (bytes > 0 && bytes + entry.sizeBytes() > bytesMax) {
                 entry.close();
                 var later = entry.partition().toBuilder()
                         .clearRecords()
+                        .clearLastLeaderEpoch()
                         .setNextOffset(request.getPartitions(i).getOffset());
-                entries.set(i, new FetchedEntry(later.build(), Payload.NONE));
+                fitted.add(new FetchedEntry(later.build(), Payload.NONE));
             } else {
                 bytes += entry.sizeBytes();
+                fitted.add(entry);
             }
         }
+        return fitted;
     }
 }

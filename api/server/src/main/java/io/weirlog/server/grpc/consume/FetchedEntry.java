@@ -17,15 +17,23 @@ import java.util.Optional;
 /// @param batches the encoded batches, if the client asked for that form; owned by the entry
 /// @param readTo the local replica has more records once its high watermark or last stable offset passes this offset
 /// @param download the archive download that the read waits for, if any
-public record FetchedEntry(FetchedPartition partition, Payload batches, Offset readTo, Optional<Download> download)
+/// @param cutBytes the stored bytes that were read, if the entry has reached `max_records`; otherwise 0
+public record FetchedEntry(
+        FetchedPartition partition, Payload batches, Offset readTo, Optional<Download> download, int cutBytes)
         implements DelayedFetch.Result {
     FetchedEntry(FetchedPartition partition, Payload batches) {
-        this(partition, batches, new Offset(partition.getHighWatermark()), Optional.empty());
+        this(partition, batches, new Offset(partition.getHighWatermark()), Optional.empty(), 0);
     }
 
     long sizeBytes() {
         long records = partition.hasRecords() ? partition.getRecords().getSerializedSize() : 0;
         return records + batches.length();
+    }
+
+    /// Returns the part of the fetch's limit that this entry uses up. Records that were read and left out count too, or
+    /// one fetch could read a megabyte from each of a thousand partitions.
+    long spentBytes() {
+        return Math.max(sizeBytes(), cutBytes);
     }
 
     boolean goesElsewhere() {

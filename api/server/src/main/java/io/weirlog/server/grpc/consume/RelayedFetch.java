@@ -302,16 +302,12 @@ final class RelayedFetch {
 
     private void answer(List<FetchedEntry> entries) {
         end();
-        List<FetchedEntry> wanted = new ArrayList<>();
-        for (int i = 0; i < entries.size(); i++) {
-            var entry = entries.get(i);
+        for (var entry : entries) {
             if (entry.batches().length() > 0) {
                 relay.passedOn(RelayedRpc.FETCH, entry.batches().length());
             }
-            wanted.add(reader.inWantedForm(task.request().getPartitions(i), entry, task.bytesMax()));
         }
-        FetchReader.fit(task.request(), wanted, task.bytesMax());
-        task.answer(FetchedEntry.response(wanted));
+        task.answer(FetchedEntry.response(reader.fitted(entries, task.bytesMax())));
     }
 
     private void later(long millis) {
