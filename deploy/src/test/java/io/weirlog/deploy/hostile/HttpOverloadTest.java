@@ -30,11 +30,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Valid appends over HTTP, far more at once than the chart's heap holds. The node ends if its memory runs out.
+/// Valid requests over HTTP, far more at once than the chart's heap holds. The node ends if its memory runs out.
 @Tag("long")
 @Timeout(240)
 class HttpOverloadTest {
     private static final int CLIENTS = 300;
+    private static final int READERS = 12;
     /// As many of the smallest records as a body of 1 MiB holds.
     private static final int RECORDS = 74_000;
 
@@ -65,24 +66,49 @@ class HttpOverloadTest {
     void eachIsAnsweredAndTheBrokerStaysInService(@TempDir Path folder) throws Exception {
         try (var node = start(folder);
                 http) {
-            ok("/v1/AdminService/CreateTopic", "{\"name\":\"tiny\",\"partitions\":1}");
-            var tiny = "{\"records\":[" + String.join(",", Collections.nCopies(RECORDS, "{\"value\":\"1\"}")) + "]}";
+            for (var topic : List.of("tiny", "escaped")) {
+                ok("/v1/AdminService/CreateTopic", "{\"name\":\"" + topic + "\",\"partitions\":1}");
+            }
+            var tiny = "{\"records\":[" + repeated("{\"value\":\"1\"}", RECORDS) + "]}";
             int appended = served("/v1/topics/tiny/records", tiny);
             var end = "\"high_watermark\":" + appended * RECORDS + ",";
             assertTrue(ok("/v1/topics/tiny/records?partition=0", "").contains(end), "429 appends nothing");
 
+            served("/v1/topics/tiny/records?partition=0&max_records=10000", "");
+            // JSON takes six characters for a zero byte, so the answer to this search has about 50 MB.
+            var zeros = "{\"records\":[{\"value_base64\":\"" + "A".repeat(1_000_000) + "\"}]}";
+            for (int i = 0; i < 12; i++) {
+                ok("/v1/topics/escaped/records", zeros);
+            }
+            served("/v1/topics/escaped/search?from=earliest", "");
+            served(
+                    "/v1/TransactionService/Write",
+                    "{\"request_id\":\"b3JkZXItMDAwMDAwMDAwMQ==\",\"records\":[{\"topic\":\"tiny\",\"records\":["
+                            + repeated("{\"value\":\"MQ==\"}", 60_000) + "]}]}");
+
+            try (var readers = Executors.newVirtualThreadPerTaskExecutor()) {
+                Callable<String> read = () -> ok("/v1/topics/tiny/records?partition=0", "");
+                for (var answer : readers.invokeAll(Collections.nCopies(READERS, read))) {
+                    assertTrue(answer.get().contains("\"next_offset\":100,"), "ordinary readers take turns");
+                }
+            }
             assertEquals("ready\n", ok("/readyz", ""));
             ok("/v1/topics/tiny/records", tiny);
             awaitIdle();
-            assertFalse(node.output().contains(" fenced"), node::output);
+            assertFalse(node.output().contains("ERROR") || node.output().contains(" fenced"), node::output);
         }
+    }
+
+    private static String repeated(String element, int count) {
+        return String.join(",", Collections.nCopies(count, element));
     }
 
     /// Sends a request from all clients at once. They read only the status, and leave when all have it.
     ///
+    /// @param body empty for a GET
     /// @return how many were served
     private int served(String path, String body) throws Exception {
-        var request = ("POST " + path + " HTTP/1.1\r\nHost: localhost\r\n"
+        var request = ((body.isEmpty() ? "GET " : "POST ") + path + " HTTP/1.1\r\nHost: localhost\r\n"
                         + "Content-Type: application/json\r\nContent-Length: " + body.length() + "\r\n\r\n" + body)
                 .getBytes(US_ASCII);
         var sockets = new ArrayList<Socket>();

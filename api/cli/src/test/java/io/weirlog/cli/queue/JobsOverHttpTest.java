@@ -12,11 +12,13 @@ import io.weirlog.server.fixture.NodeSetup;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("long")
@@ -50,8 +52,9 @@ class JobsOverHttpTest extends QueueNode {
         post(200, "web/settle", "{'done': [" + second.get("receipt") + "]}");
     }
 
-    @Test
-    void aJobWithoutMemoryForItsAnswerKeepsItsAttempt(@TempDir Path folder) throws Exception {
+    /// Runs a check on a node whose memory is full of an unread answer. The queue `large` has large jobs, and the topic
+    /// `tiny` one batch of many records.
+    private void withoutMemory(Path folder, Executable check) throws Throwable {
         var shared = node;
         try (var small = NodeSetup.in(folder)
                 .with(ConfigKeys.HTTP_PORT, "0")
@@ -66,20 +69,38 @@ class JobsOverHttpTest extends QueueNode {
             for (int i = 0; i < 8; i++) {
                 post(200, "large/put", "{'records': [{'value_base64': '" + "A".repeat(700_000) + "'}]}");
             }
+            small.create("tiny", 1);
+            small.append("tiny", 0, Collections.nCopies(20_000, "1").toArray(String[]::new));
             try (var reader = new Socket(
                     InetAddress.getLoopbackAddress(), small.node.httpPort().orElseThrow())) {
                 var search = "GET /v1/topics/large/search?from=earliest HTTP/1.1\r\nHost: localhost\r\n\r\n";
                 reader.getOutputStream().write(search.getBytes(US_ASCII));
                 assertEquals("HTTP/1.1 200", new String(reader.getInputStream().readNBytes(12), US_ASCII));
-                assertContains("request.memory.bytes", post(429, "large/take", "{'lease': '1h'}"));
+                check.execute();
             }
-            var job = taken("large", "{}");
-            assertEquals(
-                    List.of(0, 1),
-                    List.of(job.get("offset").getAsInt(), job.get("attempt").getAsInt()));
         } finally {
             node = shared;
         }
+    }
+
+    @Test
+    void aJobWithoutMemoryForItsAnswerKeepsItsAttempt(@TempDir Path folder) throws Throwable {
+        withoutMemory(folder, () -> {
+            assertContains("request.memory.bytes", post(429, "large/take", "{'lease': '4s'}"));
+            var job = taken("large", "{'lease': '4s', 'request_id': '" + UUID.randomUUID() + "'}");
+            assertEquals(
+                    List.of(0, 1),
+                    List.of(job.get("offset").getAsInt(), job.get("attempt").getAsInt()));
+        });
+    }
+
+    @Test
+    void aPageOfALargeBatchNeedsLittleMemory(@TempDir Path folder) throws Throwable {
+        withoutMemory(folder, () -> {
+            assertContains("\"next_offset\":100,", http(200, "/v1/topics/tiny/records?partition=0", ""));
+            assertContains("\"next\":\"0:100\"", http(200, "/v1/topics/tiny/search?from=earliest", ""));
+            assertContains("\"previous\":\"0:400\"", http(200, "/v1/topics/tiny/search?previous=0:500", ""));
+        });
     }
 
     @Test

@@ -7,6 +7,9 @@ import io.grpc.ClientInterceptor;
 import io.grpc.ClientInterceptors;
 import io.grpc.MethodDescriptor;
 import io.weirlog.v1.ConsumerServiceGrpc;
+import io.weirlog.v1.FetchPartition;
+import io.weirlog.v1.FetchRequest;
+import io.weirlog.v1.FetchResponse;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -18,6 +21,10 @@ final class ChargedResponses implements ClientInterceptor {
     static final int RECORDS_FACTOR = 8;
     /// Other responses also become a tree of JSON.
     private static final int TREE_FACTOR = 24;
+
+    /// The heap that the smallest record takes as objects.
+    private static final long RECORD_BYTES = 128;
+    private static final CallOptions.Key<Long> EXPECTED_BYTES = CallOptions.Key.createWithDefault("expected", 0L);
 
     private final HttpMemory.Account memory;
     /// Blocking calls parse on the request's own thread.
@@ -31,10 +38,31 @@ final class ChargedResponses implements ClientInterceptor {
         return ClientInterceptors.intercept(services, new ChargedResponses(memory));
     }
 
+    /// Fetches with memory for the records that the service decodes. A fetch that waits takes none in advance, because
+    /// idle readers would hold all of it.
+    ///
+    /// @param request must have `max_records` for each partition
+    static FetchResponse fetch(ConsumerServiceGrpc.ConsumerServiceBlockingStub consumer, FetchRequest request) {
+        long records = request.getPartitionsList().stream()
+                .mapToLong(FetchPartition::getMaxRecords)
+                .sum();
+        long bytes = Math.min(RECORD_BYTES * records, (long) RECORDS_FACTOR * JsonCalls.FETCH_BYTES_MAX);
+        return consumer.withOption(EXPECTED_BYTES, request.getMinBytes() > 0 ? 0 : bytes)
+                .fetch(request);
+    }
+
+    private void resize(long bytes, long heldBytes) {
+        if (bytes > lastBytes) {
+            memory.take(bytes - lastBytes, heldBytes);
+        } else {
+            memory.giveBack(lastBytes - bytes);
+        }
+        lastBytes = bytes;
+    }
+
     @Override
     public <Q, R> ClientCall<Q, R> interceptCall(MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
-        memory.giveBack(lastBytes);
-        lastBytes = 0;
+        resize(options.getOption(EXPECTED_BYTES), 0);
         var responses = method.getResponseMarshaller();
         long factor = method.equals(ConsumerServiceGrpc.getFetchMethod()) ? RECORDS_FACTOR : TREE_FACTOR;
         var charged = new MethodDescriptor.Marshaller<R>() {
@@ -47,8 +75,7 @@ final class ChargedResponses implements ClientInterceptor {
             public R parse(InputStream stream) {
                 try {
                     int sizeBytes = stream.available();
-                    memory.take(factor * sizeBytes, sizeBytes);
-                    lastBytes += factor * sizeBytes;
+                    resize(factor * sizeBytes, sizeBytes);
                 } catch (IOException e) {
                     throw new UncheckedIOException(e);
                 }

@@ -57,6 +57,11 @@ final class FoundRecords {
         return !newest && (count >= recordsMax || bytes >= BYTES_MAX);
     }
 
+    /// Returns how many more records can be added at most.
+    long room() {
+        return newest ? Long.MAX_VALUE : recordsMax - count;
+    }
+
     void add(int partition, ConsumedRecord record) {
         if (record.getOffset() < droppedEnd(partition)) {
             return;

@@ -272,15 +272,16 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         var call = outcome.head.withBody(isTooLarge() ? Optional.empty() : Optional.of(body.toByteString()));
         body = ByteString.newOutput(); // An idle connection holds no permit, so it must hold no body.
         work = Context.ROOT.withCancellation();
+        var user = room().flatMap(HttpService.Room::user);
         executor.execute(work.wrap(() -> {
-            var answer = answer(call);
+            var answer = answer(call, user);
             Timers.tryExecute(context.executor(), () -> send(context, answer, whole));
         }));
     }
 
-    private HttpAnswer answer(HttpCall call) {
+    private HttpAnswer answer(HttpCall call, Optional<String> user) {
         try {
-            return service.answer(call);
+            return service.answer(call, user);
         } catch (RuntimeException | OutOfMemoryError e) {
             return failed(e);
         }

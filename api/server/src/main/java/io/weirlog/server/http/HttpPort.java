@@ -5,6 +5,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
+import io.netty.channel.FixedRecvByteBufAllocator;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.SocketChannel;
@@ -40,9 +41,14 @@ public final class HttpPort implements AutoCloseable {
     private static final int LINE_CHARS_MAX = 16 * 1024;
     private static final int HEADER_BYTES_MAX = 64 * 1024;
     private static final int CHUNK_BYTES_MAX = 64 * 1024;
+    /// All pipelined requests of one read are decoded at once, and may take thirty times their size on the heap.
+    private static final int READ_BYTES_MAX = 8 * 1024;
+
     private static final long CLOSE_MILLIS_MAX = 2_000;
 
     private static final long SCRAPES_BYTES_MAX = 32 << 20;
+    /// A scrape counts as this much at least, also while it waits. So scrapes cannot take all connections from probes.
+    private static final long SCRAPE_BYTES_MIN = SCRAPES_BYTES_MAX / 32;
     /// A scrape holds snapshots of all meters, and its text several times.
     private static final int SCRAPE_FACTOR = 8;
 
@@ -78,6 +84,7 @@ public final class HttpPort implements AutoCloseable {
                 .group(network)
                 .channel(NioServerSocketChannel.class)
                 .option(ChannelOption.SO_BACKLOG, HttpConnections.CONNECTIONS_MAX)
+                .childOption(ChannelOption.RECVBUF_ALLOCATOR, new FixedRecvByteBufAllocator(READ_BYTES_MAX))
                 .childHandler(new Connections())
                 .bind(address)
                 .awaitUninterruptibly();
@@ -178,10 +185,10 @@ public final class HttpPort implements AutoCloseable {
         }
 
         @Override
-        public HttpAnswer answer(HttpCall call) {
+        public HttpAnswer answer(HttpCall call, Optional<String> user) {
             var asked = apiAt(call.path());
             if (asked.isPresent()) {
-                return withPasswords(asked.get().answer(call), call);
+                return withPasswords(asked.get().answer(call, user), call);
             }
             if (!call.method().equals("GET") && !call.method().equals("HEAD")) {
                 return HttpAnswer.text(405, "only GET and HEAD are understood");
@@ -192,19 +199,19 @@ public final class HttpPort implements AutoCloseable {
             }
             return pages.isPresent() && (call.path().equals("/") || call.path().equals("/console"))
                     ? new HttpAnswer(302, "text/plain", "", Map.of("Location", ConsolePages.PREFIX.substring(1)))
-                    : probed(call);
+                    : probed(call, user);
         }
 
         private HttpAnswer scraped(HttpMemory.Account memory) {
-            memory.take(SCRAPE_FACTOR * scrapeBytes);
+            memory.take(Math.max(SCRAPE_BYTES_MIN, SCRAPE_FACTOR * scrapeBytes), SCRAPE_BYTES_MIN);
             var answer = new HttpAnswer(200, PROMETHEUS_TEXT, meters.scrape(), Map.of());
             scrapeBytes = answer.body().size();
             return answer;
         }
 
-        private HttpAnswer probed(HttpCall call) {
+        private HttpAnswer probed(HttpCall call, Optional<String> user) {
             return switch (call.path()) {
-                case "/metrics" -> scrapes.serve(call.client(), this::scraped);
+                case "/metrics" -> scrapes.serve(call.client(), user, this::scraped);
                 case "/healthz" -> HttpAnswer.text(200, "alive");
                 case "/readyz" ->
                     switch (readiness.state()) {

@@ -31,5 +31,7 @@ interface HttpService {
     }
 
     /// Answers a request that has got a [Room], on a thread of the request's own.
-    HttpAnswer answer(HttpCall call);
+    ///
+    /// @param user the user of that room
+    HttpAnswer answer(HttpCall call, Optional<String> user);
 }

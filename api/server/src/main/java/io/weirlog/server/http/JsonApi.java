@@ -12,6 +12,7 @@ import io.weirlog.server.config.NodeConfig;
 import io.weirlog.server.request.RequestOrigin;
 import io.weirlog.wire.Problems;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -63,8 +64,8 @@ public final class JsonApi {
         originCheck.keepOut(head);
     }
 
-    HttpAnswer answer(HttpCall call) {
-        return allMemory.serve(call.client(), memory -> answer(call, memory));
+    HttpAnswer answer(HttpCall call, Optional<String> user) {
+        return allMemory.serve(call.client(), user, memory -> answer(call, memory));
     }
 
     private HttpAnswer answer(HttpCall call, HttpMemory.Account memory) {

@@ -28,6 +28,7 @@ import java.util.concurrent.TimeUnit;
 /// The calls of this node's services that answer requests over HTTP. Each has a deadline.
 final class JsonCalls {
     static final Duration WAIT_MAX = Duration.ofSeconds(30);
+    static final int FETCH_BYTES_MAX = 1 << 20;
     static final Set<String> READ_PARAMETERS = new LinkedHashSet<>(
             List.of("partition", "offset", "max_records", "max_bytes", "wait", "encoding", "isolation"));
     static final Set<String> LIST_PARAMETERS = new LinkedHashSet<>(List.of("page_size", "page_token"));
@@ -37,7 +38,6 @@ final class JsonCalls {
 
     private static final int RECORDS_DEFAULT = 100;
     private static final int RECORDS_MAX = 10_000;
-    private static final int FETCH_BYTES_MAX = 1 << 20;
 
     private final Channel channel;
     private final Channel reading;
@@ -106,8 +106,9 @@ final class JsonCalls {
                 .addPartitions(FetchPartition.newBuilder()
                         .setTopic(topic)
                         .setPartition(partition)
+                        .setMaxRecords(recordsMax + 1) // One more shows whether the page is cut.
                         .setOffset(offset(topic, partition, query.text("offset"), isolation)));
-        var fetched = consumer(waitMax).fetch(request.build()).getPartitions(0);
+        var fetched = ChargedResponses.fetch(consumer(waitMax), request.build()).getPartitions(0);
         if (fetched.hasProblem()) {
             throw new HttpRefusal(fetched.getProblem());
         }

@@ -118,11 +118,16 @@ final class QueueCalls {
         fields.duration("lease", DURATION_MAX).map(RecordsJson::proto).ifPresent(request::setLease);
         requestId(fields).ifPresent(request::setRequestId);
         var response = service.take(request.build());
+        // A lease that runs out costs its job an attempt, so the wait for memory is short. A take with an id is not
+        // refused: it cannot give its jobs back, because a repetition may have delivered them.
+        boolean hasJobs = response.getJobsCount() > 0;
+        if (hasJobs) {
+            memory.waitAtMost(Duration.ofMillis(ProtoTimes.millis(response.getLease()) / 4), !request.hasRequestId());
+        }
         try {
             return taken(response, form);
         } catch (HttpMemory.Exhausted full) {
-            // A repetition with the same id gets the same leases. Any other would wait until they run out.
-            if (request.getRequestId().isEmpty() && response.getJobsCount() > 0) {
+            if (hasJobs) {
                 release(response.getJobsList());
             }
             throw full;

@@ -22,7 +22,7 @@ import java.util.function.LongConsumer;
 /// Searches partitions of a topic forwards. It ends when it has found enough, has used its time or its bytes, or has
 /// reached the end of each partition.
 final class RecordSearch {
-    private static final int FETCH_BYTES = 1 << 20;
+    private static final int FETCH_BYTES = JsonCalls.FETCH_BYTES_MAX;
     private static final int PARTITION_BYTES_MIN = 16 << 10;
     static final long SCANNED_BYTES_MAX = 32L << 20;
     static final long NANOS_MAX = Duration.ofSeconds(2).toNanos();
@@ -107,9 +107,11 @@ final class RecordSearch {
                     .setTopic(topic)
                     .setPartition(partition)
                     .setMaxBytes(bytesEach)
+                    .setMaxRecords(recordsMax(partition))
                     .setOffset(position(partition)));
         }
-        var answers = consumer.apply(wait).fetch(request.build()).getPartitionsList();
+        var answers =
+                ChargedResponses.fetch(consumer.apply(wait), request.build()).getPartitionsList();
         var anyRecords = answers.stream().anyMatch(one -> one.getRecords().getRecordsCount() > 0);
         var moved = false;
         for (var fetched : answers) {
@@ -117,6 +119,12 @@ final class RecordSearch {
         }
         found.charge(memory);
         return moved;
+    }
+
+    /// Returns how many of a partition's records the search can use, and one more that shows where it continues.
+    private int recordsMax(int partition) {
+        long offsets = ends.getOrDefault(partition, Long.MAX_VALUE) - position(partition);
+        return Math.clamp(filter.takesAll() ? Math.min(offsets, found.room()) : offsets, 0, Integer.MAX_VALUE - 1) + 1;
     }
 
     private long position(int partition) {

@@ -13,6 +13,7 @@ import io.grpc.stub.ClientCalls;
 import io.weirlog.server.ServerProblems;
 import io.weirlog.server.grpc.Rpc;
 import io.weirlog.server.grpc.RpcTable;
+import io.weirlog.v1.GroupsServiceGrpc;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -45,8 +46,10 @@ final class RpcCalls {
         var method = row.descriptor();
         var typed = (MethodDescriptor<Message, Message>) method;
         if (typed.getRequestMarshaller() instanceof PrototypeMarshaller<Message> marshaller) {
-            return new Offered(
-                    typed, Objects.requireNonNull(marshaller.getMessagePrototype()), row.kind() == Rpc.Kind.MONITORING);
+            // A heartbeat needs only the right to read, but it joins a group.
+            boolean onlyReads = row.kind() == Rpc.Kind.MONITORING
+                    || (row.kind() == Rpc.Kind.READING && !method.equals(GroupsServiceGrpc.getHeartbeatMethod()));
+            return new Offered(typed, Objects.requireNonNull(marshaller.getMessagePrototype()), onlyReads);
         }
         throw new IllegalStateException(method.getFullMethodName() + " takes no message of protobuf");
     }

@@ -22,30 +22,46 @@ class HttpMemoryTest {
 
     private static HttpAnswer ask(HttpMemory memory, int address, int workBytes, int answerBytes)
             throws UnknownHostException {
+        return ask(memory, address, Optional.empty(), workBytes, answerBytes);
+    }
+
+    private static HttpAnswer ask(HttpMemory memory, int address, Optional<String> user, int workBytes, int answerBytes)
+            throws UnknownHostException {
         var peer = new InetSocketAddress(InetAddress.getByAddress(new byte[] {10, 0, 0, (byte) address}), 1);
-        return memory.serve(ClientIdentity.at("http", Optional.of(peer)), account -> {
+        return memory.serve(ClientIdentity.at("http", Optional.of(peer)), user, account -> {
             account.take(workBytes, workBytes / 4);
             return new HttpAnswer(200, "text/plain", ByteString.copyFrom(new byte[answerBytes]), Map.of());
         });
     }
 
     @Test
-    void unreadAnswersCountAndOnlyOneRequestExceedsTheLimit() throws Exception {
+    void unreadAnswersCountAndOnlyTwoRequestsExceedTheLimit() throws Exception {
         var memory = new HttpMemory(3 * MIB, 2 * MIB, Duration.ZERO);
         var first = ask(memory, 1, 100 * MIB, 2 * MIB);
         assertEquals(2 * MIB, memory.bytesInUse());
         var overdrawn = ask(memory, 1, MIB, MIB);
         assertEquals(429, ask(memory, 1, MIB, 0).status(), "the address has its share");
         assertEquals(200, ask(memory, 2, MIB, 0).status(), "another has room");
-        assertEquals(429, ask(memory, 2, 2 * MIB, 0).status(), "the node has none");
+        var second = ask(memory, 2, 2 * MIB, 2 * MIB);
+        assertEquals(429, ask(memory, 3, 2 * MIB, 0).status(), "the node has none");
         assertEquals(200, ask(memory, 1, 1_000, 1_000).status(), "small requests pass");
         var changed = ask(memory, 1, 0, MIB);
-        assertEquals(4 * MIB, memory.bytesInUse());
-        for (var answer : List.of(first, overdrawn, changed)) {
+        assertEquals(6 * MIB, memory.bytesInUse());
+        for (var answer : List.of(first, overdrawn, second, changed)) {
             assertEquals(200, answer.status());
             answer.sent().run();
         }
         assertEquals(0, memory.bytesInUse());
+    }
+
+    @Test
+    void aUserWhoReadsNoAnswersStarvesNobodyElse() throws Exception {
+        var memory = new HttpMemory(3 * MIB, 2 * MIB, Duration.ZERO);
+        for (int i = 0; i < 10; i++) {
+            ask(memory, 1 + i % 3, Optional.of("ann"), MIB, MIB);
+        }
+        assertEquals(4 * MIB, memory.bytesInUse());
+        assertEquals(200, ask(memory, 1, Optional.of("bob"), 100 * MIB, 0).status());
     }
 
     @Test

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.weirlog.common.BrokerId;
 import io.weirlog.server.config.AuthMode;
 import io.weirlog.server.metrics.NodeMeters;
+import io.weirlog.testing.Await;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -23,6 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -95,6 +97,34 @@ class HttpPortTest {
         var head = ask("HEAD", "/healthz");
         assertEquals(200, head.statusCode());
         assertEquals("", head.body());
+    }
+
+    @Test
+    void waitingScrapesLeaveConnectionsForProbes() throws Exception {
+        var hung = new CompletableFuture<Void>();
+        meters.beforeScrape(hung::join);
+        var scrapers = new ArrayList<Socket>();
+        try {
+            for (int i = 0; i < HttpConnections.CONNECTIONS_MAX; i++) {
+                scrapers.add(new Socket(InetAddress.getLoopbackAddress(), port.port()));
+            }
+            for (var socket : scrapers) {
+                send(socket, "GET /metrics HTTP/1.1\r\nHost: localhost\r\n\r\n");
+            }
+            Await.await(() -> "a scrape is refused without a wait", HttpMemory.WAIT_MAX.minusSeconds(1), () -> {
+                int answerBytes = 0;
+                for (var socket : scrapers) {
+                    answerBytes += socket.getInputStream().available();
+                }
+                return answerBytes > 0;
+            });
+            assertEquals(200, ask("GET", "/healthz").statusCode());
+        } finally {
+            hung.complete(null);
+            for (var socket : scrapers) {
+                socket.close();
+            }
+        }
     }
 
     /// Half a request on each of many connections: others are served all the same.
