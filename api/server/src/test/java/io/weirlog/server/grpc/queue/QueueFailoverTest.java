@@ -33,6 +33,7 @@ import java.nio.file.Path;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -218,6 +219,8 @@ class QueueFailoverTest {
             node.append(NAME, 0, "kept");
             cluster.stop(3);
             var queue = at(cluster, 1).create(settings());
+            // The queue's own state must stay writable when only broker 1 is left.
+            node.client().admin().alterTopic(InternalTopics.QUEUES, Map.of("min.insync.replicas", "1"), Set.of());
             node.append(NAME, 0, "lost");
             var jobs = queue.take(2);
             node.append(NAME, 0, "unread");
