@@ -1,9 +1,11 @@
 package io.weirlog.log;
 
 import io.weirlog.common.Offset;
+import io.weirlog.log.storage.DiskFull;
 import io.weirlog.log.storage.IoAction;
 import io.weirlog.log.storage.SystemLimitException;
 import java.io.IOException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -145,16 +147,36 @@ final class LogSyncer {
         try {
             syncFiles(view);
             filesSynced(view);
-            syncedOffsetFile.write(syncedOffset);
+            writing(() -> syncedOffsetFile.write(syncedOffset));
             notedActiveBytes = view.activeBytes();
-        } catch (SystemLimitException e) {
-            throw e;
         } catch (IOException e) {
-            throw state.poisonBySync(e);
+            throw syncFailed(e);
         } finally {
             underWay.decrementAndGet();
         }
         return new Offset(syncedOffset);
+    }
+
+    /// Runs a write that is part of a sync. A full disk fails it like any other write: the kernel has given up no
+    /// pages, so the log may be reopened once there is room.
+    private void writing(IoAction write) throws IOException {
+        try {
+            write.run();
+        } catch (IOException e) {
+            throw DiskFull.isCauseOf(e) ? state.poison(e) : e;
+        }
+    }
+
+    /// Poisons the log after a failure in a sync of its own files. It counts as a failed sync (L6) unless it is known
+    /// to come from another call. The JDK throws [FileSystemException] for calls that take a name, such as the
+    /// creation of a lost index, and never for a sync.
+    private IOException syncFailed(IOException failure) {
+        if (failure instanceof SystemLimitException || failure instanceof LogPoisonedException) {
+            return failure;
+        }
+        return failure instanceof FileSystemException && DiskFull.isCauseOf(failure)
+                ? state.poison(failure)
+                : state.poisonBySync(failure);
     }
 
     /// Prepares for a sync of the whole file system. The caller reports the outcome to [#endShared] or [#failShared].
@@ -377,7 +399,7 @@ final class LogSyncer {
         checksums.storeDue();
         var files = snapshots.sync();
         if (changes != directoryChangesSynced || !files.isEmpty()) {
-            syncedOffsetFile.open();
+            writing(syncedOffsetFile::open);
             context.storage().syncDirectory(context.directory());
             syncedOffsetFile.sync();
             snapshots.synced(files);
@@ -403,11 +425,9 @@ final class LogSyncer {
         var view = state.view();
         try {
             syncFiles(view);
-        } catch (SystemLimitException e) {
-            throw e;
         } catch (IOException e) {
             // Never retry: the sync would succeed without writing, and the log would drop its journal entries (L8).
-            throw state.poisonBySync(e);
+            throw syncFailed(e);
         }
         SegmentIndexes.sync(context, view.active().baseOffset());
         closeSynced();

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.weirlog.log.fault.FaultyStorage;
 import io.weirlog.log.fault.LossMode;
 import io.weirlog.log.fault.Operation;
+import io.weirlog.log.storage.DiskFull;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -85,6 +86,66 @@ class FailedSyncTest {
         other.faults().failNth(Operation.SYNC, 1);
         assertThrows(LogPoisonedException.class, unsynced::sync);
         assertFalse(unsynced.mayBeReopened());
+    }
+
+    /// The log's process was killed before any sync, and the file was lost meanwhile.
+    private static PartitionLog withoutSyncedOffset(FaultyStorage disk) throws Exception {
+        var killed = CrashRun.open(disk, CONFIG);
+        killed.beginEpoch(TestLogs.EPOCH);
+        killed.append(List.of(TestLogs.batch(2, 150)), TestLogs.EPOCH, 0);
+        disk.delete(CrashRun.DIRECTORY.resolve(LogFileNames.SYNCED_OFFSET));
+        var log = CrashRun.open(disk, CONFIG);
+        log.append(List.of(TestLogs.batch(2, 150)), TestLogs.EPOCH, 0);
+        return log;
+    }
+
+    private static void assertResumesWithRoom(FaultyStorage disk, PartitionLog log) throws Exception {
+        var end = log.logEndOffset();
+        assertTrue(DiskFull.isCauseOf(assertThrows(LogPoisonedException.class, log::sync)));
+        assertTrue(log.mayBeReopened());
+        disk.faults().calm();
+        log.close();
+        assertEquals(end, CrashRun.open(disk, CONFIG).sync());
+        var left = CrashRun.open(disk.recoverAs(LossMode.ALL_LOST, 0), CONFIG);
+        assertEquals(end.value(), TestLogs.readAll(left).size());
+    }
+
+    @Test
+    void noRoomForALostSyncedOffsetIsNoFailedSync() throws Exception {
+        var disk = CrashRun.newDisk(0);
+        var log = withoutSyncedOffset(disk);
+        disk.faults().limitGrowth(0);
+        assertResumesWithRoom(disk, log);
+    }
+
+    @Test
+    void noRoomToWriteTheSyncedOffsetIsNoFailedSync() throws Exception {
+        var disk = CrashRun.newDisk(0);
+        var log = withoutSyncedOffset(disk);
+        // Each write to an empty file needs room, as each write does on a file system that copies on write.
+        disk.openForWrite(CrashRun.DIRECTORY.resolve(LogFileNames.SYNCED_OFFSET))
+                .close();
+        disk.faults().limitGrowth(0);
+        assertResumesWithRoom(disk, log);
+    }
+
+    @Test
+    void noRoomForALostIndexIsNoFailedSync() throws Exception {
+        var disk = CrashRun.newDisk(0);
+        var log = CrashRun.open(disk, CONFIG);
+        log.beginEpoch(TestLogs.EPOCH);
+        while (segments(disk) < 2) {
+            log.append(List.of(TestLogs.batch(2, 150)), TestLogs.EPOCH, 0);
+        }
+        disk.delete(LogFileNames.segmentFile(CrashRun.DIRECTORY, 0, LogFileNames.TIME_INDEX));
+        disk.faults().refuseNewFiles();
+        assertResumesWithRoom(disk, log);
+    }
+
+    private static long segments(FaultyStorage disk) throws IOException {
+        return disk.list(CrashRun.DIRECTORY).stream()
+                .filter(name -> name.endsWith(LogFileNames.LOG))
+                .count();
     }
 
     @Test

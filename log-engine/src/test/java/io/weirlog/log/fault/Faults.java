@@ -2,6 +2,7 @@ package io.weirlog.log.fault;
 
 import io.weirlog.log.storage.SystemLimitException;
 import java.io.IOException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Path;
 import java.util.EnumMap;
 import java.util.EnumSet;
@@ -30,6 +31,7 @@ public final class Faults {
     private int openFiles;
     private int openFilesMax = Integer.MAX_VALUE;
     private boolean readTimesOut;
+    private boolean refusesNewFiles;
 
     Faults(long seed) {
         this.random = new Random(seed);
@@ -43,6 +45,11 @@ public final class Faults {
     /// From now on files may grow by this many bytes in all; then a write writes what still fits and fails (ENOSPC).
     public void limitGrowth(long bytes) {
         freeBytes = bytes;
+    }
+
+    /// From now on no file can be created (ENOSPC), as on a file system without free inodes.
+    public void refuseNewFiles() {
+        refusesNewFiles = true;
     }
 
     public int openFiles() {
@@ -62,6 +69,7 @@ public final class Faults {
     /// From now on nothing fails any more.
     public void calm() {
         callsUntilFailure.clear();
+        refusesNewFiles = false;
         freeBytes = Long.MAX_VALUE;
         openFilesMax = Integer.MAX_VALUE;
         crashBoundary = OptionalInt.empty();
@@ -143,6 +151,13 @@ public final class Faults {
         checkAlive();
         if (!spared && openFiles >= openFilesMax) {
             throw new SystemLimitException(file + ": too many open files", new IOException("Too many open files"));
+        }
+    }
+
+    void beforeCreate(Path file) throws IOException {
+        before(Operation.CREATE);
+        if (!spared && refusesNewFiles) {
+            throw new FileSystemException(file.toString(), null, noSpace().getMessage());
         }
     }
 

@@ -98,7 +98,7 @@ public final class FaultyStorage implements Storage {
         var directory = directoryOf(file);
         var name = nameOf(file);
         if (!directory.entries().containsKey(name)) {
-            faults.before(Operation.CREATE);
+            faults.beforeCreate(file);
             var created = new Node.File(memory, new byte[0]);
             directory.entries().put(name, created);
             pendingNames.add(new Change.Link(nextChange++, directory, name, created));
