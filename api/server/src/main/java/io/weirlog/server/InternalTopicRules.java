@@ -18,7 +18,7 @@ import java.util.TreeMap;
 
 /// Defines the replicas and configs that internal topics should have, and builds the commands that apply them.
 ///
-/// A topic is created with the brokers that are in service at that moment. It gets its other replicas by ordinary
+/// A topic is created with the brokers that can take replicas at that moment. It gets its other replicas by ordinary
 /// reassignments, which controllers of every version decide alike.
 public final class InternalTopicRules {
     /// A coordinator replays its whole log, so segments are small and tombstones expire early. A replica that would

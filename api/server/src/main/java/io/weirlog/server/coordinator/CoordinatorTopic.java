@@ -40,7 +40,7 @@ public record CoordinatorTopic(String name, int partitions, Map<String, String> 
     /// Returns the command that creates the topic with one replica per uncordoned broker, at most three.
     /// [InternalTopicRules] adds missing replicas later.
     ///
-    /// @param inServiceOnly whether to leave out fenced brokers, which cannot be assigned replicas
+    /// @param inServiceOnly whether to leave out fenced brokers, after the controller has refused to count them
     MetadataCommand creation(MetadataImage image, boolean inServiceOnly) {
         var brokers = image.brokers().stream()
                 .filter(broker -> !broker.isCordoned())
