@@ -35,6 +35,7 @@ import java.util.Optional;
 ///               Received: Moved                  watermark, DeleteRecordsBefore
 ///               Received: Probe                  Send: StillFollows
 ///               Received: Refused                                                            Waiting
+///               an empty log ends in a batch     StartLogAt                                  Cutting
 ///               bad batches, BatchesRejected     Send: Close                                 Waiting
 /// Waiting       Tick, after a pause              Send: Open                                  Opening
 /// Following     Tick, the leader was silent      Send: Ack, once more                        Following
@@ -301,12 +302,30 @@ public class FollowerPartition {
     }
 
     private void onBatches(LeaderMessage.Batches message, List<FollowerEffect> effects) {
-        if (!continuesLog(message.batches())) {
+        if (continuesLog(message.batches())) {
+            leader = message.progress();
+            effects.add(new FollowerEffect.Append(message.batches()));
+        } else if (isEmptyWithin(message.batches())) {
+            // Starting over in place forgets the epoch, so the leader answers the next `Open` with the batch's base.
+            onStartOver(log.end(), effects);
+        } else {
             giveUp(effects);
-            return;
         }
-        leader = message.progress();
-        effects.add(new FollowerEffect.Append(message.batches()));
+    }
+
+    /// Whether the log has an epoch but no record, and ends within the first batch. A repair leaves such a log if its
+    /// records were deleted up to the middle of a batch that it then lost. The leader cannot tell from the `Open`:
+    /// it looks for the batch only if a follower has no epoch ([DivergenceCheck]).
+    private boolean isEmptyWithin(ByteBuffer batches) {
+        if (log.start().isBefore(log.end()) || log.latestEpoch().isEmpty()) {
+            return false;
+        }
+        try {
+            var first = RecordBatch.parse(batches.duplicate());
+            return first.baseOffset() < log.end().value() && log.end().value() < first.nextOffset();
+        } catch (MalformedBatchException e) {
+            return false;
+        }
     }
 
     /// Checks that offsets ascend from the log end and that no batch has a later epoch than the leader's. The log

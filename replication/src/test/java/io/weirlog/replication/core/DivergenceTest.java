@@ -7,6 +7,7 @@ import io.weirlog.common.BrokerEpoch;
 import io.weirlog.common.Durability;
 import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.Offset;
+import io.weirlog.log.EmptyBatch;
 import io.weirlog.log.EpochEnd;
 import io.weirlog.replication.core.FollowerMessage.Open;
 import java.util.ArrayList;
@@ -133,6 +134,49 @@ class DivergenceTest {
                 new DivergenceCheck.Diverged(PlainLog.EPOCH, leader.end()),
                 DivergenceCheck.of(leader, epoch, new Offset(leader.end + 1), Offset.ZERO));
         assertEquals(0, leader.reads);
+    }
+
+    /// The records before 16 were deleted, a crash took the batch from 15 to 18, and the repair kept the log's epoch.
+    @Test
+    void anEmptyLogThatEndsWithinABatchForgetsItsEpochAndAsksAgain() {
+        var log = new PlainLog();
+        log.start = 16;
+        log.end = 16;
+        var role = following(log);
+
+        assertEquals(List.of(new FollowerEffect.StartLogAt(log.end())), role.step(batch(role, 15, 18)));
+        assertTrue(role.step(new FollowerEvent.LogCut()).getLast() instanceof FollowerEffect.Send(Open _));
+    }
+
+    @Test
+    void anyOtherBatchBeforeTheLogEndIsRefused() {
+        // The log has a record, or the batch does not reach beyond its end.
+        for (var startAndBatchEnd : new long[][] {{15, 18}, {16, 16}}) {
+            var log = new PlainLog();
+            log.start = startAndBatchEnd[0];
+            log.end = 16;
+            var role = following(log);
+
+            assertEquals(
+                    List.of(new FollowerEffect.Send(new FollowerMessage.Close(role.session()))),
+                    role.step(batch(role, 15, startAndBatchEnd[1])));
+        }
+    }
+
+    private static FollowerPartition following(PlainLog log) {
+        var options = new FollowerPartition.Options(PlainLog.EPOCH, new BrokerEpoch(1), Durability.PAGE_CACHE, 100);
+        var role = new FollowerPartition(options, log, log.end(), new StreamSession(0), 0);
+        role.step(new FollowerEvent.Connected());
+        var progress = new LeaderMessage.Progress(new Offset(18), log.start());
+        role.step(new FollowerEvent.Received(
+                new LeaderMessage.Accepted(role.session(), progress, Offset.ZERO, Optional.empty())));
+        return role;
+    }
+
+    private static FollowerEvent batch(FollowerPartition role, long base, long end) {
+        var progress = new LeaderMessage.Progress(new Offset(end), new Offset(base));
+        return new FollowerEvent.Received(
+                new LeaderMessage.Batches(role.session(), EmptyBatch.of(base, end, PlainLog.EPOCH), progress));
     }
 
     /// Both from the same beginning; then each is written by other leaders' epochs.
