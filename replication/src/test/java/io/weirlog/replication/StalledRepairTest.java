@@ -3,14 +3,18 @@ package io.weirlog.replication;
 import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.common.BrokerId;
+import io.weirlog.log.OffsetRange;
 import io.weirlog.log.RepairAnswer;
+import io.weirlog.log.RepairRequest;
 import io.weirlog.replication.execution.ReplicationClock;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -40,6 +44,72 @@ class StalledRepairTest extends DamagedReplicas {
         disk.fail(file(THREE, ACTIVE).resolveSibling("partition.metadata.cleaned"));
         start(THREE);
         controller().restartWith(List.of(ONE, TWO));
+    }
+
+    /// Lets seven rounds ask both suppliers in vain. The pause after the last one takes 15 seconds.
+    private void failUntilTheLongestPause() {
+        var requests = new AtomicInteger();
+        transport(THREE).repairs = (_, _) -> {
+            requests.incrementAndGet();
+            return new RepairAnswer.Unavailable();
+        };
+        await(() -> {
+            if (requests.get() <= 12) {
+                clock.step(Duration.ofSeconds(15));
+            }
+            return requests.get() >= 14;
+        });
+    }
+
+    private void awaitRepairWithinThePause() {
+        var startNanos = clock.nanoTime();
+        awaitRepaired(THREE, 1);
+        var took = Duration.ofNanos(clock.nanoTime() - startNanos);
+        assertTrue(took.toSeconds() < 10, "the repair took " + took);
+    }
+
+    @Test
+    void aChangeOfTheMetadataEndsThePause() throws Exception {
+        write();
+        var answering = transport(THREE).repairs;
+        transport(THREE).repairs = (_, _) -> new RepairAnswer.Unavailable();
+        flip(THREE, OLD, 1, batchBytes - 5);
+        report(THREE, OLD);
+        failUntilTheLongestPause();
+
+        transport(THREE).repairs = answering;
+        controller().restartWith(ALL);
+
+        awaitRepairWithinThePause();
+    }
+
+    @Test
+    void theDamageBeforeACutIsRepairedWithoutAPause() throws Exception {
+        write();
+        stop(THREE);
+        Files.delete(file(THREE, ACTIVE).resolveSibling("clean-shutdown"));
+        flip(THREE, ACTIVE, 0, batchBytes - 5);
+        flip(THREE, ACTIVE, 1, batchBytes - 5);
+        start(THREE);
+        var answering = transport(THREE).repairs;
+        transport(THREE).repairs = (_, _) -> new RepairAnswer.Unavailable();
+        controller().restartWith(List.of(ONE, TWO));
+        failUntilTheLongestPause();
+
+        var supplied = OffsetRange.of(ACTIVE, ACTIVE + 2);
+        transport(THREE).repairs = (replica, request) ->
+                supplied.contains(request.range().from())
+                        ? answering.apply(replica, new RepairRequest(supplied, request.epoch(), request.mayBeCleaned()))
+                        : new RepairAnswer.Absent();
+        await(() -> {
+            var hasAsked = broker(THREE).replicationStats().repairBytes() > 0;
+            clock.step(Duration.ofSeconds(hasAsked ? 0 : 15));
+            return hasAsked;
+        });
+
+        awaitRepairWithinThePause();
+        assertTrue(Files.exists(folder.resolve(THREE + "/cut.stray")));
+        awaitSameLogs(ALL, END);
     }
 
     private boolean isReplaced() {

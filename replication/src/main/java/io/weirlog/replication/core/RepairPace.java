@@ -4,6 +4,10 @@ import io.weirlog.common.Backoff;
 
 /// Decides when a replica's next round of repair may begin, and whether it verifies known damage again. Damage without
 /// a good copy may last for years, and must not keep a disk busy.
+///
+/// The pause grows because a round under the same conditions would fail again. A [change][#conditionsChanged] therefore
+/// allows an early round. If that fails too, it counts as no attempt: repairs give up after a number of attempts, and
+/// frequent changes must not make them give up sooner.
 public final class RepairPace {
     private static final Backoff PAUSE = new Backoff(250, 15_000);
     /// Rounds that lead to no repair read about 32 MiB a second at most, on average.
@@ -13,6 +17,11 @@ public final class RepairPace {
 
     private int attempt;
     private long pausesUntilMillis = Long.MIN_VALUE;
+    /// Even an early round waits until then.
+    private long restsUntilMillis = Long.MIN_VALUE;
+
+    private boolean hasChanged;
+    private boolean isEarly;
     private long damagedSinceMillis;
     private long trustsMarksUntilMillis = Long.MIN_VALUE;
 
@@ -26,7 +35,19 @@ public final class RepairPace {
     }
 
     public boolean mayBegin(long nowMillis) {
-        return nowMillis >= pausesUntilMillis;
+        return nowMillis >= restsUntilMillis && (hasChanged || nowMillis >= pausesUntilMillis);
+    }
+
+    /// Allows an early round. A round that is running began under the former conditions, so another may follow it.
+    public void conditionsChanged() {
+        hasChanged = true;
+    }
+
+    /// Forgets the attempts, because the damage has gone without a round. Later damage gets all its attempts.
+    public void damageGone() {
+        attempt = 0;
+        pausesUntilMillis = Long.MIN_VALUE;
+        trustsMarksUntilMillis = Long.MIN_VALUE;
     }
 
     /// Whether to verify known damage again, because it may have been a transient read error. The last result is
@@ -37,8 +58,15 @@ public final class RepairPace {
 
     /// Lets the next round begin at once, and makes it verify all known damage again.
     public void hurry() {
+        conditionsChanged();
+        restsUntilMillis = Long.MIN_VALUE;
         pausesUntilMillis = Long.MIN_VALUE;
         trustsMarksUntilMillis = Long.MIN_VALUE;
+    }
+
+    public void begun(long nowMillis) {
+        hasChanged = false;
+        isEarly = nowMillis < pausesUntilMillis;
     }
 
     public void ended(Round round, long nowMillis) {
@@ -51,8 +79,11 @@ public final class RepairPace {
             trustsMarksUntilMillis =
                     nowMillis + Math.min(nowMillis - damagedSinceMillis, round.verifiedBytes() / KNOWN_BYTES_PER_MILLI);
         }
-        attempt = round.isSound() ? 0 : attempt + 1;
         var readMillis = (round.verifiedBytes() + round.fetchedBytes()) / READ_BYTES_PER_MILLI;
-        pausesUntilMillis = nowMillis + (round.hasRepaired() ? 0 : Math.max(PAUSE.millis(attempt), readMillis));
+        restsUntilMillis = nowMillis + (round.hasRepaired() ? 0 : Math.max(PAUSE.firstMillis(), readMillis));
+        if (!isEarly || round.isSound() || round.hasRepaired()) {
+            attempt = round.isSound() ? 0 : attempt + 1;
+            pausesUntilMillis = nowMillis + (round.hasRepaired() ? 0 : PAUSE.millis(attempt));
+        }
     }
 }

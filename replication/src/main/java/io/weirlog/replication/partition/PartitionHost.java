@@ -264,6 +264,7 @@ public final class PartitionHost implements Shard.Member, PartitionContext {
             log.current().ifPresent(openLog -> roles.changed(known, changed, openLog));
         }
         maintenance.assigned(known, changed);
+        repairs.assigned(known, changed);
     }
 
     @Override

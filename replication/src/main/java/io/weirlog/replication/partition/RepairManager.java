@@ -162,6 +162,16 @@ public final class RepairManager {
         synchronized (suspects) {
             isWanted = !suspects.isEmpty();
         }
+        if (!isWanted) {
+            pace.damageGone();
+        }
+    }
+
+    /// A supplier may be back, or the replica may now be allowed to give up what it had to keep.
+    void assigned(PartitionAssignment known, PartitionAssignment changed) {
+        if (!known.metadata().equals(changed.metadata()) || !known.elections().equals(changed.elections())) {
+            pace.conditionsChanged();
+        }
     }
 
     /// Keeps the partition out of service until a closed log is repaired or replaced.
@@ -169,6 +179,10 @@ public final class RepairManager {
         if (published.isClosed()) {
             damaged.log().close();
             return;
+        }
+        if (log != null) {
+            // The log was open until now, and a closed one has other remedies. A failed reopening changes nothing.
+            pace.conditionsChanged();
         }
         closed = damaged;
         closedIsRepaired = false;
@@ -226,6 +240,7 @@ public final class RepairManager {
             return;
         }
         isWanted = false;
+        pace.begun(services.nowMillis());
         if (pace.verifiesMarks(services.nowMillis())) {
             current.damaged().forEach(mark -> current.segmentsOf(mark).ifPresent(this::suspect));
         }
@@ -402,6 +417,7 @@ public final class RepairManager {
         try {
             damaged.log().closeAndGiveUp(end);
             diskFailures.logCut(end);
+            pace.conditionsChanged(); // The lost offsets no longer hold up the repair of earlier damage.
         } catch (IOException e) {
             LOG.warn("{} cannot be cut: {}", host.name(), e.getMessage());
         }

@@ -1,7 +1,11 @@
 package io.weirlog.replication.core;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.List;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
 class RepairPaceTest {
@@ -10,6 +14,61 @@ class RepairPaceTest {
 
     /// The pause that a verified gibibyte earns, and a step of the clock.
     private static final long ROUND_MILLIS_MAX = 34_000;
+
+    private static final RepairPace.Round FAILED = new RepairPace.Round(false, false, 0, 0);
+
+    /// Returns a pace whose seventh round has failed at time 0.
+    private static RepairPace inLongestPause() {
+        var pace = new RepairPace();
+        for (var nowMillis = -90_000; nowMillis <= 0; nowMillis += 15_000) {
+            pace.begun(nowMillis);
+            pace.ended(FAILED, nowMillis);
+        }
+        assertFalse(pace.mayBegin(14_999));
+        return pace;
+    }
+
+    @Test
+    void aChangeAllowsOneRoundThatNeitherCountsNorProlongsThePause() {
+        var pace = inLongestPause();
+        pace.conditionsChanged();
+        assertFalse(pace.mayBegin(249));
+        assertTrue(pace.mayBegin(250));
+
+        pace.begun(250);
+        pace.ended(FAILED, 300);
+
+        assertEquals(7, pace.attempt());
+        assertFalse(pace.mayBegin(14_999));
+        assertTrue(pace.mayBegin(15_000));
+    }
+
+    @Test
+    void aChangeOrAHurryDuringARoundAllowsAnother() {
+        for (var change : List.<Consumer<RepairPace>>of(RepairPace::conditionsChanged, RepairPace::hurry)) {
+            var pace = inLongestPause();
+            pace.begun(15_000);
+            change.accept(pace);
+            pace.ended(FAILED, 16_000);
+            assertTrue(pace.mayBegin(16_250));
+        }
+    }
+
+    @Test
+    void aChangeKeepsTheBoundOnReads() {
+        var pace = new RepairPace();
+        pace.ended(new RepairPace.Round(false, false, SEGMENT_BYTES, 0), 0);
+        pace.conditionsChanged();
+        assertFalse(pace.mayBegin(32_000));
+    }
+
+    @Test
+    void laterDamageInheritsNeitherAttemptsNorThePause() {
+        var pace = inLongestPause();
+        pace.damageGone();
+        assertEquals(0, pace.attempt());
+        assertTrue(pace.mayBegin(250));
+    }
 
     @Test
     void lastingDamageIsAskedForOftenAndVerifiedRarely() {
