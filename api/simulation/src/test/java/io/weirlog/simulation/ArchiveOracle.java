@@ -106,10 +106,25 @@ final class ArchiveOracle {
     void look(SimLife life, TopicPartition id, PartitionLog log) {
         var truth = truth(id);
         truth.writtenEnd = Math.max(truth.writtenEnd, log.logEndOffset().value());
+        if (!life.feed().image().history().hasHadRecovery()) {
+            truth.trimmedEnd = Math.max(truth.trimmedEnd, log.logStartOffset().value());
+        }
         if (log.logStartOffset().value() > Math.max(Math.max(truth.end(), truth.lostEnd), truth.goneEnd())) {
             throw new ClusterOracle.Violation("A2: the log of p%s on %s begins at %s, after %s"
                     .formatted(id.partition(), life, log.logStartOffset(), truth.head));
         }
+    }
+
+    /// Visits the records that left a disk before its broker knew of the recovery, if the store still has the lost
+    /// history's objects with them.
+    void forEachTrimmed(TopicPartition id, LogContent.Visitor visitor) {
+        var truth = truth(id);
+        truth.lostObjects.stream()
+                .filter(object -> !object.isGap() && store.sound.objects().containsKey(object.key()))
+                .forEach(object -> StoredHead.forEachBatch(
+                        store.ever,
+                        object,
+                        (batch, _) -> LogContent.visit(batch, object.start().value(), truth.trimmedEnd, visitor)));
     }
 
     /// A5, for the leader of the latest epoch.

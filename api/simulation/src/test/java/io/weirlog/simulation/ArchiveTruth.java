@@ -28,6 +28,11 @@ final class ArchiveTruth {
 
     long lostEnd;
 
+    /// The objects of the last head of a lost history.
+    List<ArchivedObject> lostObjects = List.of();
+    /// The highest start of a log whose broker knew of no recovery. Local retention was free to delete up to here.
+    long trimmedEnd;
+
     private final boolean switches;
 
     ArchiveTruth(boolean switches) {
@@ -52,6 +57,7 @@ final class ArchiveTruth {
     void rollBack(Optional<ArchiveHead> older, ObjectStore store) {
         lostStart = goneEnd();
         lostEnd = end();
+        lostObjects = objects;
         release(lostStart);
         head = older;
         objects = older.map(known -> StoredHead.read(store, known).objects()).orElse(List.of());

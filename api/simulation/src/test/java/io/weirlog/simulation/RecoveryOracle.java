@@ -155,6 +155,9 @@ final class RecoveryOracle {
                     .flatMap(folder -> new StoredDirectory(node.disk(), folder).keptAside())
                     .forEach(directory -> read(node, id, directory, aside));
         }
+        // A tiered log that is set aside consists of its stray and of its history's objects.
+        cluster.tier.ifPresent(tier -> tier.forEachTrimmed(
+                id, (offset, entry) -> aside.add(new Acknowledged(id.partition(), offset, entry.value()))));
         for (var each : owed) {
             if (each.partition() != id.partition() || each.offset() < truth.deletedUpTo) {
                 continue;
