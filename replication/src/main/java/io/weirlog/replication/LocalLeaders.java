@@ -69,9 +69,9 @@ final class LocalLeaders implements FollowerStream.Leaders {
             return Optional.of(read(fresh.get().slice(), leading));
         }
         return switch (log.read(from.isBefore(start) ? start : from, bytesMax, log.logEndOffset())) {
-            // A log may start within a batch. A read before the start is valid only at that batch's base offset.
+            // A log may start within a batch. A read before the start is valid only within that batch.
             case ReadResult.Slice(var slice)
-            when from.isBefore(start) && !slice.baseOffset().equals(from) -> {
+            when from.isBefore(start) && slice.baseOffset().isAfter(from) -> {
                 slice.close();
                 yield Optional.empty();
             }

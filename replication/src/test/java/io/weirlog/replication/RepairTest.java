@@ -10,8 +10,10 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.common.Durability;
+import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.Offset;
 import io.weirlog.log.CorruptLogException;
+import io.weirlog.log.EmptyBatch;
 import io.weirlog.log.LogConfig;
 import io.weirlog.log.OffsetRange;
 import io.weirlog.log.ReadResult;
@@ -20,12 +22,15 @@ import io.weirlog.log.storage.FileStorage;
 import io.weirlog.log.storage.SmallFiles;
 import io.weirlog.record.BatchFormat;
 import io.weirlog.record.Compression;
+import io.weirlog.record.RecordBatch;
 import io.weirlog.record.RecordBatchBuilder;
 import io.weirlog.replication.append.Acks;
 import io.weirlog.replication.append.AppendResult;
 import io.weirlog.replication.partition.PartitionView;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
 import java.nio.file.Files;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.time.Duration;
@@ -238,6 +243,51 @@ class RepairTest extends DamagedReplicas {
         ALL.forEach(broker -> awaitRepaired(broker, 1));
         awaitSameLogs(ALL, END + 2);
         assertEquals(2 * batchBytes + BatchFormat.HEADER_BYTES, segment(ONE).length);
+    }
+
+    /// One empty batch replaces the leader's offsets 14 to 17, while the followers are away and end at 16.
+    @ParameterizedTest
+    @ValueSource(longs = {0, END + 1})
+    @Tag("long")
+    void followersThatEndWithinSkippedOffsetsCatchUp(long leaderStart) throws Exception {
+        write();
+        var kept = Files.readAllBytes(file(TWO, ACTIVE));
+        var away = List.of(TWO, THREE);
+        away.forEach(this::stop);
+        assertInstanceOf(AppendResult.Appended.class, append(ONE, Acks.LEADER).get());
+        controller().restartWith(List.of(ONE));
+        await(() -> highWatermark(ONE) == END + 2);
+        appended(ONE);
+        flip(ONE, ACTIVE, 1, batchBytes - 5);
+        flip(ONE, ACTIVE, 2, batchBytes - 5);
+        report(ONE, ACTIVE + 2);
+        await(() -> !broker(ONE).repairs().damage(ID).lost().isEmpty());
+        broker(ONE).repairs().skipLost(ID, OffsetRange.of(0, END + 2));
+        awaitRepaired(ONE, 1);
+        assertEquals(batchBytes + BatchFormat.HEADER_BYTES, Files.size(file(ONE, ACTIVE)));
+        broker(ONE).deleteRecords(ID, Optional.of(new Offset(leaderStart))).get();
+
+        for (var follower : away) {
+            start(follower);
+        }
+        controller().restartWith(List.of(ONE));
+
+        await(() -> ALL.stream().allMatch(broker -> highWatermark(broker) == END + 4));
+        await(() -> ALL.stream().allMatch(controller().current()::isComplete));
+        // After the deletion a follower has no record left, and copies the whole batch.
+        var epoch = new LeaderEpoch(RecordBatch.of(ByteBuffer.wrap(kept)).leaderEpoch());
+        var expected = new ByteArrayOutputStream();
+        expected.write(leaderStart == 0 ? kept : new byte[0]);
+        Channels.newChannel(expected).write(EmptyBatch.of(leaderStart == 0 ? END : END - 2, END + 2, epoch));
+        expected.write(Files.readAllBytes(file(ONE, END + 2)));
+        for (var follower : away) {
+            var found = new ByteArrayOutputStream();
+            for (var base = ACTIVE; base <= END + 2; base++) {
+                found.write(
+                        Files.exists(file(follower, base)) ? Files.readAllBytes(file(follower, base)) : new byte[0]);
+            }
+            assertArrayEquals(expected.toByteArray(), found.toByteArray());
+        }
     }
 
     /// As after the election of a replica that missed the last deletion.

@@ -5,6 +5,7 @@ import io.weirlog.common.Durability;
 import io.weirlog.common.Invariant;
 import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.Offset;
+import io.weirlog.log.EmptyBatch;
 import io.weirlog.log.ProducerSnapshot;
 import io.weirlog.log.ProducerTable;
 import io.weirlog.record.MalformedBatchException;
@@ -36,6 +37,7 @@ import java.util.Optional;
 ///               Received: Probe                  Send: StillFollows
 ///               Received: Refused                                                            Waiting
 ///               an empty log ends in a batch     StartLogAt                                  Cutting
+///               a log ends in an empty batch     Append, from the log end                    Following
 ///               bad batches, BatchesRejected     Send: Close                                 Waiting
 /// Waiting       Tick, after a pause              Send: Open                                  Opening
 /// Following     Tick, the leader was silent      Send: Ack, once more                        Following
@@ -302,30 +304,55 @@ public class FollowerPartition {
     }
 
     private void onBatches(LeaderMessage.Batches message, List<FollowerEffect> effects) {
-        if (continuesLog(message.batches())) {
-            leader = message.progress();
-            effects.add(new FollowerEffect.Append(message.batches()));
-        } else if (isEmptyWithin(message.batches())) {
+        var batches = message.batches();
+        var around = firstAroundLogEnd(batches);
+        if (around.isPresent() && hasOnlyAnEpoch()) {
             // Starting over in place forgets the epoch, so the leader answers the next `Open` with the batch's base.
             onStartOver(log.end(), effects);
+            return;
+        }
+        if (around.isPresent()
+                && around.get().recordCount() == 0
+                && around.get().crcIsValid()) {
+            batches = fromLogEnd(around.get(), batches);
+        }
+        if (continuesLog(batches)) {
+            leader = message.progress();
+            effects.add(new FollowerEffect.Append(batches));
         } else {
             giveUp(effects);
         }
     }
 
-    /// Whether the log has an epoch but no record, and ends within the first batch. A repair leaves such a log if its
-    /// records were deleted up to the middle of a batch that it then lost. The leader cannot tell from the `Open`:
-    /// it looks for the batch only if a follower has no epoch ([DivergenceCheck]).
-    private boolean isEmptyWithin(ByteBuffer batches) {
-        if (log.start().isBefore(log.end()) || log.latestEpoch().isEmpty()) {
-            return false;
-        }
+    /// Returns the first batch if the log ends within it. The leader cannot tell that from the `Open`: it looks for the
+    /// batch only if a follower has no epoch ([DivergenceCheck]).
+    private Optional<RecordBatch> firstAroundLogEnd(ByteBuffer batches) {
         try {
             var first = RecordBatch.parse(batches.duplicate());
-            return first.baseOffset() < log.end().value() && log.end().value() < first.nextOffset();
+            var end = log.end().value();
+            return first.baseOffset() < end && end < first.nextOffset() && first.leaderEpoch() >= 0
+                    ? Optional.of(first)
+                    : Optional.empty();
         } catch (MalformedBatchException e) {
-            return false;
+            return Optional.empty();
         }
+    }
+
+    /// A repair leaves a log with an epoch and no record if its records were deleted up to the middle of a batch that
+    /// it then lost.
+    private boolean hasOnlyAnEpoch() {
+        return !log.start().isBefore(log.end()) && log.latestEpoch().isPresent();
+    }
+
+    /// Shortens an empty first batch to the offsets that this log lacks. One such batch replaces all those that the
+    /// leader has lost. Truncating to its base would remove what may be their last good copy (R12).
+    private ByteBuffer fromLogEnd(RecordBatch empty, ByteBuffer batches) {
+        var first = EmptyBatch.of(log.end().value(), empty.nextOffset(), new LeaderEpoch(empty.leaderEpoch()));
+        var rest = batches.duplicate().position(batches.position() + empty.sizeBytes());
+        return ByteBuffer.allocate(first.remaining() + rest.remaining())
+                .put(first)
+                .put(rest)
+                .flip();
     }
 
     /// Checks that offsets ascend from the log end and that no batch has a later epoch than the leader's. The log

@@ -9,7 +9,12 @@ import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.Offset;
 import io.weirlog.log.EmptyBatch;
 import io.weirlog.log.EpochEnd;
+import io.weirlog.record.BatchFormat;
+import io.weirlog.record.Compression;
+import io.weirlog.record.RecordBatch;
+import io.weirlog.record.RecordBatchBuilder;
 import io.weirlog.replication.core.FollowerMessage.Open;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -149,18 +154,43 @@ class DivergenceTest {
     }
 
     @Test
-    void anyOtherBatchBeforeTheLogEndIsRefused() {
-        // The log has a record, or the batch does not reach beyond its end.
-        for (var startAndBatchEnd : new long[][] {{15, 18}, {16, 16}}) {
-            var log = new PlainLog();
-            log.start = startAndBatchEnd[0];
-            log.end = 16;
-            var role = following(log);
+    void aLogWithRecordsAppendsTheRestOfAnEmptyBatch() {
+        var log = new PlainLog();
+        log.end = 16;
+        var role = following(log);
 
-            assertEquals(
-                    List.of(new FollowerEffect.Send(new FollowerMessage.Close(role.session()))),
-                    role.step(batch(role, 15, startAndBatchEnd[1])));
-        }
+        assertEquals(
+                List.of(new FollowerEffect.Append(EmptyBatch.of(16, 18, PlainLog.EPOCH))),
+                role.step(batch(role, 15, 18)));
+    }
+
+    @Test
+    void anyOtherBatchBeforeTheLogEndIsRefused() {
+        var builder = new RecordBatchBuilder(Compression.NONE, 128);
+        builder.append(1, null, new byte[1], List.of());
+        builder.append(1, null, new byte[1], List.of());
+        var records = builder.build();
+        RecordBatch.stampBaseOffset(records, 0, 15);
+        RecordBatch.stampLeaderEpoch(records, 0, PlainLog.EPOCH.value());
+        var damaged = EmptyBatch.of(15, 18, PlainLog.EPOCH).putInt(BatchFormat.LAST_OFFSET_DELTA_AT, 3);
+
+        assertRefused(15, records);
+        assertRefused(15, damaged);
+        assertRefused(15, EmptyBatch.of(15, 18, PlainLog.EPOCH.next()));
+        assertRefused(15, EmptyBatch.of(15, 16, PlainLog.EPOCH));
+        assertRefused(16, EmptyBatch.of(15, 16, PlainLog.EPOCH));
+    }
+
+    private static void assertRefused(long logStart, ByteBuffer batch) {
+        var log = new PlainLog();
+        log.start = logStart;
+        log.end = 16;
+        var role = following(log);
+        var progress = new LeaderMessage.Progress(new Offset(18), log.start());
+
+        assertEquals(
+                List.of(new FollowerEffect.Send(new FollowerMessage.Close(role.session()))),
+                role.step(new FollowerEvent.Received(new LeaderMessage.Batches(role.session(), batch, progress))));
     }
 
     private static FollowerPartition following(PlainLog log) {
