@@ -14,12 +14,12 @@ import org.junit.jupiter.api.io.TempDir;
 /// Chromium, and `npm ci` in `deploy/console`. [ConsolePictures] renews the pictures of the manual.
 @Timeout(480)
 @Tag("side-by-side")
+@Tag("long")
 class ConsoleTest {
     private static final String CONSOLE = "console ";
 
     @Test
     @Needs(Tool.BROWSER)
-    @Tag("long")
     void everyPageAndActionWorks(@TempDir Path folder) throws Exception {
         var pictures = folder.resolve("pictures");
         var data = folder.resolve("data").toString();

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// `weirlog dev --kafka`: programs for Kafka connect to what it prints, and find topics as tutorials expect them.
 @Timeout(180)
 @Tag("side-by-side")
+@Tag("long")
 class DevKafkaTest {
     private static final String KAFKA = "kafka ";
 
@@ -57,7 +58,6 @@ class DevKafkaTest {
     }
 
     @Test
-    @Tag("long")
     void eachOfSeveralNodesHasAPort() throws Exception {
         try (var cluster = start("--nodes", "3", "--kafka", Integer.toString(FreePorts.next()))) {
             var addresses = cluster.line(line -> line.startsWith(KAFKA)).substring(KAFKA.length());
@@ -67,7 +67,6 @@ class DevKafkaTest {
     }
 
     @Test
-    @Tag("long")
     void withoutTheFlagNothingIsSaidOfIt() throws Exception {
         try (var node = start()) {
             node.line(line -> line.startsWith("ready "));

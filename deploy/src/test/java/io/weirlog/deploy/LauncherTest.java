@@ -110,6 +110,7 @@ class LauncherTest {
     }
 
     @Test
+    @Tag("long")
     void aBuildThatFailsIsToldWithItsLastWords() throws Exception {
         Files.createFile(repository.resolve("broken"));
         var run = launch();
@@ -125,6 +126,7 @@ class LauncherTest {
     }
 
     @Test
+    @Tag("long")
     void ofTwoCallsAtOnceOneBuilds() throws Exception {
         Files.createFile(repository.resolve("wait"));
         try (var first = launch()) {
@@ -139,6 +141,7 @@ class LauncherTest {
     }
 
     @Test
+    @Tag("long")
     void aBuildThatWasKilledIsInNobodysWay() throws Exception {
         Files.createFile(repository.resolve("wait"));
         try (var killed = launch()) {
@@ -152,6 +155,7 @@ class LauncherTest {
     }
 
     @Test
+    @Tag("long")
     void itRunsThroughALinkFromAnotherFolder() throws Exception {
         var elsewhere = Files.createDirectories(folder.resolve("else where"));
         Files.createSymbolicLink(elsewhere.resolve("link"), repository.resolve("weirlog"));

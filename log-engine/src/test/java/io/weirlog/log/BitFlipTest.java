@@ -32,7 +32,7 @@ class BitFlipTest {
 
     @Test
     void flipsInASegmentAreDetected() throws Exception {
-        scanFlipped(17);
+        scanFlipped(67);
     }
 
     @Test

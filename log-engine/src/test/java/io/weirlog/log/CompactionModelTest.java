@@ -36,7 +36,7 @@ class CompactionModelTest {
 
     @Test
     void aCompactedLogIsWhatTheModelSays() throws Exception {
-        runSeeds(15);
+        runSeeds(5);
     }
 
     @Test

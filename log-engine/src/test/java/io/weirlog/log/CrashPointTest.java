@@ -315,6 +315,7 @@ class CrashPointTest {
 
     /// A crash by exception leaves the same disk as the look at every boundary assumes.
     @Test
+    @Tag("long")
     void aCrashStopsTheLogWhereItIs() throws Exception {
         var script = Objects.requireNonNull(scripts().get("roll by size"));
         var boundaries = 0;

@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -76,7 +77,17 @@ class ImportedLogTest {
 
     @Test
     void offsetsAreFoundWhereTheyWereAfterEachWayToEnd() throws Exception {
-        for (var seed = 0; seed < 20; seed++) {
+        fillAndReopen(3);
+    }
+
+    @Test
+    @Tag("long")
+    void offsetsAreFoundWhereTheyWereWithAllSeeds() throws Exception {
+        fillAndReopen(20);
+    }
+
+    private void fillAndReopen(int seeds) throws Exception {
+        for (var seed = 0; seed < seeds; seed++) {
             var place = directory.resolve("log-" + seed);
             var killed = directory.resolve("killed-" + seed);
             List<Long> kept;

@@ -106,7 +106,7 @@ class IndexFlipTest {
 
     @Test
     void noFlipInACompletedSegmentChangesAnAnswer() throws Exception {
-        flipCompleted(29);
+        flipCompleted(89);
     }
 
     @Test

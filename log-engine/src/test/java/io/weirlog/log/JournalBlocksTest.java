@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.zip.CRC32;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class JournalBlocksTest {
@@ -29,8 +30,18 @@ class JournalBlocksTest {
     }
 
     @Test
+    void aWrongBitIsCorrected() throws IOException {
+        assertCorrected(31);
+    }
+
+    @Test
+    @Tag("long")
     void everyWrongBitIsCorrected() throws IOException {
-        for (var bit = 0; bit < BLOCK_BYTES * Byte.SIZE; bit++) {
+        assertCorrected(1);
+    }
+
+    private static void assertCorrected(int bitsApart) throws IOException {
+        for (var bit = 0; bit < BLOCK_BYTES * Byte.SIZE; bit += bitsApart) {
             var block = GOLDEN.clone();
             block[bit / Byte.SIZE] ^= (byte) (1 << (bit % Byte.SIZE));
             assertEquals(Optional.of(List.of(ENTRY)), JournalBlocks.decode(ByteBuffer.wrap(block)));

@@ -13,10 +13,12 @@ import java.util.Random;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Kafka's own code reads what compaction leaves.
+@Tag("long")
 class KafkaCompactedOracleTest {
     /// Gaps between offsets are no fault here.
     private static final Pattern COMPLAINT =

@@ -33,6 +33,7 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.tools.DumpLogSegments;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -110,6 +111,7 @@ class KafkaOracleTest {
 
     @ParameterizedTest
     @EnumSource(TimestampType.class)
+    @Tag("long")
     void dumpLogSegmentsFindsNothingWrong(TimestampType timestampType) throws Exception {
         var config = LogConfig.builder()
                 .segmentBytes(40_000)
@@ -164,6 +166,7 @@ class KafkaOracleTest {
 
     /// The check above would pass if the tool never complained.
     @Test
+    @Tag("long")
     void dumpLogSegmentsDoesComplain() throws Exception {
         var config = LogConfig.builder()
                 .indexIntervalBytes(100)

@@ -93,6 +93,7 @@ class LogRepairTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("long")
     void aCrashAtAnyStepLeavesALogThatCanBeRepaired(LossMode loss) throws IOException {
         var sound = FaultyStorage.ofOneThread(1);
         try (var source = written(sound)) {

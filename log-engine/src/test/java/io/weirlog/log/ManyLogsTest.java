@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// What many logs of two segments cost that nobody uses. The long run is `-Dweirlog.many.logs=10000`.
 @EnabledOnOs(value = OS.LINUX, disabledReason = "it reads /proc")
+@Tag("long")
 class ManyLogsTest {
     private static final int LOGS = Integer.getInteger("weirlog.many.logs", 300);
     private static final int HEAP_BYTES_EACH_MAX = 8192;

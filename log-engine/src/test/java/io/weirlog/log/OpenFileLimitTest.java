@@ -30,6 +30,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -145,6 +146,7 @@ class OpenFileLimitTest {
     }
 
     @Test
+    @Tag("long")
     void whatFailsForWantOfOpenFilesIsDoneTheNextTime() throws Exception {
         var undisturbed = new Life();
         undisturbed.run(-1, 0);

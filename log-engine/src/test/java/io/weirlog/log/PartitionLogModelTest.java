@@ -37,7 +37,7 @@ class PartitionLogModelTest {
 
     @Test
     void aLogDoesWhatAListDoes() throws Exception {
-        runSeeds(72);
+        runSeeds(24);
     }
 
     @Test

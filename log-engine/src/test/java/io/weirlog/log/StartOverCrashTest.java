@@ -8,11 +8,13 @@ import io.weirlog.log.fault.FaultyStorage;
 import io.weirlog.log.fault.LossMode;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// R2: a replica that may be elected is told to start over, and the power fails meanwhile. The new start lies inside
 /// its log if it has uncommitted records of an epoch that the leader no longer knows.
+@Tag("long")
 class StartOverCrashTest {
     private static final long END = 6;
 

@@ -17,6 +17,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -24,9 +25,10 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// The rules against the plain question: does every change that they allow leave a quorum that works?
 class VoterRulesTest {
     private static final int SEEDS = 2_000;
+    private static final int QUICK_SEEDS = 500;
 
     static IntStream seeds() {
-        return IntStream.range(0, SEEDS);
+        return IntStream.range(0, QUICK_SEEDS);
     }
 
     private record Case(QuorumDescription quorum, Set<Integer> down) {
@@ -143,6 +145,16 @@ class VoterRulesTest {
                         VoterRules.remove(given.quorum(), new BrokerId(id)),
                         () -> "seed " + seed + ": " + given);
             }
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void theRulesHoldWithAllSeeds() {
+        for (int seed = 0; seed < SEEDS; seed++) {
+            whatIsAllowedLeavesAWorkingQuorum(seed);
+            addsOnlyToAQuorumThatIsWell(seed);
+            whoIsDownCanBeRemovedWhileAMajorityOfTheRestLives(seed);
         }
     }
 

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// A consumer of partitions that two real nodes lead between them: it opens a stream to the second one only when
 /// the first one has named it.
 @Timeout(120)
+@Tag("long")
 class LedElsewhereTest {
     private static final int PARTITIONS = 8;
     private static final int RECORDS = 5;
@@ -61,7 +62,6 @@ class LedElsewhereTest {
 
     /// The only replicas of some partitions are gone: what is printed is not all that there is.
     @Test
-    @Tag("long")
     void readingOnlyAPartOfATopicIsAFailure() {
         var address = cluster.node(1).clientAddress();
         try (var client = WeirlogClient.connect(address)) {

@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
@@ -257,6 +258,7 @@ class LoginTest {
 
     /// An open stream ends when its token does, and the next one shows the new token.
     @Test
+    @Tag("long")
     void aProducerGoesOnWithARenewedToken() throws Exception {
         try (var admin = WeirlogClient.builder()
                         .bootstrap(node.clientAddress())

@@ -42,6 +42,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// leads. A record that was not acknowledged is sent again, by the producer or by whoever uses it.
 @Timeout(180)
 @EnabledOnOs(value = OS.LINUX, disabledReason = "only Linux has loopback addresses beside 127.0.0.1")
+@Tag("long")
 class LostAnswersTest {
     private static final int NODES = 3;
     private static final int PARTITIONS = 2;
@@ -89,7 +90,6 @@ class LostAnswersTest {
 
     /// The same without: otherwise the test above would show nothing.
     @Test
-    @Tag("long")
     void whoeverSendsAgainWithoutItDoublesRecords() throws Exception {
         var failures = write(ProducerOptions.builder().idempotent(false));
         assertTrue(!failures.isEmpty(), "no answer was lost");

@@ -46,6 +46,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Three nodes that speak TLS on all ports.
+@Tag("long")
 class TlsClusterTest {
     private static final int NODES = 3;
     private static final Duration WAIT_MAX = Duration.ofSeconds(60);
@@ -144,7 +145,6 @@ class TlsClusterTest {
     }
 
     @Test
-    @Tag("long")
     void aClusterOverTlsKeepsWorkingWhileItsCertificatesAndItsAuthorityAreReplaced() throws Exception {
         var scene = TlsScene.in(folder.resolve("tls"));
         for (int id = 1; id <= NODES; id++) {

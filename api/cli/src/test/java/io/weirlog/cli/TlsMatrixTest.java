@@ -42,6 +42,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
@@ -200,6 +201,7 @@ class TlsMatrixTest {
 
     @ParameterizedTest
     @MethodSource("cases")
+    @Tag("long")
     void whoMayIsAnsweredAndTheOthersAreToldWhy(Case one) throws Exception {
         int port = switch (one.port()) {
             case CLIENT -> node(one.mode()).clientPort();

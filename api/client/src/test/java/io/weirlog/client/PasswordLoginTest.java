@@ -127,10 +127,17 @@ class PasswordLoginTest {
             logins.know("second");
             token.set("second");
             client.admin().listTopics();
-            token.set("not one");
-            var refused =
-                    assertThrows(WeirlogException.class, () -> client.admin().listTopics());
-            assertTrue(refused.getMessage().contains("a token must be ASCII without spaces"), refused.getMessage());
+
+            // A call asks for a better token until its time is over.
+            try (var hasty = WeirlogClient.builder()
+                    .bootstrap(broker.address())
+                    .token(() -> "not one")
+                    .requestTimeout(Duration.ofSeconds(3))
+                    .build()) {
+                var refused =
+                        assertThrows(WeirlogException.class, () -> hasty.admin().listTopics());
+                assertTrue(refused.getMessage().contains("a token must be ASCII without spaces"), refused.getMessage());
+            }
         }
     }
 }

@@ -28,6 +28,7 @@ import org.apache.kafka.common.requests.MetadataResponse;
 import org.apache.kafka.common.requests.ProduceResponse;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -107,6 +108,7 @@ class ClusterTest {
 
     /// KIP-392.
     @Test
+    @Tag("long")
     void sendsReadersToTheReplicaInTheirRack() throws IOException {
         var places = places(0);
         var near = places.leaderId % BROKERS + 1;

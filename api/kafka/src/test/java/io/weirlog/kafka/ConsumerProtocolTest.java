@@ -290,6 +290,7 @@ class ConsumerProtocolTest {
     }
 
     @Test
+    @Tag("long")
     void groupThatSharesItsNameWithAQueueKeepsWorking() throws Exception {
         var group = topic("twins");
         createShareGroup(group);
@@ -326,6 +327,7 @@ class ConsumerProtocolTest {
     }
 
     @Test
+    @Tag("long")
     void configsAreNotListedAsAQueue() throws Exception {
         var group = topic("unlisted");
         configure(admin, group, Map.of(SESSION, "60000"));

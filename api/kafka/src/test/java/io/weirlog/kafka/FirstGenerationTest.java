@@ -6,10 +6,12 @@ import io.weirlog.server.config.ConfigKeys;
 import java.nio.file.Path;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.requests.JoinGroupResponse;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Members that start together.
+@Tag("long")
 class FirstGenerationTest {
     private static final int VERSION = 3;
 

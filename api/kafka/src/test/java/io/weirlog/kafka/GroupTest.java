@@ -148,6 +148,7 @@ class GroupTest {
 
     /// The coordinator matches it.
     @Test
+    @Tag("long")
     void aPatternOfTheCoordinators() {
         node.create(SHARED.name("matched-1"), PARTITIONS);
         try (var members = new Members(node, SHARED.name("matching"), Way.COORDINATOR.configs())) {

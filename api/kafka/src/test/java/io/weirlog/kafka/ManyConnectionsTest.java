@@ -16,9 +16,11 @@ import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.requests.RequestHeader;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// As many connections as the limit on open files allows, up to 10,000. Both ends of each are in this process.
+@Tag("long")
 class ManyConnectionsTest {
     private static final int CONNECTIONS_MAX = 10_000;
     private static final int SPARE_FILES = 200;

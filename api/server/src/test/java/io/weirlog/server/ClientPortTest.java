@@ -52,6 +52,7 @@ class ClientPortTest {
     private final LinePort port = new LinePort();
 
     @Test
+    @Tag("long")
     void aPortThatCannotBeLinkedLeavesNothingOpen(@TempDir Path folder) throws Exception {
         var unlinked = new ClientPort() {
             @Override
@@ -74,6 +75,7 @@ class ClientPortTest {
     }
 
     @Test
+    @Tag("long")
     void itServesWithItsBrokerAndAllBrokersKnowWhere(@TempDir Path folder) throws Exception {
         var other = new LinePort();
         var cluster = new TestCluster(folder, 2, 1)
@@ -133,6 +135,7 @@ class ClientPortTest {
 
     /// Whatever it needs of the broker is there until then.
     @Test
+    @Tag("long")
     void aStopWaitsForItsRequests(@TempDir Path folder) throws Exception {
         var config = withKafka(folder, 0);
         try (var node = TestNode.start(config, List.of(port))) {
@@ -206,6 +209,7 @@ class ClientPortTest {
     }
 
     @Test
+    @Tag("long")
     void itIsNotOpenedUnlessConfigured(@TempDir Path folder) throws Exception {
         try (var node = TestNode.start(NodeConfig.embedded(folder), List.of(port))) {
             node.createTopic("orders", 1, Map.of());

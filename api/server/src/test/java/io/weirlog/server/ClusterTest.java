@@ -191,6 +191,7 @@ class ClusterTest {
     }
 
     @Test
+    @Tag("long")
     void newPartitionsCanBeWrittenToAtOnce() throws Exception {
         var cluster = SHARED.get();
         var growing = SHARED.name("growing");

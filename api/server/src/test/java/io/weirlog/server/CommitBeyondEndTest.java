@@ -197,6 +197,7 @@ class CommitBeyondEndTest {
 
     /// Where a client moves says nothing of how long the log is.
     @Test
+    @Tag("long")
     void aSeekBeyondTheEndLetsNobodyCommitThere() throws Exception {
         for (var broker = 1; broker <= BROKERS; broker++) {
             var responses = new StreamProbe<ConsumeResponse>();

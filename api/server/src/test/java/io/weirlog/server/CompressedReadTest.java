@@ -27,6 +27,7 @@ import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -107,6 +108,7 @@ class CompressedReadTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2})
+    @Tag("long")
     void consumed(int node) throws Exception {
         var channel = channel(node);
         try {

@@ -170,6 +170,7 @@ class ConnectionLimitTest {
     }
 
     @Test
+    @Tag("long")
     void whoSpeaksTlsIsToldTheSame() throws Exception {
         var valid = new Validity(Instant.now(), Duration.ofDays(1));
         var authority = DevelopmentCa.create("CA", valid);

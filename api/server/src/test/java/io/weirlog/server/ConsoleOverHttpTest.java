@@ -201,6 +201,7 @@ class ConsoleOverHttpTest {
     }
 
     @Test
+    @Tag("long")
     void aBackwardSearchFindsEachMatchOnceWhateverItsTime() throws Exception {
         cluster.node(1).createTopic("shuffled", 3, Map.of("retention.ms", "-1"));
         var random = new Random(1);
@@ -246,6 +247,7 @@ class ConsoleOverHttpTest {
 
     /// What the first partitions have fills an answer of the broker several times.
     @Test
+    @Tag("long")
     void largePartitionsHideNoOthers() throws Exception {
         cluster.node(1).createTopic("uneven", 6, Map.of());
         var large = "x".repeat(900_000);
@@ -279,6 +281,7 @@ class ConsoleOverHttpTest {
 
     /// As the test in the browser opens one, to press "Abort".
     @Test
+    @Tag("long")
     void anOpenTransactionIsAborted() throws Exception {
         var id = "{\"transactional_id\": \"payments\"}";
         var transaction = ok(post(1, "/v1/TransactionService/InitTransactions", id));
@@ -443,6 +446,7 @@ class ConsoleOverHttpTest {
     }
 
     @Test
+    @Tag("long")
     void itCanBeSwitchedOff(@TempDir Path folder) throws Exception {
         try (var quiet = new TestCluster(folder, 1, 1)
                 .with(ConfigKeys.HTTP_PORT, "0")

@@ -29,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Three brokers, a topic on all of them.
 @Timeout(120)
+@Tag("long")
 class DeleteRecordsTest {
     private static final String TOPIC = "orders";
 
@@ -74,7 +75,6 @@ class DeleteRecordsTest {
     }
 
     @Test
-    @Tag("long")
     void requestsAndQueuesDeleteRecordsThatOnlyTheArchiveHas(@TempDir Path archive) throws Exception {
         try (var cluster = new TestCluster(folder, 3, 1)) {
             cluster.with(ConfigKeys.ARCHIVE_URL, archive.toString())

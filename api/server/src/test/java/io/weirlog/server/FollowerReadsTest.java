@@ -22,6 +22,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -75,6 +76,7 @@ class FollowerReadsTest {
     }
 
     @Test
+    @Tag("long")
     void whoWaitsAtAFollowerIsWokenByItsWatermark() throws Exception {
         try (var cluster = start()) {
             await(() -> fetch(cluster, 2, 3, "b").getHighWatermark() == 3);
@@ -93,6 +95,7 @@ class FollowerReadsTest {
     }
 
     @Test
+    @Tag("long")
     void aFollowerThatIsNotInSyncServesNobody() throws Exception {
         try (var cluster = start()) {
             for (int i = 0; i < 10; i++) {
@@ -121,6 +124,7 @@ class FollowerReadsTest {
 
     /// What the follower cannot tell is asked of the leader, for a reader who takes an answer from any broker.
     @Test
+    @Tag("long")
     void whatAFollowerCannotServeIsPassedOn() throws Exception {
         try (var cluster = start()) {
             await(() -> fetch(cluster, 2, 3, "b").getHighWatermark() == 3);

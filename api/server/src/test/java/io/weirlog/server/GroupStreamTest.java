@@ -345,6 +345,7 @@ class GroupStreamTest {
 
     /// As a client does whose connection broke while its broker lives on.
     @Test
+    @Tag("long")
     void aStreamGoesOnAsTheMemberOfOneThatIsStillThere() throws Exception {
         var cluster = SHARED.get();
         cluster.createTopic(topicName, PARTITIONS);

@@ -30,6 +30,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
@@ -120,6 +121,7 @@ class HostileConsumersTest {
 
     /// Each has credit for everything and takes nothing from the network: the broker must not gather it for them.
     @Test
+    @Tag("long")
     void oneThatNeverReads() throws Exception {
         readEverything();
         var before = usedBytes();
@@ -147,6 +149,7 @@ class HostileConsumersTest {
 
     /// Each would be told of by itself.
     @Test
+    @Tag("long")
     void oneThatPausesFarMoreThanItHas() throws Exception {
         var stream = new Stream(of(LARGE));
         assertTrue(stream.responses.next().hasInitial());
@@ -257,6 +260,7 @@ class HostileConsumersTest {
 
     /// Streams that are open and want nothing: they cost little, and others do not notice.
     @Test
+    @Tag("long")
     void hundredsOfIdleStreams() throws Exception {
         var before = usedBytes();
         var assigned = new AtomicInteger();

@@ -298,6 +298,7 @@ class IdempotentAppendTest {
     }
 
     @Test
+    @Tag("long")
     void aSequenceOutlivesTheNode(@TempDir Path dataDir) throws NodeStartException {
         AppendResult first;
         try (var before = TestNode.start(dataDir)) {

@@ -258,6 +258,7 @@ class LostMarkerTest {
     }
 
     @Test
+    @Tag("long")
     void aProducerThatKeepsItsEpochIsFenced() {
         var lost = billing();
         assertTrue(append(lost, "lost").hasAppended());

@@ -14,12 +14,14 @@ import io.weirlog.v1.ListTopicsRequest;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.MessageDigest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Each broker decides by its own copy of the metadata, and a controller that follows learns of a commit later.
 @Timeout(120)
+@Tag("long")
 class NewUsersTest {
     private static final int USERS = 10;
 

@@ -54,6 +54,7 @@ class NodeStartTest {
     }
 
     @Test
+    @Tag("long")
     void portInUse() throws IOException {
         try (var taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             assertRefused(
@@ -79,6 +80,7 @@ class NodeStartTest {
     }
 
     @Test
+    @Tag("long")
     void folderOfAnotherNode() throws NodeStartException {
         assertStarts();
         assertRefused(EmbeddedConfigs.with(dataDir, ConfigKeys.NODE_ID, 7), "belongs to node 1, this is node 7");
@@ -109,6 +111,7 @@ class NodeStartTest {
     }
 
     @Test
+    @Tag("long")
     void partitionsAreSpreadOverDataDirectories() throws NodeStartException {
         try (var node = TestNode.start(spread("a", "b"))) {
             node.createTopic("orders", 4, Map.of());
@@ -253,6 +256,7 @@ class NodeStartTest {
     }
 
     @Test
+    @Tag("long")
     void aDirectoryThatTheMetadataDoNotKnowIsKeptAside() throws IOException, NodeStartException {
         assertStarts();
         var foreign = dataDir.resolve("partitions").resolve("gone-0");

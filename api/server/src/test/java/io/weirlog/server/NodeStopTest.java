@@ -72,6 +72,7 @@ class NodeStopTest {
     /// As clients do that balance over several nodes.
     @Test
     @Timeout(60)
+    @Tag("long")
     void whoWatchesTheHealthDoesNotHoldUpTheStop() throws Exception {
         try (var cluster = new TestCluster(directory, 1, 1).with(ConfigKeys.SHUTDOWN_GRACE, "1m")) {
             cluster.start(1);

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// What the console's calls answer while another node is away. Each of two brokers has one partition of `orders`.
 @Timeout(120)
+@Tag("long")
 class OutagesOverHttpTest {
     private static final int CONTROLLER = 1;
     private static final int BROKER = 2;
@@ -67,7 +68,6 @@ class OutagesOverHttpTest {
 
     /// From offset 0 on, the oldest records of the partition would pass for new ones when its leader is back.
     @Test
-    @Tag("long")
     void aSearchOfTheNewestInventsNoPositionForAPartitionWithoutALeader() throws Exception {
         cluster.stop(BROKER);
         var newest = get(CONTROLLER, "/v1/topics/orders/search");

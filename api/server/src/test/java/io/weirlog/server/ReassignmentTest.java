@@ -39,6 +39,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(120)
+@Tag("long")
 class ReassignmentTest {
     private static final int VALUE_BYTES = 60_000;
     private static final int VALUES = 20;
@@ -50,7 +51,6 @@ class ReassignmentTest {
     /// Brokers 1 and 2 have a topic that is written to all the time, and broker 2 is to get another one as well: the
     /// same stream carries both.
     @Test
-    @Tag("long")
     void whatIsAddedIsThrottledAndWhatIsInSyncIsNot() throws Exception {
         try (var cluster = new TestCluster(folder, 3, 1)
                 .with(ConfigKeys.REASSIGNMENT_BYTES_PER_SECOND, Long.toString(BYTES_PER_SECOND))) {
@@ -130,7 +130,6 @@ class ReassignmentTest {
     /// The test damages either the staying replica alone, or both.
     @ParameterizedTest
     @ValueSource(ints = {1, 2})
-    @Tag("long")
     void aReplicaStaysWhileItMayHaveTheLastGoodCopy(int damaged) throws Exception {
         try (var cluster = new TestCluster(folder, 3, 1)) {
             cluster.start(1, 2, 3);
@@ -163,7 +162,6 @@ class ReassignmentTest {
     }
 
     @Test
-    @Tag("long")
     void aRebalanceStaysWhileItsPartialCopyMayBeTheLastGoodOne() throws Exception {
         try (var cluster = new TestCluster(folder, 2, 1).with(ConfigKeys.REASSIGNMENT_BYTES_PER_SECOND, "65536")) {
             cluster.start(1, 2);

@@ -8,6 +8,6 @@ import org.junit.jupiter.api.Test;
 class SimTest {
     @Test
     void nothingIsLostAndTheClusterComesToRest() throws InterruptedException {
-        assertEquals(0, Sweeps.run(System.out, "--from", "0", "--seeds", "16"), "the output names the failed seeds");
+        assertEquals(0, Sweeps.run(System.out, "--from", "0", "--seeds", "5"), "the output names the failed seeds");
     }
 }

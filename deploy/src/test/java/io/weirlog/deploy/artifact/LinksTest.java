@@ -15,12 +15,14 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Links between pages, to their sections and to files lead somewhere. Nothing is asked of the internet.
+@Tag("side-by-side")
 class LinksTest {
     private static final List<String> PLACES =
             List.of("README.md", "CONTRIBUTING.md", "docs", "api", "deploy", "bench", "proto");

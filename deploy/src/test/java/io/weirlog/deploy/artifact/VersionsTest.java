@@ -11,11 +11,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The product's version stands in the POM above all modules, and each release has its own. Where it has to be said
 /// again, it is the same: in the modules' POMs for Maven, and in pages, files and examples for those who copy them.
 /// Chart, image and compose file have tests of their own.
+@Tag("side-by-side")
 class VersionsTest {
     private static final Pattern MODULE = Pattern.compile("<module>(.+)</module>");
     /// A library for Maven, an image, or a file that is named after the version.

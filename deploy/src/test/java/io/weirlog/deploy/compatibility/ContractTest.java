@@ -11,6 +11,7 @@ import io.weirlog.deploy.Tool;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -19,6 +20,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /// Stubs made from a released contract say what this one understands, and the same holds of what nodes tell each
 /// other and store.
 @Needs({Tool.BUF, Tool.RELEASED_VERSION})
+@Tag("side-by-side")
 class ContractTest {
     private static final Path CONTRACT = Repository.ROOT.resolve("proto");
 

@@ -59,21 +59,22 @@ class KeptDataTest {
     @TempDir
     private Path scratch;
 
-    @ParameterizedTest
-    @EnumSource
-    void oneNode(Released writer) throws Exception {
-        everythingIsThere(writer, 1);
-    }
-
     @Test
-    void threeNodesOfTheLatestRelease() throws Exception {
-        everythingIsThere(Released.LATEST, 3);
+    void oneNodeOfTheLatestRelease() throws Exception {
+        everythingIsThere(Released.LATEST, 1);
     }
 
     @ParameterizedTest
     @MethodSource("olderReleases")
     @Tag("long")
-    void threeNodesOfAnOlderRelease(Released writer) throws Exception {
+    void oneNodeOfAnOlderRelease(Released writer) throws Exception {
+        everythingIsThere(writer, 1);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    @Tag("long")
+    void threeNodes(Released writer) throws Exception {
         everythingIsThere(writer, 3);
     }
 

@@ -10,10 +10,12 @@ import java.util.List;
 import java.util.Random;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// The checker finds nothing in what a sound log shows, and every class of damage in what a broken one would.
+@Tag("side-by-side")
 class HistoryCheckerTest {
     private static final int SEEDS = 50;
     private static final int ACKS_MIN = 20;

@@ -146,6 +146,7 @@ class KcatTest {
     }
 
     @Test
+    @Tag("long")
     void eachGoesOnInTheGroupOfTheOther() throws Exception {
         nodes.create("kcat-shared", 1);
         write(1, 20);

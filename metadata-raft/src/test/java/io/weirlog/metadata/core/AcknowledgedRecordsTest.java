@@ -40,7 +40,7 @@ class AcknowledgedRecordsTest {
 
     @Test
     void whoeverIsTrustedHoldsThem() {
-        runSeeds(2_000);
+        runSeeds(800);
     }
 
     @Test

@@ -39,6 +39,7 @@ class MembershipTest {
     Path directory;
 
     @Test
+    @Tag("long")
     void growsAndShrinksUnderAStreamOfTopics() throws Exception {
         var answered = new ConcurrentLinkedQueue<String>();
         var stop = new AtomicBoolean();

@@ -77,6 +77,7 @@ class QuorumClusterTest {
     }
 
     @Test
+    @Tag("long")
     void aListenerHearsOfTheRoleAtOnceAndOfEachTerm() throws Exception {
         try (var cluster = new QuorumCluster(directory, 3, QuorumConfig.Tuning.DEFAULT).startAll(1, 2, 3)) {
             int first = cluster.active();
@@ -148,6 +149,7 @@ class QuorumClusterTest {
     }
 
     @Test
+    @Tag("long")
     void aVoterThatWasAwayGetsASnapshot() throws Exception {
         try (var cluster = new QuorumCluster(directory, 3, SMALL).startAll(1, 2, 3)) {
             cluster.propose(Commands.register(1));

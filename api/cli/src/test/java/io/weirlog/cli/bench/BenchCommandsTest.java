@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -49,6 +50,7 @@ class BenchCommandsTest {
     }
 
     @Test
+    @Tag("long")
     void aFixedRateIsKeptAndEachRecordIsMeasured() throws Exception {
         node.create("rated", 3);
         var plot = folder.resolve("plot.svg");
@@ -90,6 +92,7 @@ class BenchCommandsTest {
     }
 
     @Test
+    @Tag("long")
     void recordsAreMeasuredUntilTheyAreRead() {
         var result = json("bench", "end-to-end", "--rate", "100", "--duration", "1s", "--warm-up", "200ms");
         assertTrue(Math.abs(result.get("records").getAsLong() - 100) <= 1, () -> result.toString());
@@ -97,6 +100,7 @@ class BenchCommandsTest {
     }
 
     @Test
+    @Tag("long")
     void eachPartitionTellsItsLongestPause() {
         var result = json("bench", "failover", "--partitions", "4", "--duration", "1s", "--warm-up", "200ms");
         assertEquals(4, result.getAsJsonArray("longest_pauses").size());

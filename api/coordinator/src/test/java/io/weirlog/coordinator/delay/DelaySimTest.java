@@ -60,6 +60,7 @@ class DelaySimTest {
     }
 
     @Test
+    @Tag("long")
     void thirtyDaysTakeEightCopies() {
         var sim = new DelaySim(1, DelaySim.Bug.NONE);
         long delayMillis = Duration.ofDays(30).toMillis();

@@ -13,6 +13,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -88,6 +89,7 @@ class GroupMovementTest {
     /// Static members under new member ids, as most clients have them, and under the ones they had.
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
+    @Tag("long")
     void aRestartOfAllStaticMembersInTurnMovesNothing(boolean keepsMemberId) {
         allJoin(true);
         var before = owners();

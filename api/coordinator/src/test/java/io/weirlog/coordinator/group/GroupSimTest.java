@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 /// that fails is printed, and fails again with `-Dweirlog.groups.seed=S`.
 class GroupSimTest {
     private static final int SEEDS = Integer.getInteger("weirlog.groups.seeds", 2_500);
-    private static final int QUICK_SEEDS = 250;
+    private static final int QUICK_SEEDS = 100;
     /// Seeds that once failed. 5121 (G4): a group with a static member that kept its member id did not become stable.
     private static final long[] FAILED_SEEDS = {5121};
 

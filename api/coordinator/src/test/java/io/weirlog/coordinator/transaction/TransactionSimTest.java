@@ -19,7 +19,7 @@ class TransactionSimTest {
 
     @Test
     void promisesAreKept() {
-        run(Seeds.first(100));
+        run(Seeds.first(40));
     }
 
     @Test

@@ -141,6 +141,7 @@ class ControllerSearchTest {
 
     /// It answers, and has no news.
     @Test
+    @Tag("long")
     void aControllerThatIsCutOffFromTheOthersIsLeft() throws Exception {
         try (var first = new Telling(true);
                 var cutOff = new Telling(false);
@@ -158,6 +159,7 @@ class ControllerSearchTest {
 
     /// With `broker.session.timeout.ms=600000` it wants to hear of a broker every 100 s.
     @Test
+    @Tag("long")
     void aControllerThatAsksForFewHeartbeatsIsNotLeft() throws Exception {
         try (var controller = new Telling(true);
                 var connections = connections()) {

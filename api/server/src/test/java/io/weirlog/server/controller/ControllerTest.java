@@ -29,6 +29,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -59,6 +60,7 @@ class ControllerTest {
 
     @Test
     @Timeout(30)
+    @Tag("long")
     void aLostAnswerDoesNotKeepADeadBrokerInService() {
         var registered = MetadataMachine.apply(MetadataState.EMPTY, 1, register(false));
         var proposals = new AtomicInteger();

@@ -32,6 +32,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -81,6 +82,7 @@ class BrokerRegistrationTest {
     /// After a loss of power: the metadata still have the broker in service, and the controllers are a majority
     /// later than it asks.
     @Test
+    @Tag("long")
     void howLongTheControllersWereAwayDoesNotCount() throws Exception {
         var unavailable = new CompletableFuture<MetadataReply>();
         var _ = CompletableFuture.runAsync(

@@ -14,6 +14,7 @@ import io.netty.handler.codec.TooLongFrameException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class FrameDecoderTest {
@@ -39,7 +40,17 @@ class FrameDecoderTest {
 
     @Test
     void framesComeOutAsTheyWentInHoweverTheyAreCut() {
-        for (var seed = 0; seed < 200; seed++) {
+        cutAndDecode(30);
+    }
+
+    @Test
+    @Tag("long")
+    void framesComeOutAsTheyWentInWithAllSeeds() {
+        cutAndDecode(200);
+    }
+
+    private void cutAndDecode(int seeds) {
+        for (var seed = 0; seed < seeds; seed++) {
             var random = new Random(seed);
             var stream = Unpooled.buffer();
             var sent = new ArrayList<ByteBuf>();

@@ -37,6 +37,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLEngine;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
@@ -102,6 +103,7 @@ class SecuredFramesTest {
 
     @Test
     @EnabledIf("io.netty.handler.ssl.OpenSsl#isAvailable")
+    @Tag("long")
     void nodesWithAnyTypeOfKeyReachEachOther() throws Exception {
         var rare = authority.node("EC", 521);
         var common = authority.node();

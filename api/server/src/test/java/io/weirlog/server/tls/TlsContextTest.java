@@ -110,6 +110,7 @@ class TlsContextTest {
 
     @ParameterizedTest
     @CsvSource({"RSA, 2048, true", "EC, 384, true", "EC, 521, false", "EdDSA, 255, false", "RSASSA-PSS, 2048, false"})
+    @Tag("long")
     void aReloadToAnotherTypeOfKeyChoosesTheEngineAgain(String type, int bits, boolean isNative) throws Exception {
         var client = client("auto");
         var server = server("auto");

@@ -304,6 +304,7 @@ class QueueServiceTest {
     }
 
     @Test
+    @Tag("long")
     void aTakeWithManyReceiptsWaitsUnlessTheyAreRefused() throws Exception {
         var queue = queue("many", settings());
         node.write(queue.name(), 0, 0, 100);

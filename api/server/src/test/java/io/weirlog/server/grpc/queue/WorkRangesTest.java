@@ -144,6 +144,7 @@ class WorkRangesTest {
     }
 
     @Test
+    @Tag("long")
     void overlappingUpdatesAreConfirmedInOrder() throws InterruptedException {
         var queue = queue("order", Compression.NONE);
         try (var worker = new TestWorker(queue, credit(60))) {
