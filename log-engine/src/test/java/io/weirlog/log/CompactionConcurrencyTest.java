@@ -19,10 +19,12 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A log that is written, read and cleaned at the same time.
+@Tag("long")
 class CompactionConcurrencyTest {
     private static final LogConfig CONFIG = LogConfig.builder()
             .segmentBytes(3000)

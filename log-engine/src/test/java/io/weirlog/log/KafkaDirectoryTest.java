@@ -19,6 +19,7 @@ import java.util.Random;
 import org.apache.kafka.common.record.internal.ControlRecordType;
 import org.apache.kafka.common.record.internal.EndTransactionMarker;
 import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -127,6 +128,7 @@ class KafkaDirectoryTest {
 
     @ParameterizedTest
     @EnumSource(Compression.class)
+    @Tag("long")
     void kafkaOpensWhatWeirlogWrote(Compression compression) throws Exception {
         List<Record> expected;
         try (var log = TestLogs.open(place(), CONFIG)) {

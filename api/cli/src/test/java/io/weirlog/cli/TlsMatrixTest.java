@@ -296,6 +296,7 @@ class TlsMatrixTest {
     @ParameterizedTest
     @CsvSource({"EC, 521", "EdDSA, 255"})
     @DisabledIfSystemProperty(named = TlsContext.ENGINE_PROPERTY, matches = "boringssl")
+    @Tag("long")
     void eitherSideMayHaveARareTypeOfKey(String type, int bits) throws Exception {
         var files = new TestAuthority(scene.folder(), scene.authority())
                 .node(type, bits)

@@ -171,6 +171,7 @@ class ConsumerProtocolTest {
     }
 
     @Test
+    @Tag("long")
     void emptyGroupHasTheTypeOfItsLastMembers() throws Exception {
         var group = topic("type");
         for (var protocol : List.of("consumer", "classic")) {
@@ -346,6 +347,7 @@ class ConsumerProtocolTest {
 
     /// KafkaJS writes the fields of version 0 under the version that its assignor names.
     @Test
+    @Tag("long")
     void classicMemberWithAVersionOfItsOwnKeepsItsSubscription() throws Exception {
         var group = topic("versions");
         var own = topic("own");

@@ -13,11 +13,13 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A node with `auth.mode=on`. What Kafka's clients ask of its services is judged a second time there, by another
 /// table.
+@Tag("long")
 class EnforcedRightsTest {
     private static TestNode node;
     private static String token;

@@ -34,6 +34,7 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Connections of clients that have used more than they may.
@@ -231,6 +232,7 @@ class ThrottledConnectionTest {
     }
 
     @Test
+    @Tag("long")
     void aRaisedQuotaEndsTheWait() throws IOException {
         counted.letWait(Duration.ofHours(1));
         try (var client = new Wire(port.listener.port())) {
@@ -242,6 +244,7 @@ class ThrottledConnectionTest {
 
     /// It would count among the connections of its address for as long as it had to wait.
     @Test
+    @Tag("long")
     void aClientThatGoesWhileItWaitsIsForgotten() throws IOException {
         counted.letWait(Duration.ofHours(1));
         try (var client = new Wire(port.listener.port())) {

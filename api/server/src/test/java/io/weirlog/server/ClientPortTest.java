@@ -191,6 +191,7 @@ class ClientPortTest {
     }
 
     @Test
+    @Tag("long")
     void itsPortMayBeInUse(@TempDir Path folder) throws IOException {
         try (var taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             var config = withKafka(folder, taken.getLocalPort());

@@ -38,6 +38,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// it is told nothing else: at their leader, and through another broker.
 @Timeout(60)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("long")
 class CompressedReadTest {
     private static final String TOPIC = "logs";
     private static final int RECORDS = 12;
@@ -108,7 +109,6 @@ class CompressedReadTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2})
-    @Tag("long")
     void consumed(int node) throws Exception {
         var channel = channel(node);
         try {

@@ -113,6 +113,7 @@ class FollowerReadsTest {
 
     /// A follower that lacks the end of an epoch cannot tell a truncation from its own lag.
     @Test
+    @Tag("long")
     void aReaderWithAnotherPastIsSentToTheLeader() throws Exception {
         try (var cluster = start()) {
             await(() -> fetch(cluster, 2, 3, "b").getHighWatermark() == 3);

@@ -36,6 +36,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
@@ -185,6 +186,7 @@ class GroupLagTest {
     }
 
     @Test
+    @Tag("long")
     void aStreamThatAsksForItIsTold() throws Exception {
         node.createTopic("cards", 1, Map.of());
         append("cards", 0, 5);
@@ -223,6 +225,7 @@ class GroupLagTest {
     }
 
     @Test
+    @Tag("long")
     void aStreamHearsOfEveryPositionThatWasNotCommitted() throws Exception {
         node.createTopic("forms", 3, Map.of());
         var responses = new StreamProbe<ConsumeResponse>();

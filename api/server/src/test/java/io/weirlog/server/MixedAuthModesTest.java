@@ -57,6 +57,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
@@ -66,6 +67,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// A cluster in the middle of a rolling change of `auth.mode`. Each node leads a partition and relays to the others.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(120)
+@Tag("long")
 class MixedAuthModesTest {
     private static final int OFF = 1;
     private static final int OBSERVE = 2;

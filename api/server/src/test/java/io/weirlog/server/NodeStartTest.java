@@ -274,6 +274,7 @@ class NodeStartTest {
     }
 
     @Test
+    @Tag("long")
     void tellsWatchersHowItAndTheClusterAre() throws Exception {
         var config = EmbeddedConfigs.with(dataDir, ConfigKeys.HTTP_PORT, 0);
         try (var node = TestNode.start(config);

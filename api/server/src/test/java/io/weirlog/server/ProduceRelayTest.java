@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -44,6 +45,7 @@ class ProduceRelayTest extends StreamRelay {
     }
 
     @Test
+    @Tag("long")
     void aProduceStreamOutlivesTheLeadersThatStop(@TempDir Path folder) throws InterruptedException {
         useOwnCluster(folder);
         var stream = new Producing(1);

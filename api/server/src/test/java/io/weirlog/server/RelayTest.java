@@ -46,6 +46,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -101,6 +102,7 @@ class RelayTest extends StreamRelay {
 
     /// They share a stream to the leader, which must not end with the call that opened it.
     @Test
+    @Tag("long")
     void singleAppendsDoNotEndWithOneAnother() throws Exception {
         try (var executor = Executors.newVirtualThreadPerTaskExecutor()) {
             var appends = IntStream.range(0, 400)
@@ -299,6 +301,7 @@ class RelayTest extends StreamRelay {
     }
 
     @Test
+    @Tag("long")
     void aLeaderThatStopsCostsAWriterNoMoreThanAPause(@TempDir Path folder) throws Exception {
         useOwnCluster(folder);
         int leader = 3;

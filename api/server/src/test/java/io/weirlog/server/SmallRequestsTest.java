@@ -13,6 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// A cluster with the lowest `max.request.bytes`.
 @Timeout(120)
+@Tag("long")
 class SmallRequestsTest {
     private static final String TOPIC = "orders";
 
@@ -40,7 +41,6 @@ class SmallRequestsTest {
     }
 
     @Test
-    @Tag("long")
     void aFollowerTakesAStoredBatchAboveItsOwnLimit(@TempDir Path folder) throws Exception {
         try (var cluster = new TestCluster(folder, 2, 1).with(2, ConfigKeys.MAX_REQUEST_BYTES, "64KiB")) {
             cluster.start(1, 2);

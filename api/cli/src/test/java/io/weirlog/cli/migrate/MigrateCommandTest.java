@@ -29,6 +29,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
@@ -128,6 +129,7 @@ class MigrateCommandTest {
     }
 
     @Test
+    @Tag("long")
     void aTopicStaysClosedUntilAllItsGroupsAreMoved() {
         create("shared");
         var partition = new PartitionRef("shared", 0);
@@ -151,6 +153,7 @@ class MigrateCommandTest {
     }
 
     @Test
+    @Tag("long")
     void aMovedGroupKeepsWhatItHasCommittedInWeirlogSince() {
         create("twice");
         var partition = new PartitionRef("twice", 0);
@@ -190,6 +193,7 @@ class MigrateCommandTest {
     }
 
     @Test
+    @Tag("long")
     void aCopyThatDiffersIsNoticed() {
         create("altered");
         copy.admin().createTopic(new NewTopic("altered", 2, 1, Map.of("importing", "true")));

@@ -11,11 +11,13 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.NavigableSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /// A group as large as one may be, all of whose members start at once: after a deployment, or a failure of its
 /// network.
+@Tag("long")
 class LargeGroupTest {
     private static final int MEMBERS = 1_000;
     private static final int PARTITIONS = 10_000;

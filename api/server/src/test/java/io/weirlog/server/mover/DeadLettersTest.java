@@ -87,6 +87,7 @@ class DeadLettersTest {
     }
 
     @Test
+    @Tag("long")
     void aJobThatDiesAgainWaitsForTheNextKick() {
         var queue = queue("again");
         putAndBury(queue, 0, "bad");

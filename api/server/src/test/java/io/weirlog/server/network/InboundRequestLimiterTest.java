@@ -54,6 +54,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -327,6 +328,7 @@ class InboundRequestLimiterTest {
     }
 
     @Test
+    @Tag("long")
     void whoDoesNotEndARequestIsToldSoInTime() throws Exception {
         var channel = channel(serve(Duration.ofSeconds(1)));
         var call = new Unended(channel, 100_000);
@@ -338,6 +340,7 @@ class InboundRequestLimiterTest {
 
     /// Until then the answer lies in the broker's memory.
     @Test
+    @Tag("long")
     void whoDoesNotReadItsAnswerLosesIt() throws Exception {
         var hog = hog(serve(Duration.ofMillis(200)));
         hog.call(1, AdminServiceGrpc.getDescribeTopicMethod().getFullMethodName(), false);
@@ -357,6 +360,7 @@ class InboundRequestLimiterTest {
 
     /// A stream may be read slowly as long as it goes on, and not for ever after its end.
     @Test
+    @Tag("long")
     void whoDoesNotReadTheEndOfAStreamLosesIt() throws Exception {
         assertEquals(WINDOW_BYTES, readUntilReset(stallAtTheEnd(Duration.ofMillis(200))));
     }

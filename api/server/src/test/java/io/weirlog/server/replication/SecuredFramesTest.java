@@ -118,6 +118,7 @@ class SecuredFramesTest {
 
     @Test
     @EnabledIf("io.netty.handler.ssl.OpenSsl#isAvailable")
+    @Tag("long")
     void theLeaderEncryptsFramesWithTheChosenEngine() throws Exception {
         var used = new CompletableFuture<SSLEngine>();
         streams.serve((connection, _) -> {

@@ -33,6 +33,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -131,6 +132,7 @@ class PartitionConfirmationsTest {
     }
 
     @Test
+    @Tag("long")
     void aPartitionThatIsGoneKeepsNoOtherOut() throws Exception {
         var known = confirm(0);
         var gone = confirm(3);

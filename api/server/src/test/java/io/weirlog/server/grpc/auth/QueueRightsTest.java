@@ -43,6 +43,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// The rights to topics that requests about a queue do not name, and the quota on reading jobs.
 @Timeout(120)
+@Tag("long")
 class QueueRightsTest {
     private static final AclResourceType TOPIC = AclResourceType.ACL_RESOURCE_TYPE_TOPIC;
     private static final ErrorReason DENIED = ErrorReason.ERROR_REASON_NOT_ALLOWED;
@@ -141,7 +142,6 @@ class QueueRightsTest {
     }
 
     @Test
-    @Tag("long")
     void eachHttpRouteNeedsALoginAndBothOfItsRights() throws Exception {
         try (var node = new Callers(Callers.setup(folder, "on").start())) {
             AdminServiceGrpc.newBlockingStub(node.admin())

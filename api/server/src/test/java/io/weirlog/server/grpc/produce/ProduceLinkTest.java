@@ -56,6 +56,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -179,6 +180,7 @@ class ProduceLinkTest {
     }
 
     @Test
+    @Tag("long")
     void whoTakesTheConnectionAndSaysNothingHasAppendedNothing() throws Exception {
         try (var silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
             use(silent.getLocalPort());
@@ -254,6 +256,7 @@ class ProduceLinkTest {
     }
 
     @Test
+    @Tag("long")
     void moreThanMayBeUnderWayIsRefused() throws Exception {
         var server = leader();
         try {

@@ -74,6 +74,7 @@ class WorkStreamTest {
     }
 
     @Test
+    @Tag("long")
     void aBrokenStreamKeepsItsLeasesAndGetsNoMore() throws InterruptedException {
         var queue = queue("broken", "a");
         Job held;
