@@ -13,14 +13,22 @@ import java.util.stream.Stream;
 /// @param calls in the order of their arrival
 /// @param areAll false if another coordinator has granted the lease, or the calls were too many. No call can end the
 ///     lease then.
-/// @param seemsUndelivered whether the newest call has given the records back while its client waited for it, and no
-///     worker has extended the lease since
-record Recipients(List<Long> calls, boolean areAll, boolean seemsUndelivered) {
-    static final Recipients UNKNOWN = new Recipients(List.of(), false, false);
+record Recipients(List<Long> calls, boolean areAll, Delivery delivery) {
+    static final Recipients UNKNOWN = new Recipients(List.of(), false, Delivery.POSSIBLE);
     static final int CALLS_MAX = 4;
 
+    /// Whether a worker has got the records.
+    enum Delivery {
+        /// The newest call has given them back while its client seemed to wait for it. That is no proof: calls can
+        /// overtake each other, and a broker may not know that its client has left.
+        UNLIKELY,
+        POSSIBLE,
+        /// A worker has extended the lease. No later call changes that.
+        CERTAIN
+    }
+
     static Recipients of(long call) {
-        return new Recipients(List.of(call), true, false);
+        return new Recipients(List.of(call), true, Delivery.POSSIBLE);
     }
 
     boolean isOnly(long call) {
@@ -31,16 +39,25 @@ record Recipients(List<Long> calls, boolean areAll, boolean seemsUndelivered) {
         var earlier = others(call);
         boolean fits = earlier.size() < CALLS_MAX;
         var kept = Stream.concat(earlier.stream().skip(fits ? 0 : 1), Stream.of(call));
-        return new Recipients(kept.toList(), areAll && fits, false);
+        return new Recipients(kept.toList(), areAll && fits, unlessCertain(Delivery.POSSIBLE));
     }
 
     Recipients without(Verdict.Call call) {
         boolean isNewest = calls.isEmpty() || calls.getLast() == call.number();
-        return new Recipients(others(call.number()), areAll, seemsUndelivered || (isNewest && call.isAwaited()));
+        var next = isNewest && call.isAwaited() ? unlessCertain(Delivery.UNLIKELY) : delivery;
+        return new Recipients(others(call.number()), areAll, next);
     }
 
     Recipients delivered() {
-        return seemsUndelivered ? new Recipients(calls, areAll, false) : this;
+        return delivery == Delivery.CERTAIN ? this : new Recipients(calls, areAll, Delivery.CERTAIN);
+    }
+
+    boolean seemsUndelivered() {
+        return delivery == Delivery.UNLIKELY;
+    }
+
+    private Delivery unlessCertain(Delivery guess) {
+        return delivery == Delivery.CERTAIN ? delivery : guess;
     }
 
     private List<Long> others(long call) {

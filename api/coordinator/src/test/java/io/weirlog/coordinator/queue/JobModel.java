@@ -68,6 +68,7 @@ final class JobModel {
 
         boolean knowsAllCalls;
         boolean seemsUndelivered;
+        boolean wasExtended;
         QueueRequest.Transaction transaction = new QueueRequest.Transaction(0, 0);
 
         Job(SimPartition partition, Identity identity) {
@@ -214,7 +215,8 @@ final class JobModel {
         }
         if (verdict instanceof Verdict.GiveBack(var call) && call.isPresent()) {
             Long number = call.get().number();
-            job.seemsUndelivered |= call.get().isAwaited() && job.calls.indexOf(number) == job.calls.size() - 1;
+            job.seemsUndelivered |=
+                    !job.wasExtended && call.get().isAwaited() && job.calls.indexOf(number) == job.calls.size() - 1;
             if (!(job.calls.remove(number) && job.calls.isEmpty() && job.knowsAllCalls)) {
                 if (job.seemsUndelivered && !job.isHeld()) {
                     resume(job);
@@ -224,6 +226,7 @@ final class JobModel {
             }
         }
         job.seemsUndelivered = false;
+        job.wasExtended |= verdict instanceof Verdict.Extend;
         resume(job);
         job.phase = Phase.READY;
         job.receiptCounts = verdict instanceof Verdict.Extend;

@@ -143,6 +143,15 @@ class RepeatedTakesTest {
         assertEquals(2, attemptAfterExpiry());
     }
 
+    /// The client has left call 1 long ago, but its broker has not noticed.
+    @Test
+    void anExtensionOutweighsACallThatFailsLater() {
+        var range = call(2);
+        bench.settle(range.settle(new Verdict.Extend(OptionalLong.empty())));
+        failToRead(1, call(1));
+        assertEquals(2, attemptAfterExpiry());
+    }
+
     @Test
     void theAttemptCountsIfTheFailedCallHasNoClient() {
         call(1);

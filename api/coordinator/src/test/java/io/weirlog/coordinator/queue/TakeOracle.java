@@ -198,6 +198,7 @@ final class TakeOracle {
         job.receiptCounts = true;
         job.calls.clear();
         job.knowsAllCalls = true;
+        job.wasExtended = false;
         job.seemsUndelivered = false;
         job.dueMillis = model.nowMillis + lease.millis();
         sim.history.leased(range.lease(), job.identity);
