@@ -19,8 +19,8 @@ export class Commits {
     const due = readings.filter(({ processed, committed }) => processed !== undefined && processed !== committed);
     if (due.length === 0) return;
     if (this.call.error) throw this.call.error;
-    const positions = due.map(({ assignment, processed, processedEpoch }) =>
-      ({ assignment, nextOffset: processed!, lastLeaderEpoch: processedEpoch }));
+    const positions = due.map(({ assignment, processed, processedEpoch, processedEpochReadFrom }) =>
+      ({ assignment, nextOffset: processed!, lastLeaderEpoch: processedEpoch, epochReadFrom: processedEpochReadFrom }));
     const commitId = ++this.#lastId;
     const answer = new Promise<WeirlogError | undefined>((resolve) => this.#waiting.set(commitId, resolve));
     for (const reading of due) reading.committed = undefined;

@@ -22,8 +22,8 @@ interface Stay {
   assignment?: number;
 }
 
-export const toRequest = ({ place, topicId, position, epoch }: Reading) =>
-  ({ ...place, topicId, start: toStart(position ?? 'earliest'), lastLeaderEpoch: epoch });
+export const toRequest = ({ place, topicId, position, epoch, epochReadFrom }: Reading) =>
+  ({ ...place, topicId, start: toStart(position ?? 'earliest'), lastLeaderEpoch: epoch, epochReadFrom });
 
 /**
  * Reads a changing set of partitions on one `Consume` stream, each from its position, and returns the stream's credit.
@@ -123,10 +123,10 @@ export class ConsumeStream {
 
   #resume(readings: Reading[]): void {
     for (const reading of readings) {
-      const { assignment, position: offset, epoch: lastLeaderEpoch } = reading;
+      const { assignment, position: offset, epoch: lastLeaderEpoch, epochReadFrom } = reading;
       // A partition without a position has had only problems, so the broker is still at its start.
       const seekId = offset === undefined ? 0 : ++this.#lastSeekId;
-      if (seekId > 0) this.call.send({ seek: { assignment, seekId, position: { offset }, lastLeaderEpoch } });
+      if (seekId > 0) this.call.send({ seek: { assignment, seekId, position: { offset }, lastLeaderEpoch, epochReadFrom } });
       this.adopt(reading, seekId);
     }
     this.call.send({ resume: { assignments: readings.map(({ assignment }) => assignment) } });

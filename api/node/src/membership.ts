@@ -141,8 +141,8 @@ export class Membership {
     }
     const readings = this.assignment.readings.filter(({ position }) => position !== undefined);
     for (const reading of readings) reading.committed = undefined;
-    const offsets = readings.map(({ place, topicId, position, epoch }) =>
-      ({ ...place, topicId, nextOffset: position, leaderEpoch: epoch }));
+    const offsets = readings.map(({ place, topicId, position, epoch, epochReadFrom }) =>
+      ({ ...place, topicId, nextOffset: position, leaderEpoch: epoch, epochReadFrom }));
     return { groupId: this.settings.group, memberId: this.#memberId, memberEpoch: this.#memberEpoch, offsets };
   }
 
@@ -170,12 +170,13 @@ export class Membership {
     // A topic that was created anew may arrive before its predecessor is revoked.
     await this.lose(partitions.flatMap((place) => this.assignment.get(place) ?? []));
     if (this.#leaving) return;
-    const readings = partitions.map(({ topic, partition, topicId, assignment, startOffset, source, lastLeaderEpoch }) => {
+    const readings = partitions.map(({ topic, partition, topicId, assignment, startOffset, source, ...commit }) => {
       const reading = new Reading({ topic, partition }, topicId);
       reading.assignment = assignment;
       reading.startOffset = startOffset;
-      reading.epoch = lastLeaderEpoch;
-      if (source) reading.position = startOffset;
+      reading.epoch = commit.lastLeaderEpoch;
+      reading.epochReadFrom = commit.epochReadFrom;
+      if (source || reading.epoch !== undefined) reading.position = startOffset;
       // A commit of the untouched start could erase the leader epoch that is stored with it.
       if (startOffset > 0) reading.committed = startOffset;
       this.#numbered.set(assignment, reading);

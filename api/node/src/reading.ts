@@ -15,9 +15,12 @@ export class Reading {
   assignment = 0;
   /** The leader epoch of the record before `position`, by which brokers detect a truncation (KIP-320). */
   epoch?: number;
+  /** The first offset that the consumer or its group has read in `epoch`. Reading returns there if that epoch is lost. */
+  epochReadFrom?: number;
   /** The program has processed everything before this offset. */
   processed?: number;
   processedEpoch?: number;
+  processedEpochReadFrom?: number;
   committed?: number;
   /** The end of the returned records that no commit has covered yet. */
   uncommittedEnd?: number;
@@ -79,6 +82,7 @@ export class Reading {
   confirm(): void {
     this.processed = this.position;
     this.processedEpoch = this.epoch;
+    this.processedEpochReadFrom = this.epochReadFrom;
   }
 
   /** Handles the end of the partition. One at another position was sent before a seek. */
@@ -89,7 +93,7 @@ export class Reading {
   seek(offset: number): void {
     this.discard();
     this.position = offset;
-    this.epoch = this.leaderEnd = undefined;
+    this.epoch = this.epochReadFrom = this.leaderEnd = undefined;
     this.uncommittedEnd &&= Math.min(this.uncommittedEnd, offset);
     this.#proven = false;
     this.#end = Infinity;
@@ -128,8 +132,10 @@ export class Reading {
   }
 
   #advance(): void {
+    const readFrom = (this.epoch === this.#batchEpoch ? this.epochReadFrom : undefined) ?? this.position!;
     this.position = this.hasRecords ? this.#records[this.#taken].offset : this.#batchEnd;
     this.epoch = this.#batchEpoch;
+    this.epochReadFrom = this.epoch !== undefined && readFrom < this.position ? readFrom : undefined;
     if (!this.hasRecords) this.discard();
   }
 }

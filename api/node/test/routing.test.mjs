@@ -66,6 +66,23 @@ for (const group of [undefined, 'g']) {
       assert.match(await next(consumer), /^50@/);
       assert.deepEqual(warnings, group ? ['TRUNCATED'] : []);
     });
+
+    scripted(`${who} notices an epoch that was lost while it was away, with leader ${leader}`, async ({ cluster, open }) => {
+      cluster.change({ leader, log: Array(10).fill(0).fill(1, 5) });
+      let consumer = open({ group });
+      await next(consumer, 7);
+      if (group) {
+        await consumer.commit();
+        await consumer.close();
+        consumer = open({ group });
+      }
+      await next(consumer, 3);
+      if (group) await consumer.commit();
+      cluster.disconnect();
+      cluster.change({ log: Array(12).fill(0) });
+      if (group) assert.match(await next(consumer), /^5@/);
+      else await assert.rejects(next(consumer), { reason: 'TRUNCATED', metadata: { topic: 't', partition: '0', end_offset: '5' } });
+    });
   }
 
   scripted(`${who} does not take an outage for the end`, async ({ cluster, open }) => {

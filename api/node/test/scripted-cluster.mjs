@@ -86,16 +86,16 @@ class ScriptedCluster {
     if (initial?.group) {
       const source = initial.group.directReads && this.leader !== id ? this.addresses[this.leader] : undefined;
       if (source) call.write({ sources: { lease: { seconds: 600 } } });
-      this.#assign(stream, this.committed.nextOffset, this.committed.lastLeaderEpoch, source);
+      this.#assign(stream, this.committed.nextOffset, this.committed, source);
     }
-    for (const { start, lastLeaderEpoch } of (assign ?? initial?.partitions)?.partitions ?? []) {
-      this.#assign(stream, start.offset ?? 0, lastLeaderEpoch);
+    for (const { start, ...claim } of (assign ?? initial?.partitions)?.partitions ?? []) {
+      this.#assign(stream, start.offset ?? 0, claim);
     }
     if (unassign) cursors.delete(unassign.assignments[0]);
     if (pause ?? resume) Object.assign(cursors.get(1), { paused: Boolean(pause), halted: false });
     if (seek) {
-      const { assignment, position: { offset }, lastLeaderEpoch: epoch, seekId } = seek;
-      cursors.set(assignment, { offset, epoch, seekId, paused: cursors.get(assignment).paused });
+      const { assignment, position: { offset }, lastLeaderEpoch: epoch, epochReadFrom, seekId } = seek;
+      cursors.set(assignment, { offset, epoch, epochReadFrom, seekId, paused: cursors.get(assignment).paused });
     }
     if (commit) {
       [this.committed] = commit.positions;
@@ -104,10 +104,10 @@ class ScriptedCluster {
     this.change();
   }
 
-  #assign(stream, offset, epoch, source) {
+  #assign(stream, offset, { lastLeaderEpoch: epoch, epochReadFrom }, source) {
     const assignment = ++stream.last;
-    stream.cursors.set(assignment, { offset, epoch, paused: Boolean(source) });
-    const start = { startOffset: offset, lastLeaderEpoch: epoch, leader: this.#broker(this.leader) };
+    stream.cursors.set(assignment, { offset, epoch, epochReadFrom, paused: Boolean(source) });
+    const start = { startOffset: offset, lastLeaderEpoch: epoch, epochReadFrom, leader: this.#broker(this.leader) };
     stream.call.write({ assigned: { partitions: [{ ...PLACE, topicId, assignment, source, ...start }] } });
   }
 
@@ -119,7 +119,8 @@ class ScriptedCluster {
     const follows = initial.rack && this.follower?.id === id;
     if (initial.routing === 'ROUTING_LEADER_ONLY' && id !== this.leader && !follows) return halt('NOT_LEADER');
     if (this.leader === undefined) return;
-    const epochEnd = this.log.findLastIndex((epoch) => epoch <= cursor.epoch) + 1;
+    const lostFrom = this.log.includes(cursor.epoch) ? Infinity : cursor.epochReadFrom ?? Infinity;
+    const epochEnd = Math.min(lostFrom, this.log.findLastIndex((epoch) => epoch <= cursor.epoch) + 1);
     if (cursor.epoch !== undefined && epochEnd < cursor.offset) return halt('TRUNCATED', { end_offset: `${epochEnd}` });
     if (initial.rack && this.follower && id === this.leader) {
       return call.write({ preferred: { assignment, replica: this.#broker(this.follower.id) } });

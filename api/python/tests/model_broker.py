@@ -33,6 +33,11 @@ class _Place:
     halted: bool = False
     at_end: bool = False
     seek_id: int = 0
+    read_from: int | None = None
+
+
+def _read_from(message: Any) -> int | None:
+    return message.epoch_read_from if message.HasField("epoch_read_from") else None
 
 
 def _epoch(message: Any) -> int | None:
@@ -46,22 +51,26 @@ class ModelStream:
         self.credit = 0
         self._numbers = 0
 
-    def assign(self, partition: int, offset: int, epoch: int | None, source: str = "") -> pb.AssignedPartition:
+    def assign(self, partition: int, offset: int, claim: Any, source: str = "") -> pb.AssignedPartition:
         self._numbers += 1
-        self.places[self._numbers] = _Place(self.logs[partition], offset, epoch, paused=bool(source))
-        return pb.AssignedPartition(
+        epoch, read_from = _epoch(claim), _read_from(claim)
+        self.places[self._numbers] = _Place(self.logs[partition], offset, epoch, bool(source), read_from=read_from)
+        assigned = pb.AssignedPartition(
             assignment=self._numbers, topic=TOPIC, partition=partition, start_offset=offset, source=source
         )
+        if isinstance(claim, pb.CommitPosition):
+            assigned.MergeFrom(pb.AssignedPartition(last_leader_epoch=epoch, epoch_read_from=read_from))
+        return assigned
 
     def join(self, source: str = "") -> None:
         commits = enumerate(log.committed for log in self.logs)
-        assigned = [self.assign(number, one.next_offset, _epoch(one), source) for number, one in commits]
+        assigned = [self.assign(number, one.next_offset, one, source) for number, one in commits]
         self.send(pb.ConsumeResponse(assigned={"partitions": assigned}))
 
     def handle(self, request: pb.ConsumeRequest) -> None:
         self.credit += request.credit.records + request.initial.credit.records
         if named := [*request.initial.partitions.partitions, *request.assign.partitions]:
-            assigned = [self.assign(one.partition, one.start.offset, _epoch(one)) for one in named]
+            assigned = [self.assign(one.partition, one.start.offset, one) for one in named]
             self.send(pb.ConsumeResponse(assigned={"partitions": assigned}))
         for number in [*request.unassign.assignments, *request.revoked.assignments]:
             del self.places[number]
@@ -72,7 +81,12 @@ class ModelStream:
         if request.HasField("seek"):
             seek, old = request.seek, self.places[request.seek.assignment]
             self.places[seek.assignment] = _Place(
-                old.log, seek.position.offset, _epoch(seek), old.paused, seek_id=seek.seek_id
+                old.log,
+                seek.position.offset,
+                _epoch(seek),
+                old.paused,
+                seek_id=seek.seek_id,
+                read_from=_read_from(seek),
             )
         if request.HasField("commit"):
             for one in request.commit.positions:
@@ -86,7 +100,10 @@ class ModelStream:
 
     def _read(self, number: int, place: _Place) -> pb.ConsumeResponse:
         epochs, first = place.log.epochs, place.offset
-        if place.epoch is not None and first > (end := sum(one <= place.epoch for one in epochs)):
+        end = first if place.epoch is None else sum(one <= place.epoch for one in epochs)
+        if place.read_from is not None and place.epoch not in epochs:
+            end = min(end, place.read_from)
+        if first > end:
             place.halted = True
             problem = {"reason": common_pb2.ERROR_REASON_TRUNCATED, "metadata": {"end_offset": str(end)}}
             return pb.ConsumeResponse(problem={"assignment": number, "problem": problem})

@@ -295,6 +295,27 @@ class ReconnectionTest(ModelTest):
         self.log.epochs[5:] = [1] * 7
         self.assertEqual(list(range(5, 12)), offsets(self.member()))
 
+    def test_an_epoch_that_was_lost_between_two_connections_is_reported(self) -> None:
+        self.log.epochs[5:] = [1] * 5
+        consumer = self.client.consumer(TOPIC)
+        for _ in range(10):
+            consumer.poll(DEADLINE, max_records=1)
+        self.log.epochs[:] = [0] * 12
+        self.broker.end_streams()
+        with self.assertRaisesRegex(weirlog.WeirlogError, "TRUNCATED") as raised:
+            consumer.poll(DEADLINE)
+        self.assertEqual("5", raised.exception.metadata["end_offset"])
+
+    def test_a_group_returns_to_where_an_earlier_member_entered_a_lost_epoch(self) -> None:
+        self.log.epochs[5:] = [1] * 5
+        for count in (7, 2):
+            with self.member() as consumer:
+                for _ in range(count):
+                    consumer.poll(DEADLINE, max_records=1)
+                consumer.commit()
+        self.log.epochs[:] = [0] * 12
+        self.assertEqual(list(range(5, 12)), offsets(self.member()))
+
     def test_a_failing_token_function_is_an_outage(self) -> None:
         tokens = ["token"]
         self.client = self.enterContext(weirlog.Client(self.broker.address, token=lambda: tokens[0]))

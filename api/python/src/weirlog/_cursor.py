@@ -44,6 +44,8 @@ class Cursor:
     given: Mark | None = None
     done: Mark | None = None
     committed: Mark | None = None
+    # The first offset that the consumer or its group has read in each leader epoch since that of `done`.
+    epoch_starts: dict[int, int] = field(default_factory=dict)
     # The offset after the last batch from which the program got records. Later offsets hold only markers.
     returned: int = 0
     # The broker's estimate of the start. The lag counts from here until `given` is known.
@@ -101,6 +103,20 @@ class Cursor:
         if self.received is None:
             self.received = self.given = self.done = self.committed = offset, epoch
 
+    def enter(self, epoch: int | None, offset: int) -> None:
+        """Notes that the offset was read in this epoch."""
+        if epoch is not None and epoch not in self.epoch_starts:
+            oldest = (self.done and self.done[1]) or 0
+            self.epoch_starts = {one: start for one, start in self.epoch_starts.items() if one >= oldest}
+            self.epoch_starts[epoch] = offset
+
+    def read_from(self, mark: Mark | None) -> int | None:
+        """Returns the offset at which reading continues if an unclean election has lost the mark's whole epoch."""
+        if not mark or mark[1] is None:
+            return None
+        start = self.epoch_starts.get(mark[1], mark[0])
+        return start if start < mark[0] else None
+
     def failed(self, now: float) -> float:
         """Notes a problem, and returns for how long the partition has had problems."""
         if self.failing_since is None or now - self.failed_at > _RECOVERED_SECONDS:
@@ -116,6 +132,7 @@ class Cursor:
             partition=self.name.partition,
             start=start_position("earliest" if offset is None else offset),
             last_leader_epoch=epoch,
+            epoch_read_from=self.read_from(self.received),
         )
 
 

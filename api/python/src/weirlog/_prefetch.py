@@ -103,6 +103,7 @@ class Prefetch:
 
     def seek(self, cursor: Cursor, offset: int) -> None:
         cursor.given, cursor.committed, cursor.returned = (offset, None), None, 0
+        cursor.epoch_starts.clear()
         self.rewind([cursor])
         self.in_hand.append(cursor)
         if self._last and self._last.cursor is cursor:

@@ -114,7 +114,12 @@ class Reading:
             return None
         commit = pb.Commit(commit_id=next(self._ids))
         for cursor, (offset, epoch) in offsets.items():
-            commit.positions.add(assignment=cursor.number, next_offset=offset, last_leader_epoch=epoch)
+            commit.positions.add(
+                assignment=cursor.number,
+                next_offset=offset,
+                last_leader_epoch=epoch,
+                epoch_read_from=cursor.read_from((offset, epoch)),
+            )
         self._commits[commit.commit_id] = offsets
         self.routes.main.request(pb.ConsumeRequest(commit=commit))
         return commit.commit_id
@@ -190,9 +195,13 @@ class Reading:
             self.add(one.topic, one.partition, one.topic_id, None)
         cursor = self.routes.main.by_number[one.assignment] = self.cursors[one.topic, one.partition]
         cursor.number, cursor.start_offset, cursor.revoking = one.assignment, one.start_offset, self._draining
+        if one.HasField("last_leader_epoch"):
+            cursor.begin(one.start_offset, one.last_leader_epoch)
+        if one.HasField("epoch_read_from"):
+            cursor.enter(one.last_leader_epoch, one.epoch_read_from)
         if one.source:
             cursor.source = one.source
-            cursor.begin(one.start_offset, one.last_leader_epoch if one.HasField("last_leader_epoch") else None)
+            cursor.begin(one.start_offset)
             return cursor
         cursor.link, cursor.link_number = self.routes.main, one.assignment
         self.on_leader(cursor, one.leader)

@@ -100,7 +100,12 @@ class Routes:
         if cursor.received:
             offset, epoch = cursor.received
             cursor.seek_id = next(self._seek_ids)
-            seek = pb.Seek(seek_id=cursor.seek_id, assignment=cursor.link_number, last_leader_epoch=epoch)
+            seek = pb.Seek(
+                seek_id=cursor.seek_id,
+                assignment=cursor.link_number,
+                last_leader_epoch=epoch,
+                epoch_read_from=cursor.read_from(cursor.received),
+            )
             seek.position.offset = offset
             cursor.link.request(pb.ConsumeRequest(seek=seek))
 
@@ -122,6 +127,7 @@ class Routes:
             return
         self._on_read(cursor)
         epoch = batch.leader_epoch if batch.HasField("leader_epoch") else None
+        cursor.enter(epoch, batch.base_offset)
         cursor.received, cursor.high_watermark = (batch.next_offset, epoch), batch.high_watermark
         self.prefetch.add(Chunk(cursor, records, cursor.received, epoch, link, size))
 

@@ -41,6 +41,7 @@ async def write(
                     partition=partition,
                     next_offset=offset,
                     leader_epoch=epoch,
+                    epoch_read_from=cursor.read_from((offset, epoch)),
                 )
         if not (request.records or offsets or request.receipts.done):
             return []

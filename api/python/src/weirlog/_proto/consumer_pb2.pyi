@@ -34,8 +34,9 @@ class Assigned(_message.Message):
     def __init__(self, partitions: _Optional[_Iterable[_Union[AssignedPartition, _Mapping]]] = ..., member_epoch: _Optional[int] = ...) -> None: ...
 
 class AssignedPartition(_message.Message):
-    __slots__ = ["assignment", "last_leader_epoch", "leader", "partition", "source", "start_offset", "topic", "topic_id"]
+    __slots__ = ["assignment", "epoch_read_from", "last_leader_epoch", "leader", "partition", "source", "start_offset", "topic", "topic_id"]
     ASSIGNMENT_FIELD_NUMBER: _ClassVar[int]
+    EPOCH_READ_FROM_FIELD_NUMBER: _ClassVar[int]
     LAST_LEADER_EPOCH_FIELD_NUMBER: _ClassVar[int]
     LEADER_FIELD_NUMBER: _ClassVar[int]
     PARTITION_FIELD_NUMBER: _ClassVar[int]
@@ -44,6 +45,7 @@ class AssignedPartition(_message.Message):
     TOPIC_FIELD_NUMBER: _ClassVar[int]
     TOPIC_ID_FIELD_NUMBER: _ClassVar[int]
     assignment: int
+    epoch_read_from: int
     last_leader_epoch: int
     leader: _common_pb2.Leader
     partition: int
@@ -51,7 +53,7 @@ class AssignedPartition(_message.Message):
     start_offset: int
     topic: str
     topic_id: bytes
-    def __init__(self, assignment: _Optional[int] = ..., topic: _Optional[str] = ..., topic_id: _Optional[bytes] = ..., partition: _Optional[int] = ..., start_offset: _Optional[int] = ..., leader: _Optional[_Union[_common_pb2.Leader, _Mapping]] = ..., source: _Optional[str] = ..., last_leader_epoch: _Optional[int] = ...) -> None: ...
+    def __init__(self, assignment: _Optional[int] = ..., topic: _Optional[str] = ..., topic_id: _Optional[bytes] = ..., partition: _Optional[int] = ..., start_offset: _Optional[int] = ..., leader: _Optional[_Union[_common_pb2.Leader, _Mapping]] = ..., source: _Optional[str] = ..., last_leader_epoch: _Optional[int] = ..., epoch_read_from: _Optional[int] = ...) -> None: ...
 
 class Batch(_message.Message):
     __slots__ = ["aborted_transactions", "assignment", "base_offset", "batches", "columns", "credit_bytes", "high_watermark", "leader_epoch", "next_offset", "record_count", "records", "seek_id"]
@@ -100,16 +102,18 @@ class Commit(_message.Message):
     def __init__(self, commit_id: _Optional[int] = ..., positions: _Optional[_Iterable[_Union[CommitPosition, _Mapping]]] = ...) -> None: ...
 
 class CommitPosition(_message.Message):
-    __slots__ = ["assignment", "last_leader_epoch", "next_offset", "note"]
+    __slots__ = ["assignment", "epoch_read_from", "last_leader_epoch", "next_offset", "note"]
     ASSIGNMENT_FIELD_NUMBER: _ClassVar[int]
+    EPOCH_READ_FROM_FIELD_NUMBER: _ClassVar[int]
     LAST_LEADER_EPOCH_FIELD_NUMBER: _ClassVar[int]
     NEXT_OFFSET_FIELD_NUMBER: _ClassVar[int]
     NOTE_FIELD_NUMBER: _ClassVar[int]
     assignment: int
+    epoch_read_from: int
     last_leader_epoch: int
     next_offset: int
     note: str
-    def __init__(self, assignment: _Optional[int] = ..., next_offset: _Optional[int] = ..., last_leader_epoch: _Optional[int] = ..., note: _Optional[str] = ...) -> None: ...
+    def __init__(self, assignment: _Optional[int] = ..., next_offset: _Optional[int] = ..., last_leader_epoch: _Optional[int] = ..., note: _Optional[str] = ..., epoch_read_from: _Optional[int] = ...) -> None: ...
 
 class Committed(_message.Message):
     __slots__ = ["commit_id", "problem", "problems"]
@@ -260,20 +264,22 @@ class ExplicitPartitions(_message.Message):
     def __init__(self, partitions: _Optional[_Iterable[_Union[ExplicitPartition, _Mapping]]] = ...) -> None: ...
 
 class FetchPartition(_message.Message):
-    __slots__ = ["last_leader_epoch", "max_bytes", "offset", "partition", "topic", "topic_id"]
+    __slots__ = ["last_leader_epoch", "max_bytes", "max_records", "offset", "partition", "topic", "topic_id"]
     LAST_LEADER_EPOCH_FIELD_NUMBER: _ClassVar[int]
     MAX_BYTES_FIELD_NUMBER: _ClassVar[int]
+    MAX_RECORDS_FIELD_NUMBER: _ClassVar[int]
     OFFSET_FIELD_NUMBER: _ClassVar[int]
     PARTITION_FIELD_NUMBER: _ClassVar[int]
     TOPIC_FIELD_NUMBER: _ClassVar[int]
     TOPIC_ID_FIELD_NUMBER: _ClassVar[int]
     last_leader_epoch: int
     max_bytes: int
+    max_records: int
     offset: int
     partition: int
     topic: str
     topic_id: bytes
-    def __init__(self, topic: _Optional[str] = ..., topic_id: _Optional[bytes] = ..., partition: _Optional[int] = ..., offset: _Optional[int] = ..., last_leader_epoch: _Optional[int] = ..., max_bytes: _Optional[int] = ...) -> None: ...
+    def __init__(self, topic: _Optional[str] = ..., topic_id: _Optional[bytes] = ..., partition: _Optional[int] = ..., offset: _Optional[int] = ..., last_leader_epoch: _Optional[int] = ..., max_bytes: _Optional[int] = ..., max_records: _Optional[int] = ...) -> None: ...
 
 class FetchRequest(_message.Message):
     __slots__ = ["form", "isolation", "max_bytes", "max_wait", "min_bytes", "partitions", "rack", "routing"]
@@ -500,16 +506,18 @@ class Revoking(_message.Message):
     def __init__(self, assignments: _Optional[_Iterable[int]] = ..., deadline: _Optional[_Union[_duration_pb2.Duration, _Mapping]] = ...) -> None: ...
 
 class Seek(_message.Message):
-    __slots__ = ["assignment", "last_leader_epoch", "position", "seek_id"]
+    __slots__ = ["assignment", "epoch_read_from", "last_leader_epoch", "position", "seek_id"]
     ASSIGNMENT_FIELD_NUMBER: _ClassVar[int]
+    EPOCH_READ_FROM_FIELD_NUMBER: _ClassVar[int]
     LAST_LEADER_EPOCH_FIELD_NUMBER: _ClassVar[int]
     POSITION_FIELD_NUMBER: _ClassVar[int]
     SEEK_ID_FIELD_NUMBER: _ClassVar[int]
     assignment: int
+    epoch_read_from: int
     last_leader_epoch: int
     position: StartPosition
     seek_id: int
-    def __init__(self, seek_id: _Optional[int] = ..., assignment: _Optional[int] = ..., position: _Optional[_Union[StartPosition, _Mapping]] = ..., last_leader_epoch: _Optional[int] = ...) -> None: ...
+    def __init__(self, seek_id: _Optional[int] = ..., assignment: _Optional[int] = ..., position: _Optional[_Union[StartPosition, _Mapping]] = ..., last_leader_epoch: _Optional[int] = ..., epoch_read_from: _Optional[int] = ...) -> None: ...
 
 class Sources(_message.Message):
     __slots__ = ["lease", "partitions"]

@@ -59,8 +59,9 @@ class CommitResult(_message.Message):
     def __init__(self, topic: _Optional[str] = ..., partition: _Optional[int] = ..., problem: _Optional[_Union[_common_pb2.Problem, _Mapping]] = ...) -> None: ...
 
 class CommittedOffset(_message.Message):
-    __slots__ = ["commit_time", "leader_epoch", "negative_offset", "next_offset", "note", "partition", "topic", "topic_id"]
+    __slots__ = ["commit_time", "epoch_read_from", "leader_epoch", "negative_offset", "next_offset", "note", "partition", "topic", "topic_id"]
     COMMIT_TIME_FIELD_NUMBER: _ClassVar[int]
+    EPOCH_READ_FROM_FIELD_NUMBER: _ClassVar[int]
     LEADER_EPOCH_FIELD_NUMBER: _ClassVar[int]
     NEGATIVE_OFFSET_FIELD_NUMBER: _ClassVar[int]
     NEXT_OFFSET_FIELD_NUMBER: _ClassVar[int]
@@ -69,6 +70,7 @@ class CommittedOffset(_message.Message):
     TOPIC_FIELD_NUMBER: _ClassVar[int]
     TOPIC_ID_FIELD_NUMBER: _ClassVar[int]
     commit_time: _timestamp_pb2.Timestamp
+    epoch_read_from: int
     leader_epoch: int
     negative_offset: int
     next_offset: int
@@ -76,7 +78,7 @@ class CommittedOffset(_message.Message):
     partition: int
     topic: str
     topic_id: bytes
-    def __init__(self, topic: _Optional[str] = ..., topic_id: _Optional[bytes] = ..., partition: _Optional[int] = ..., next_offset: _Optional[int] = ..., leader_epoch: _Optional[int] = ..., note: _Optional[str] = ..., commit_time: _Optional[_Union[_timestamp_pb2.Timestamp, _Mapping]] = ..., negative_offset: _Optional[int] = ...) -> None: ...
+    def __init__(self, topic: _Optional[str] = ..., topic_id: _Optional[bytes] = ..., partition: _Optional[int] = ..., next_offset: _Optional[int] = ..., leader_epoch: _Optional[int] = ..., note: _Optional[str] = ..., commit_time: _Optional[_Union[_timestamp_pb2.Timestamp, _Mapping]] = ..., negative_offset: _Optional[int] = ..., epoch_read_from: _Optional[int] = ...) -> None: ...
 
 class DeleteGroupRequest(_message.Message):
     __slots__ = ["group_id", "routing", "validate_only"]
@@ -359,20 +361,22 @@ class MemberSubscription(_message.Message):
     def __init__(self, topics: _Optional[_Iterable[str]] = ..., topic_pattern: _Optional[str] = ..., client_id: _Optional[str] = ..., rack: _Optional[str] = ..., session_timeout: _Optional[_Union[_duration_pb2.Duration, _Mapping]] = ..., rebalance_timeout: _Optional[_Union[_duration_pb2.Duration, _Mapping]] = ..., assignor: _Optional[_Union[_common_pb2.Assignor, str]] = ...) -> None: ...
 
 class OffsetCommit(_message.Message):
-    __slots__ = ["leader_epoch", "next_offset", "note", "partition", "topic", "topic_id"]
+    __slots__ = ["epoch_read_from", "leader_epoch", "next_offset", "note", "partition", "topic", "topic_id"]
+    EPOCH_READ_FROM_FIELD_NUMBER: _ClassVar[int]
     LEADER_EPOCH_FIELD_NUMBER: _ClassVar[int]
     NEXT_OFFSET_FIELD_NUMBER: _ClassVar[int]
     NOTE_FIELD_NUMBER: _ClassVar[int]
     PARTITION_FIELD_NUMBER: _ClassVar[int]
     TOPIC_FIELD_NUMBER: _ClassVar[int]
     TOPIC_ID_FIELD_NUMBER: _ClassVar[int]
+    epoch_read_from: int
     leader_epoch: int
     next_offset: int
     note: str
     partition: int
     topic: str
     topic_id: bytes
-    def __init__(self, topic: _Optional[str] = ..., topic_id: _Optional[bytes] = ..., partition: _Optional[int] = ..., next_offset: _Optional[int] = ..., leader_epoch: _Optional[int] = ..., note: _Optional[str] = ...) -> None: ...
+    def __init__(self, topic: _Optional[str] = ..., topic_id: _Optional[bytes] = ..., partition: _Optional[int] = ..., next_offset: _Optional[int] = ..., leader_epoch: _Optional[int] = ..., note: _Optional[str] = ..., epoch_read_from: _Optional[int] = ...) -> None: ...
 
 class OffsetReset(_message.Message):
     __slots__ = ["age", "note", "partition", "position", "shift_by", "topic", "topic_id"]

@@ -35,6 +35,10 @@ final class BatchCursor implements AutoCloseable {
         this.sizeBytes = framed.payload().length();
         var bytes = framed.payload() instanceof ReceivedPayload received ? received.buffer() : ByteBuffer.allocate(0);
         this.batches = new CheckedBatches(bytes, message.getBaseOffset(), message.getNextOffset());
+        if (!reading.isLocated()) {
+            // The position is 0 if the broker has found the start only after the assignment.
+            reading.finished(message.getBaseOffset());
+        }
         reading.began();
         reading.highWatermark(message.getHighWatermark());
     }

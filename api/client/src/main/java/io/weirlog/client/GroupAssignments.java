@@ -13,7 +13,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -56,10 +55,10 @@ final class GroupAssignments {
 
     record Lost(Set<PartitionRef> partitions) implements Change {}
 
-    private record Done(long nextOffset, OptionalInt lastLeaderEpoch) {}
+    private record Done(long nextOffset, ReadEpoch epoch) {}
 
     /// The position that polls have reached in a partition.
-    record Reached(PartitionReading reading, long nextOffset, OptionalInt lastLeaderEpoch) {}
+    record Reached(PartitionReading reading, long nextOffset, ReadEpoch epoch) {}
 
     private static final class Owned {
         private final PartitionReading reading;
@@ -88,7 +87,7 @@ final class GroupAssignments {
             if (reading.isLocated()
                     && done.filter(known -> known.nextOffset == reading.position())
                             .isEmpty()) {
-                done = Optional.of(new Done(reading.position(), reading.lastLeaderEpoch()));
+                done = Optional.of(new Done(reading.position(), reading.epoch()));
             }
         }
 
@@ -265,10 +264,10 @@ final class GroupAssignments {
     }
 
     /// Marks a partition as processed up to this offset.
-    void confirm(PartitionRef partition, long nextOffset, OptionalInt lastLeaderEpoch) {
+    void confirm(PartitionRef partition, long nextOffset) {
         var one = byPartition.get(partition);
         if (one != null) {
-            one.done = Optional.of(new Done(nextOffset, lastLeaderEpoch));
+            one.done = Optional.of(new Done(nextOffset, one.reading.epochBefore(nextOffset)));
             one.handledOffset = nextOffset;
             one.begun = OptionalLong.empty();
         }
@@ -323,7 +322,7 @@ final class GroupAssignments {
                 var commit = CommitPosition.newBuilder()
                         .setAssignment(one.reading.assignment())
                         .setNextOffset(done.get().nextOffset());
-                done.get().lastLeaderEpoch().ifPresent(commit::setLastLeaderEpoch);
+                done.get().epoch().addTo(commit);
                 positions.add(commit.build());
             }
         }
@@ -337,7 +336,7 @@ final class GroupAssignments {
                 .filter(one -> one.reading.isLocated()
                         && (read.contains(one.reading.partition())
                                 || one.reading.position() != one.committing.orElse(one.startOffset)))
-                .map(one -> new Reached(one.reading, one.reading.position(), one.reading.lastLeaderEpoch()))
+                .map(one -> new Reached(one.reading, one.reading.position(), one.reading.epoch()))
                 .toList();
     }
 
@@ -346,7 +345,7 @@ final class GroupAssignments {
         for (var reached : all) {
             var one = owned.get(reached.reading().assignment());
             if (one != null) {
-                one.done = Optional.of(new Done(reached.nextOffset(), reached.lastLeaderEpoch()));
+                one.done = Optional.of(new Done(reached.nextOffset(), reached.epoch()));
                 one.committing = OptionalLong.of(reached.nextOffset());
                 one.handledOffset = reached.nextOffset();
                 one.begun = OptionalLong.empty();

@@ -7,11 +7,8 @@ import io.weirlog.v1.ErrorReason;
 import io.weirlog.wire.Problems;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -155,7 +152,6 @@ final class GroupCommitter {
 
     CompletableFuture<Void> positions(Map<PartitionRef, GroupPosition> offsets) {
         var positions = new ArrayList<CommitPosition>();
-        var done = new HashMap<PartitionRef, OptionalInt>();
         for (var entry : offsets.entrySet()) {
             var reading = assignments.reading(entry.getKey());
             if (reading.isEmpty()) {
@@ -166,16 +162,11 @@ final class GroupCommitter {
                     .setAssignment(reading.get().assignment())
                     .setNextOffset(entry.getValue().nextOffset())
                     .setNote(entry.getValue().note());
-            var epoch = entry.getValue().nextOffset() == reading.get().position()
-                    ? reading.get().lastLeaderEpoch()
-                    : OptionalInt.empty();
-            epoch.ifPresent(position::setLastLeaderEpoch);
+            reading.get().epochBefore(entry.getValue().nextOffset()).addTo(position);
             positions.add(position.build());
-            done.put(entry.getKey(), epoch);
         }
         offsets.forEach((partition, position) -> lastPoll.committed(partition, position.nextOffset()));
-        done.forEach((partition, epoch) -> assignments.confirm(
-                partition, Objects.requireNonNull(offsets.get(partition)).nextOffset(), epoch));
+        offsets.forEach((partition, position) -> assignments.confirm(partition, position.nextOffset()));
         assignments.forgetCommits();
         return commit(positions);
     }

@@ -10,6 +10,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -83,10 +85,12 @@ final class GroupRoutes {
     }
 
     void assigned(PartitionReading reading, AssignedPartition assigned) {
+        if (assigned.hasLastLeaderEpoch() && reading.position() == assigned.getStartOffset()) {
+            reading.startsAfter(new ReadEpoch(
+                    OptionalInt.of(assigned.getLastLeaderEpoch()),
+                    assigned.hasEpochReadFrom() ? OptionalLong.of(assigned.getEpochReadFrom()) : OptionalLong.empty()));
+        }
         if (!assigned.getSource().isEmpty()) {
-            if (assigned.hasLastLeaderEpoch()) {
-                reading.startsAfter(assigned.getLastLeaderEpoch());
-            }
             route(reading).isHome = false;
             moved(reading, assigned.getSource());
         }

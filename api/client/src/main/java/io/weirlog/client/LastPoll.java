@@ -3,7 +3,6 @@ package io.weirlog.client;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -47,7 +46,7 @@ final class LastPoll {
     void confirm() {
         var unhandled = unhandled(PolledRecords.Moment.COMMIT);
         assignments.confirm();
-        unhandled.forEach((partition, offset) -> assignments.confirm(partition, offset, OptionalInt.empty()));
+        unhandled.forEach(assignments::confirm);
         if (records == null) {
             return;
         }
@@ -73,7 +72,7 @@ final class LastPoll {
     void rewind(Map<PartitionRef, Long> offsets) {
         forget();
         offsets.forEach(
-                (partition, offset) -> beyond(partition, offset).ifPresent(reading -> reader.seek(reading, offset)));
+                (partition, offset) -> beyond(partition, offset).ifPresent(reading -> reader.rewind(reading, offset)));
     }
 
     private Map<PartitionRef, Long> unhandled(PolledRecords.Moment moment) {

@@ -168,6 +168,12 @@ final class PartitionReader {
         tellPosition(reading);
     }
 
+    void rewind(PartitionReading reading, long target) {
+        drop(reading);
+        reading.rewound(target);
+        tellPosition(reading);
+    }
+
     private void tellPosition(PartitionReading reading) {
         reading.takeSeek()
                 .ifPresent(seek -> source.send(ConsumeRequest.newBuilder().setSeek(seek)));

@@ -39,7 +39,7 @@ final class PartitionReading {
     private boolean reached;
     /// Whether the position has changed and the current stream still needs a seek.
     private boolean moved;
-    private OptionalInt lastLeaderEpoch = OptionalInt.empty();
+    private ReadEpoch epoch = ReadEpoch.UNKNOWN;
     /// Whether the start position is known to be resolved.
     private boolean confirmed;
     private boolean startUnknown;
@@ -70,7 +70,7 @@ final class PartitionReading {
         var copy = new PartitionReading(partition, topicId, assignment, position);
         copy.named = false;
         copy.paused = paused;
-        copy.lastLeaderEpoch = lastLeaderEpoch;
+        copy.epoch = epoch;
         copy.confirmed = confirmed;
         copy.reached = reached;
         copy.ownStart = ownStart;
@@ -99,13 +99,13 @@ final class PartitionReading {
 
     /// Copies the leader epoch and the reached flag from the consumer that last read the partition.
     void broughtBack(PartitionReading from) {
-        lastLeaderEpoch = from.lastLeaderEpoch;
+        epoch = from.epoch;
         reached = from.reached;
     }
 
     /// Sets the leader epoch that was committed with the start position.
-    void startsAfter(int leaderEpoch) {
-        lastLeaderEpoch = OptionalInt.of(leaderEpoch);
+    void startsAfter(ReadEpoch committed) {
+        epoch = committed;
     }
 
     long seekId() {
@@ -138,7 +138,17 @@ final class PartitionReading {
     }
 
     OptionalInt lastLeaderEpoch() {
-        return lastLeaderEpoch;
+        return epoch.leaderEpoch();
+    }
+
+    ReadEpoch epoch() {
+        return epoch;
+    }
+
+    /// Returns what is known of an offset that need not be the position.
+    ReadEpoch epochBefore(long offset) {
+        var isInEpoch = offset < position && offset > epoch.readFrom().orElse(position);
+        return offset == position || isInEpoch ? epoch : ReadEpoch.UNKNOWN;
     }
 
     boolean isPaused() {
@@ -192,7 +202,7 @@ final class PartitionReading {
                 .setSeekId(seekId)
                 .setAssignment(assignment)
                 .setPosition(ToProto.start(StartAt.offset(position)));
-        lastLeaderEpoch.ifPresent(seek::setLastLeaderEpoch);
+        epoch.addTo(seek);
         return Optional.of(seek.build());
     }
 
@@ -230,9 +240,13 @@ final class PartitionReading {
     /// new epoch, and with the older epoch brokers would report the position as truncated.
     void passed(long nextOffset, OptionalInt leaderEpoch) {
         if (nextOffset > position) {
+            if (leaderEpoch.isEmpty()) {
+                epoch = ReadEpoch.UNKNOWN;
+            } else if (epoch.readFrom().isEmpty() || !leaderEpoch.equals(epoch.leaderEpoch())) {
+                epoch = new ReadEpoch(leaderEpoch, OptionalLong.of(position));
+            }
             position = nextOffset;
             reached = true;
-            lastLeaderEpoch = leaderEpoch;
         }
     }
 
@@ -259,8 +273,15 @@ final class PartitionReading {
         confirm();
         position = target;
         reached = false;
-        lastLeaderEpoch = OptionalInt.empty();
+        epoch = ReadEpoch.UNKNOWN;
         readAgain();
+    }
+
+    /// Moves back to a record that was returned but not handled. Unlike a seek, this keeps what is known of its epoch.
+    void rewound(long target) {
+        var known = epochBefore(target);
+        sought(target);
+        epoch = known;
     }
 
     /// Requests the current position again. Unlike a seek, this keeps the leader epoch and `reached`, so that a new

@@ -155,7 +155,7 @@ final class StreamGroupConsumer extends ReadingConsumer implements GroupConsumer
                     .setTopicId(reached.reading().topicId())
                     .setPartition(reached.reading().partition().partition())
                     .setNextOffset(reached.nextOffset());
-            reached.lastLeaderEpoch().ifPresent(offset::setLeaderEpoch);
+            reached.epoch().addTo(offset);
             return offset.build();
         }
     }

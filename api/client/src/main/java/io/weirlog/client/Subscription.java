@@ -69,7 +69,7 @@ final class Subscription {
                 .setTopicId(reading.topicId())
                 .setPartition(reading.partition().partition())
                 .setStart(ToProto.start(start));
-        reading.lastLeaderEpoch().ifPresent(partition::setLastLeaderEpoch);
+        reading.epoch().addTo(partition);
         return partition.build();
     }
 }

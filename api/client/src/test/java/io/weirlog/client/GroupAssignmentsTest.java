@@ -144,6 +144,7 @@ class GroupAssignmentsTest {
                 .setAssignment(10)
                 .setNextOffset(5)
                 .setLastLeaderEpoch(2)
+                .setEpochReadFrom(0)
                 .build();
         assertEquals(List.of(position), assignments.takeUncommitted(all -> true));
         assertEquals(List.of(), assignments.takeUncommitted(all -> true));
@@ -171,7 +172,7 @@ class GroupAssignmentsTest {
         told(GroupAssignments.Gained.class);
         assignments.begun(partition(0), 7, 7);
         assignments.begun(partition(1), 8, 8);
-        assignments.confirm(partition(1), 9, OptionalInt.empty());
+        assignments.confirm(partition(1), 9);
         var position =
                 CommitPosition.newBuilder().setAssignment(10).setNextOffset(7).build();
         assertEquals(List.of(position), assignments.takeBegun());
@@ -186,8 +187,8 @@ class GroupAssignmentsTest {
             reading.returned(19, OptionalInt.of(2));
         }
         assignments.confirm();
-        assignments.confirm(partition(1), 14, OptionalInt.empty());
-        assignments.confirm(partition(2), 16, OptionalInt.empty());
+        assignments.confirm(partition(1), 14);
+        assignments.confirm(partition(2), 16);
         assignments.takeUncommitted(partition(3)::equals);
         assignments.committed(assignments.reached(Set.of()).stream()
                 .filter(reached -> reached.reading().assignment() == 14)
@@ -208,7 +209,7 @@ class GroupAssignmentsTest {
         var reading = assignments.reading(partition(0)).orElseThrow();
         reading.began();
         reading.returned(4, OptionalInt.of(2));
-        assignments.confirm(partition(0), 3, OptionalInt.empty());
+        assignments.confirm(partition(0), 3);
         assertEquals(3, assignments.takeUncommitted(all -> true).get(0).getNextOffset());
         assignments.confirm();
         assertEquals(5, assignments.takeUncommitted(all -> true).get(0).getNextOffset());

@@ -52,6 +52,22 @@ class TruncatedReadingTest {
         assertTrue(ignoresTruncationAt(5));
     }
 
+    @Test
+    void aNewStreamAndASeekNameTheOffsetAtWhichTheEpochWasEntered() {
+        reading.returned(10, OptionalInt.of(5));
+        reading.returned(11, OptionalInt.of(5));
+        reading.returned(12, OptionalInt.of(5));
+        assertEquals(
+                10,
+                Subscription.partition(reading.handedOver(), StartAt.offset(13)).getEpochReadFrom());
+
+        reading.rewound(11);
+        assertEquals(10, reading.takeSeek().orElseThrow().getEpochReadFrom());
+
+        reading.rewound(10);
+        assertFalse(reading.takeSeek().orElseThrow().hasEpochReadFrom());
+    }
+
     private boolean ignoresTruncationAt(long endOffset) {
         var problem = Problems.problem(
                 Status.Code.OUT_OF_RANGE,

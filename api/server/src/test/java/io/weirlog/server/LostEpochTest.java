@@ -3,14 +3,21 @@ package io.weirlog.server;
 import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.weirlog.client.ConsumerRecord;
+import io.weirlog.client.GroupOptions;
+import io.weirlog.client.StartAt;
+import io.weirlog.client.WeirlogClient;
 import io.weirlog.v1.ConsumeRequest;
+import io.weirlog.v1.ConsumeResponse;
 import io.weirlog.v1.CreateTopicRequest;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.ExplicitPartition;
 import io.weirlog.v1.ExplicitPartitions;
 import io.weirlog.v1.RecordForm;
+import io.weirlog.v1.Seek;
 import io.weirlog.v1.StartPosition;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -32,6 +39,7 @@ class LostEpochTest extends StreamRelay {
                         .putConfigs("unclean.leader.election.enable", "true")
                         .build());
         write(0, "shared", 1);
+        assertEquals(0, readOneInGroup());
         cluster.stop(3);
         write(0, "returning", 5);
         replaceLeader(2, 3);
@@ -42,9 +50,18 @@ class LostEpochTest extends StreamRelay {
             stream.responses.next(response -> response.getBatch().getNextOffset() == 3);
             streams.add(stream);
         }
+        assertEquals(1, readOneInGroup());
+        assertEquals(2, readOneInGroup());
+        var epoch = cluster.node(1).fetch(orders, 0, 2).getLastLeaderEpoch();
 
         replaceLeader(3, 2);
 
+        assertEquals(1, readOneInGroup(), "the commits have kept the offset at which the group entered the epoch");
+        var seeking = new Consuming(1).begin(whole().clearCredit());
+        seeking.send(ConsumeRequest.newBuilder()
+                .setSeek(seek(seeking, 3).setLastLeaderEpoch(epoch).setEpochReadFrom(1)));
+        seeking.send(ConsumeRequest.newBuilder().setCredit(PLENTY));
+        streams.add(seeking);
         for (var stream : streams) {
             var problem = stream.responses
                     .next(response -> response.hasProblem() || response.hasBatch())
@@ -69,6 +86,41 @@ class LostEpochTest extends StreamRelay {
         assertEquals(
                 ErrorReason.ERROR_REASON_INVALID_REQUEST,
                 stream.responses.failure().getReason());
+    }
+
+    @Test
+    void aSeekWithAnImpossibleEpochStartIsRefused() throws InterruptedException {
+        var stream = new Consuming(1).begin(whole());
+        stream.send(ConsumeRequest.newBuilder().setSeek(seek(stream, 5).setEpochReadFrom(1)));
+        assertEquals(
+                ErrorReason.ERROR_REASON_INVALID_REQUEST,
+                stream.responses
+                        .next(ConsumeResponse::hasProblem)
+                        .getProblem()
+                        .getProblem()
+                        .getReason());
+    }
+
+    /// A new member commits one record, and returns its offset.
+    private long readOneInGroup() {
+        var options = GroupOptions.builder("lost")
+                .topic(orders)
+                .start(StartAt.earliest())
+                .maxPollRecords(1);
+        try (var client = WeirlogClient.connect(cluster.node(1).clientAddress());
+                var member = client.groupConsumer(options.build())) {
+            var read = new ArrayList<ConsumerRecord>();
+            await(() -> read.addAll(member.poll(Duration.ofMillis(100))));
+            member.commit();
+            return read.getFirst().offset();
+        }
+    }
+
+    private static Seek.Builder seek(Consuming stream, long offset) {
+        return Seek.newBuilder()
+                .setSeekId(1)
+                .setAssignment(stream.assignment(0))
+                .setPosition(StartPosition.newBuilder().setOffset(offset));
     }
 
     private void replaceLeader(int former, int next) {

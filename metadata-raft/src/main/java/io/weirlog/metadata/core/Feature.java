@@ -130,7 +130,10 @@ public enum Feature {
     /// The machine leaves the unclean elections that a topic allows to the active controller, which sees the logs. An
     /// election can name the partition epoch for which they were compared. Partitions record power failures.
     ELECTIONS_COMPARE_LOGS(
-            4, "A topic that allows unclean elections gets the replica with the most complete log, not the first one.");
+            4, "A topic that allows unclean elections gets the replica with the most complete log, not the first one."),
+    /// A committed offset also stores where the group began to read its leader epoch.
+    COMMITS_LOCATE_EPOCHS(
+            4, "A group notices that an unclean election has lost a whole leader epoch while it was away.");
 
     private static final String NO_CHANGE = "Nothing that users notice.";
 

@@ -9,12 +9,14 @@ import java.util.UUID;
 ///
 /// @param nextOffset negative only from Kafka clients: [#LATEST], [#EARLIEST], or else no position at all
 /// @param leaderEpoch the epoch of the last record read
+/// @param offsetsReadInEpoch how many offsets before `nextOffset` the group is known to have read in that epoch
 /// @param metadataIndex the index of the metadata that contained the topic; only newer metadata can prove its deletion
 /// @param request the id of the request that stored the offset, if it had one
 /// @param previous the replaced offset, recorded only by `SetOffsets`
 public record CommittedOffset(
         long nextOffset,
         OptionalInt leaderEpoch,
+        long offsetsReadInEpoch,
         String note,
         long commitMillis,
         long metadataIndex,
@@ -26,6 +28,7 @@ public record CommittedOffset(
     public static final long EARLIEST = -2;
 
     CommittedOffset at(long otherCommitMillis) {
-        return new CommittedOffset(nextOffset, leaderEpoch, note, otherCommitMillis, metadataIndex, request, previous);
+        return new CommittedOffset(
+                nextOffset, leaderEpoch, offsetsReadInEpoch, note, otherCommitMillis, metadataIndex, request, previous);
     }
 }

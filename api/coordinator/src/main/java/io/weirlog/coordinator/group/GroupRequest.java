@@ -22,7 +22,13 @@ public sealed interface GroupRequest {
 
     record MemberRef(MemberId member, int epoch) {}
 
-    record OffsetCommit(TopicPartition partition, long nextOffset, OptionalInt leaderEpoch, String note) {}
+    /// @param offsetsReadInEpoch see [CommittedOffset]
+    record OffsetCommit(
+            TopicPartition partition, long nextOffset, OptionalInt leaderEpoch, long offsetsReadInEpoch, String note) {
+        public OffsetCommit(TopicPartition partition, long nextOffset, OptionalInt leaderEpoch, String note) {
+            this(partition, nextOffset, leaderEpoch, 0, note);
+        }
+    }
 
     /// Starts a new incarnation of a member. If the member id or instance id is already in the group, the new
     /// incarnation takes over the partitions and the previous one is fenced.

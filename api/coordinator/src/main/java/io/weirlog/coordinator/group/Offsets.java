@@ -237,6 +237,7 @@ final class Offsets {
         return new CommittedOffset(
                 offset.nextOffset(),
                 offset.leaderEpoch(),
+                offset.offsetsReadInEpoch(),
                 offset.note(),
                 changes.now().wallMillis(),
                 topics.topics().metadataIndex(),

@@ -277,6 +277,7 @@ public final class GroupRecordCodec {
     private static GroupOffsetRecord value(CommittedOffset offset) {
         var record = GroupOffsetRecord.newBuilder()
                 .setNextOffset(offset.nextOffset())
+                .setOffsetsReadInEpoch(offset.offsetsReadInEpoch())
                 .setNote(offset.note())
                 .setCommitTimeMillis(offset.commitMillis())
                 .setMetadataIndex(offset.metadataIndex());
@@ -290,6 +291,7 @@ public final class GroupRecordCodec {
         return new CommittedOffset(
                 record.getNextOffset(),
                 record.hasLeaderEpoch() ? OptionalInt.of(record.getLeaderEpoch()) : OptionalInt.empty(),
+                record.getOffsetsReadInEpoch(),
                 record.getNote(),
                 record.getCommitTimeMillis(),
                 record.getMetadataIndex(),

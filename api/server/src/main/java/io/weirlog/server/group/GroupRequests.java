@@ -13,6 +13,7 @@ import io.weirlog.coordinator.group.InstanceId;
 import io.weirlog.coordinator.group.MemberMetadata;
 import io.weirlog.coordinator.group.Subscription;
 import io.weirlog.metadata.MetadataImage;
+import io.weirlog.metadata.core.Feature;
 import io.weirlog.server.ProtoTimes;
 import io.weirlog.server.ServerProblems;
 import io.weirlog.server.Uuids;
@@ -116,6 +117,13 @@ public final class GroupRequests {
     }
 
     private static Read<GroupRequest> commitRead(CommitOffsetsRequest request, MetadataImage image) {
+        for (var commit : request.getOffsetsList()) {
+            long readFrom = commit.getEpochReadFrom();
+            if (commit.hasEpochReadFrom()
+                    && (!commit.hasLeaderEpoch() || readFrom < 0 || readFrom >= commit.getNextOffset())) {
+                return wrong("`epoch_read_from` needs a leader epoch, and must be an offset before `next_offset`");
+            }
+        }
         return read(new GroupRequest.CommitOffsets(
                 new GroupId(request.getGroupId()),
                 member(request.getMemberId(), request.getMemberEpoch()),
@@ -135,6 +143,9 @@ public final class GroupRequests {
                 GroupTopics.partition(commit.getTopic(), commit.getTopicId(), commit.getPartition(), image),
                 commit.getNextOffset(),
                 commit.hasLeaderEpoch() ? OptionalInt.of(commit.getLeaderEpoch()) : OptionalInt.empty(),
+                commit.hasEpochReadFrom() && Feature.COMMITS_LOCATE_EPOCHS.isIn(image.featureLevel())
+                        ? commit.getNextOffset() - commit.getEpochReadFrom()
+                        : 0,
                 commit.getNote());
     }
 

@@ -140,6 +140,9 @@ final class GroupResponses {
             return Optional.of(message.setNegativeOffset(offset.nextOffset()).build());
         }
         offset.leaderEpoch().ifPresent(message::setLeaderEpoch);
+        if (offset.offsetsReadInEpoch() > 0) {
+            message.setEpochReadFrom(offset.nextOffset() - offset.offsetsReadInEpoch());
+        }
         return Optional.of(message.setNextOffset(offset.nextOffset()).build());
     }
 

@@ -99,6 +99,7 @@ class GroupRecordCodecTest {
                     new CommittedOffset(
                             77,
                             OptionalInt.of(3),
+                            0,
                             "done by host-1",
                             5_000,
                             12,
@@ -107,7 +108,8 @@ class GroupRecordCodecTest {
             new GroupRecord.OffsetCommitted(
                     GROUP,
                     PARTITION,
-                    new CommittedOffset(0, OptionalInt.empty(), "", 5_000, 0, Optional.empty(), OptionalLong.empty())),
+                    new CommittedOffset(
+                            0, OptionalInt.empty(), 0, "", 5_000, 0, Optional.empty(), OptionalLong.empty())),
             new GroupRecord.OffsetRemoved(GROUP, PARTITION),
             new GroupRecord.OffsetPending(
                     GROUP,
@@ -119,6 +121,7 @@ class GroupRecordCodecTest {
                             new CommittedOffset(
                                     7,
                                     OptionalInt.of(3),
+                                    0,
                                     "",
                                     5_000,
                                     12,
@@ -190,6 +193,7 @@ class GroupRecordCodecTest {
                         new CommittedOffset(
                                 77,
                                 OptionalInt.of(3),
+                                0,
                                 "done by host-1",
                                 5_000,
                                 12,

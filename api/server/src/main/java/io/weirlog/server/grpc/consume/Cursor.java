@@ -22,7 +22,7 @@ final class Cursor {
     long highWatermark;
     /// The leader epoch of the record before `position`, if known.
     OptionalInt lastEpoch;
-    /// The first offset that the reader got in `lastEpoch`. It is empty if the epoch was only claimed, as by a commit.
+    /// The first offset that the reader got in `lastEpoch`. It is empty if the epoch was only claimed, as by a tool.
     OptionalLong epochReadFrom = OptionalLong.empty();
     /// The requested start until it is resolved to an offset. While it is set, `position` is not valid.
     @Nullable

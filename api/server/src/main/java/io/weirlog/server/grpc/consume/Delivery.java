@@ -15,6 +15,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -127,15 +128,25 @@ final class Delivery implements RemoteSources.Listener, AutoCloseable {
         if (cursor == null) {
             return;
         }
+        var start = seek.getPosition();
+        var wrong = seek.hasEpochReadFrom()
+                ? ReadProblems.ofEpochReadFrom(seek.getEpochReadFrom(), seek.hasLastLeaderEpoch(), start)
+                : Optional.<Problem>empty();
+        if (wrong.isPresent()) {
+            halt(cursor, wrong.get());
+            return;
+        }
         cursor.seekId = seek.getSeekId();
         cursor.sought = true;
-        var start = seek.getPosition();
         if (seek.hasLastLeaderEpoch() && seek.getLastLeaderEpoch() >= 0 && start.getOffset() > 0) {
             // The first read checks the offset. A lookup would report a truncated one as out of range.
             cursor.resting = false;
             cursor.lookups++;
             cursor.moveTo(start.getOffset());
             cursor.lastEpoch = OptionalInt.of(seek.getLastLeaderEpoch());
+            if (seek.hasEpochReadFrom()) {
+                cursor.epochReadFrom = OptionalLong.of(seek.getEpochReadFrom());
+            }
         } else {
             moveTo(cursor, start);
         }

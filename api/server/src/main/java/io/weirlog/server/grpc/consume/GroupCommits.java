@@ -118,6 +118,9 @@ final class GroupCommits {
         if (position.hasLastLeaderEpoch()) {
             offset.setLeaderEpoch(position.getLastLeaderEpoch());
         }
+        if (position.hasEpochReadFrom()) {
+            offset.setEpochReadFrom(position.getEpochReadFrom());
+        }
         return offset.build();
     }
 

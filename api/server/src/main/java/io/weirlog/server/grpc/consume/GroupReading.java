@@ -123,7 +123,19 @@ final class GroupReading implements GroupMembership.Stream {
                 lastEpoch,
                 !initial.getRack().isEmpty(),
                 IsolationLevel.of(initial.getIsolation()));
+        offset.filter(CommittedOffset::hasEpochReadFrom)
+                .ifPresent(known -> cursor.epochReadFrom = OptionalLong.of(known.getEpochReadFrom()));
         return new Subscriptions.Beginning(cursor, start);
+    }
+
+    /// Tells the member what was committed with its start, so that its own seeks and commits keep it.
+    private static AssignedPartition withEpoch(AssignedPartition assigned, Cursor cursor) {
+        var told = assigned.toBuilder();
+        if (cursor.unresolvedStart == null) {
+            cursor.lastEpoch.ifPresent(told::setLastLeaderEpoch);
+            cursor.epochReadFrom.ifPresent(told::setEpochReadFrom);
+        }
+        return told.build();
     }
 
     private List<PendingAssignments.Found> found(
@@ -142,7 +154,7 @@ final class GroupReading implements GroupMembership.Stream {
                     cursor.assignment,
                     new Start(
                             cursor,
-                            begun.assigned().getPartitions(i),
+                            withEpoch(begun.assigned().getPartitions(i), cursor),
                             Optional.ofNullable(problems.get(cursor.assignment))));
             all.add(new PendingAssignments.Found(
                     cursor.assignment,

@@ -44,9 +44,7 @@ final class GroupSources {
             return assigned;
         }
         cursor.paused = true;
-        var elsewhere = assigned.toBuilder().setSource(address);
-        cursor.lastEpoch.ifPresent(elsewhere::setLastLeaderEpoch);
-        return elsewhere.build();
+        return assigned.toBuilder().setSource(address).build();
     }
 
     void remove(int assignment) {

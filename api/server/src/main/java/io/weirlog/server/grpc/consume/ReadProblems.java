@@ -6,6 +6,8 @@ import io.weirlog.server.partition.PartitionReads;
 import io.weirlog.server.partition.ReadRefusal;
 import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.v1.Problem;
+import io.weirlog.v1.StartPosition;
+import java.util.Optional;
 
 /// Translates read refusals into protobuf problems.
 final class ReadProblems {
@@ -49,5 +51,12 @@ final class ReadProblems {
         return hasOthers && !reads.hasLostRecords(id)
                 ? ServerProblems.storageFailed("its log is damaged there, and is being repaired from another replica")
                 : ServerProblems.logCorrupt("the partition's log is damaged there; the broker's log names the file");
+    }
+
+    static Optional<Problem> ofEpochReadFrom(long readFrom, boolean hasEpoch, StartPosition position) {
+        return hasEpoch && readFrom >= 0 && readFrom < position.getOffset()
+                ? Optional.empty()
+                : Optional.of(ServerProblems.invalidRequest(
+                        "`epoch_read_from` needs `last_leader_epoch`, and must be an offset before the position"));
     }
 }

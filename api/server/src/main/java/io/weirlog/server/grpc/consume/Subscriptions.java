@@ -109,10 +109,11 @@ final class Subscriptions {
                     var lastEpoch =
                             each.hasLastLeaderEpoch() ? OptionalInt.of(each.getLastLeaderEpoch()) : OptionalInt.empty();
                     long readFrom = each.getEpochReadFrom();
-                    if (each.hasEpochReadFrom()
-                            && (lastEpoch.isEmpty() || readFrom < 0 || readFrom >= start.getOffset())) {
-                        return new Resolved.Refused(ServerProblems.invalidRequest(
-                                "`epoch_read_from` needs `last_leader_epoch`, and must be an offset before `start`"));
+                    var wrong = each.hasEpochReadFrom()
+                            ? ReadProblems.ofEpochReadFrom(readFrom, lastEpoch.isPresent(), start)
+                            : Optional.<Problem>empty();
+                    if (wrong.isPresent()) {
+                        return new Resolved.Refused(wrong.get());
                     }
                     for (var partition : numbers(topic, number)) {
                         if (held + beginnings.size() == PARTITIONS_MAX) {
