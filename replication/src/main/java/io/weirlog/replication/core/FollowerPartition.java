@@ -330,7 +330,8 @@ public class FollowerPartition {
         try {
             var first = RecordBatch.parse(batches.duplicate());
             var end = log.end().value();
-            return first.baseOffset() < end && end < first.nextOffset() && first.leaderEpoch() >= 0
+            var isStamped = first.baseOffset() >= 0 && first.leaderEpoch() >= 0;
+            return isStamped && first.baseOffset() < end && end < first.nextOffset()
                     ? Optional.of(first)
                     : Optional.empty();
         } catch (MalformedBatchException e) {

@@ -173,8 +173,12 @@ class DivergenceTest {
         RecordBatch.stampBaseOffset(records, 0, 15);
         RecordBatch.stampLeaderEpoch(records, 0, PlainLog.EPOCH.value());
         var damaged = EmptyBatch.of(15, 18, PlainLog.EPOCH).putInt(BatchFormat.LAST_OFFSET_DELTA_AT, 3);
+        var overflowing = EmptyBatch.of(15, 18, PlainLog.EPOCH).putInt(BatchFormat.LAST_OFFSET_DELTA_AT, -2);
+        RecordBatch.stampCrc(overflowing, 0);
+        RecordBatch.stampBaseOffset(overflowing, 0, Long.MIN_VALUE);
 
         assertRefused(15, records);
+        assertRefused(15, overflowing);
         assertRefused(15, damaged);
         assertRefused(15, EmptyBatch.of(15, 18, PlainLog.EPOCH.next()));
         assertRefused(15, EmptyBatch.of(15, 16, PlainLog.EPOCH));
