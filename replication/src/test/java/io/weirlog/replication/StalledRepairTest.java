@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Tag;
@@ -131,6 +132,34 @@ class StalledRepairTest extends DamagedReplicas {
         awaitRepaired(TWO, 1);
         awaitSameLogs(ALL, END);
         assertArrayEquals(old, segment(THREE));
+    }
+
+    @Test
+    void frequentChangesDoNotReplaceALogSooner() throws Exception {
+        write();
+        restartBeyondRepair();
+        var answering = transport(THREE).repairs;
+        var rounds = new AtomicInteger();
+        var hasChecked = new AtomicBoolean();
+        transport(THREE).repairs = (replica, request) -> {
+            // Only the check before a replacement asks for the sound segments.
+            if (request.range().from().value() < ACTIVE) {
+                hasChecked.set(true);
+            } else {
+                rounds.incrementAndGet();
+            }
+            return answering.apply(replica, request);
+        };
+
+        for (var change = 0; change < 10; change++) {
+            var before = rounds.get();
+            controller().restartWith(List.of(ONE, TWO));
+            await(() -> rounds.get() > before || hasChecked.get());
+            assertFalse(hasChecked.get(), "it gives up after " + rounds + " rounds");
+        }
+
+        awaitWithoutPauses(this::isReplaced);
+        assertTrue(hasChecked.get());
     }
 
     @Test

@@ -29,9 +29,15 @@ public final class RepairPace {
     /// @param hasRepaired whether it has replaced a segment
     public record Round(boolean isSound, boolean hasRepaired, long verifiedBytes, long fetchedBytes) {}
 
-    /// Returns the number of repair rounds that have left damage since the log was last intact.
+    /// Returns the number of repair rounds that have left damage since the log was last intact. An early round
+    /// repeats the last attempt, because the next one may be the one that gives up.
     public int attempt() {
-        return attempt;
+        return isEarly ? Math.max(0, attempt - 1) : attempt;
+    }
+
+    /// Whether the running round began within the pause.
+    public boolean isEarly() {
+        return isEarly;
     }
 
     public boolean mayBegin(long nowMillis) {
@@ -85,5 +91,6 @@ public final class RepairPace {
             attempt = round.isSound() ? 0 : attempt + 1;
             pausesUntilMillis = nowMillis + (round.hasRepaired() ? 0 : PAUSE.millis(attempt));
         }
+        isEarly = false;
     }
 }

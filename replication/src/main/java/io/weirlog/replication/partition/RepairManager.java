@@ -268,6 +268,7 @@ public final class RepairManager {
         var marks = marks();
         var isSound = marks.isEmpty() && result.unverified().isEmpty();
         isWanted |= !isSound;
+        var wasEarly = pace.isEarly();
         pace.ended(
                 new RepairPace.Round(isSound, result.repaired() > 0, result.verifiedBytes(), result.fetchedBytes()),
                 services.nowMillis());
@@ -278,7 +279,7 @@ public final class RepairManager {
         if (closed != null) {
             closedIsRepaired |= result.repaired() > 0;
             isWanted = true;
-            afterClosedRound(closed, isSound, result);
+            afterClosedRound(closed, isSound, wasEarly, result);
         } else {
             result.deletedEnd()
                     .filter(end -> result.unanswered().isEmpty() || isArchived(end))
@@ -341,11 +342,15 @@ public final class RepairManager {
         lastRound = found.isEmpty() ? ReplicaDamage.NONE : found;
     }
 
-    private void afterClosedRound(Closed damaged, boolean isSound, RepairRound.Result result) {
+    private void afterClosedRound(Closed damaged, boolean isSound, boolean wasEarly, RepairRound.Result result) {
         var hasLeft = diskFailures.hasLeft();
         var isLastComplete = !host.assignment().hasCompleteBesides(services.self());
         var refusal = result.leaderRefusal();
-        stalledRounds = hasLeft && result.repaired() == 0 && result.lost().isEmpty() ? stalledRounds + 1 : 0;
+        if (!hasLeft || result.repaired() > 0 || !result.lost().isEmpty()) {
+            stalledRounds = 0;
+        } else if (!wasEarly) {
+            stalledRounds++;
+        }
         var pauseMillis = isLastComplete && !hasLeft ? DiskFailureHandler.LAST_REPLICA_RETRY_MILLIS : FRUITLESS_MILLIS;
         if (isSound && (closedIsRepaired || services.nowMillis() - fruitlessMillis > pauseMillis)) {
             // Reopening may truncate an unsynced tail, so the replica first leaves the in-sync set if it can.
@@ -370,7 +375,7 @@ public final class RepairManager {
             result.deletedEnd()
                     .ifPresentOrElse(
                             end -> deleteBefore(damaged, end), () -> torn.ifPresent(from -> keepAndCut(damaged, from)));
-        } else if (stalledRounds >= STALLED_ROUNDS_MIN && Integer.bitCount(stalledRounds) == 1) {
+        } else if (!wasEarly && stalledRounds >= STALLED_ROUNDS_MIN && Integer.bitCount(stalledRounds) == 1) {
             // The check may read the whole log, so the distance between two checks doubles.
             replaceIfLeaderHasCopy(damaged);
         }

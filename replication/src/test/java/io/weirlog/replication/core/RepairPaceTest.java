@@ -36,6 +36,7 @@ class RepairPaceTest {
         assertTrue(pace.mayBegin(250));
 
         pace.begun(250);
+        assertEquals(6, pace.attempt(), "the round repeats the last attempt");
         pace.ended(FAILED, 300);
 
         assertEquals(7, pace.attempt());
