@@ -23,17 +23,22 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.header.internals.RecordHeader;
 import org.apache.kafka.common.quota.ClientQuotaAlteration;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
@@ -79,6 +84,9 @@ class MoveFromKafkaTest {
                         "offsets.topic.replication.factor", "1",
                         "transaction.state.log.replication.factor", "1",
                         "transaction.state.log.min.isr", "1",
+                        "share.coordinator.state.topic.replication.factor", "1",
+                        "share.coordinator.state.topic.min.isr", "1",
+                        "share.coordinator.state.topic.num.partitions", "1",
                         "group.initial.rebalance.delay.ms", "0",
                         "log.cleaner.backoff.ms", "100"));
         kafkaPort = FreePorts.next();
@@ -392,6 +400,39 @@ class MoveFromKafkaTest {
         return client.admin().listOffsets(topic, StartAt.latest()).stream()
                 .mapToLong(one -> one.offset().orElse(0))
                 .sum();
+    }
+
+    /// Kafka lists the start offset of its last write, which precedes the records that this write acknowledges.
+    @Test
+    void aShareGroupWithABacklogResumesAfterItsAcknowledgements() throws Exception {
+        create("jobs", 1, Map.of());
+        write("jobs", 1, 0, 10);
+        var earliest =
+                new AlterConfigOp(new ConfigEntry("share.auto.offset.reset", "earliest"), AlterConfigOp.OpType.SET);
+        admin.incrementalAlterConfigs(
+                        Map.of(new ConfigResource(ConfigResource.Type.GROUP, "workers"), List.of(earliest)))
+                .all()
+                .get();
+        try (var worker = new KafkaShareConsumer<>(
+                Map.<String, Object>of("bootstrap.servers", kafka.addresses(), "group.id", "workers"),
+                new StringDeserializer(),
+                new StringDeserializer())) {
+            worker.subscribe(List.of("jobs"));
+            var read = new AtomicInteger();
+            await("the jobs are read", () -> read.addAndGet(worker.poll(POLL).count()) == 10);
+            worker.commitSync();
+        }
+        write("jobs", 1, 10, 15);
+        var told = migrate(0, "--topic", "jobs", "--finish");
+        assertFalse(told.contains("again"), told);
+        assertEquals(
+                10,
+                client.queues()
+                        .describe("workers")
+                        .partitions()
+                        .getFirst()
+                        .startOffset()
+                        .orElseThrow());
     }
 
     @Test

@@ -67,6 +67,11 @@ final class GroupPositions {
                     "in partition " + partitions.getFirst()
                             + (partitions.size() > 1 ? " and " + (partitions.size() - 1) + " more" : "") + ", group "
                             + group.name() + " has committed " + change.words));
+            commits.values().stream()
+                    .flatMap(commit -> commit.failure().stream())
+                    .findFirst()
+                    .ifPresent(cause -> notes.accept(
+                            topic, "group " + group.name() + " may get acknowledged records again: " + cause));
         });
         return positions;
     }

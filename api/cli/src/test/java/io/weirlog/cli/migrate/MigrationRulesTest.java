@@ -8,6 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.weirlog.client.DiskDescription;
 import io.weirlog.client.TopicConfig;
 import io.weirlog.common.BrokerId;
+import io.weirlog.kafka.migrate.SourceGroup;
+import io.weirlog.kafka.migrate.SourceRange;
 import io.weirlog.kafka.migrate.SourceTopic;
 import io.weirlog.metadata.core.ConfigRules;
 import io.weirlog.metadata.core.MetadataLimits;
@@ -16,12 +18,14 @@ import io.weirlog.v1.TopicArchiveStatus;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.IntFunction;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -55,6 +59,19 @@ class MigrationRulesTest {
         for (var text : List.of("", "[", "{}", proof.text().replace("\"id\"", "null"))) {
             assertEquals(Optional.empty(), Proof.parse(text));
         }
+    }
+
+    @Test
+    void aNoteSaysWhyAcknowledgementsAreUnknown() {
+        var start = new SourceGroup.Position(5, "", OptionalLong.empty(), Optional.of("no answer"));
+        var group = new SourceGroup(
+                "workers", SourceGroup.Type.SHARE, false, Map.of("jobs", Map.of(0, start)), Optional.empty());
+        var notes = new ArrayList<String>();
+        GroupPositions.of(
+                group,
+                Map.of("jobs", new TreeMap<>(Map.of(0, new SourceRange(0, 9, 9)))),
+                (_, note) -> notes.add(note));
+        assertEquals(List.of("group workers may get acknowledged records again: no answer"), notes);
     }
 
     private static Map<String, String> changesWithoutProof(String key, String inKafka, String inCopy)

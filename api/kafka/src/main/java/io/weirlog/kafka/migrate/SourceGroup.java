@@ -36,9 +36,14 @@ public record SourceGroup(
     /// @param offset as it was committed: Kafka also stores negative ones, and those beyond the partition's end
     /// @param note the offset's metadata string; may be empty
     /// @param lag the unfinished offsets of a share group, which Kafka reports since 4.2
-    public record Position(long offset, String note, OptionalLong lag) {
+    /// @param failure why a share group's acknowledgements are unknown although the user may read them
+    public record Position(long offset, String note, OptionalLong lag, Optional<String> failure) {
         public Position(long offset, String note) {
-            this(offset, note, OptionalLong.empty());
+            this(offset, note, OptionalLong.empty(), Optional.empty());
+        }
+
+        Position unverified(String cause) {
+            return new Position(offset, note, lag, Optional.of(cause));
         }
     }
 }

@@ -3,7 +3,7 @@ package io.weirlog.kafka.migrate;
 import static io.weirlog.kafka.migrate.KafkaSource.get;
 import static io.weirlog.kafka.migrate.KafkaSource.ifOffered;
 
-import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -12,10 +12,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -33,7 +33,7 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.ClassicGroupState;
 import org.apache.kafka.common.GroupState;
 import org.apache.kafka.common.GroupType;
-import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.acl.AclOperation;
@@ -43,6 +43,8 @@ import org.apache.kafka.common.errors.InvalidRequestException;
 
 /// Reads the consumer groups and share groups of a Kafka cluster.
 public final class SourceGroups {
+    private static final Duration SHARE_PATIENCE = Duration.ofSeconds(60);
+
     private final Map<String, Object> properties;
     private final Admin admin;
 
@@ -61,19 +63,12 @@ public final class SourceGroups {
         var listed = list();
         var committed = new TreeMap<String, Map<String, Map<Integer, SourceGroup.Position>>>();
         var hidden = new ArrayList<String>();
-        requestOffsets(listed.values())
+        requestOffsets(listed.values(), rights.contains(AclOperation.CLUSTER_ACTION))
                 .forEach((name, answer) -> ifAllowed(answer)
                         .ifPresentOrElse(offsets -> committed.put(name, offsets), () -> hidden.add(name)));
         committed.values().removeIf(Map::isEmpty);
         listed.keySet().retainAll(committed.keySet());
         var active = active(listed.values());
-        for (var group : listed.values()) {
-            if (type(group) == SourceGroup.Type.SHARE
-                    && !active.contains(group.groupId())
-                    && rights.contains(AclOperation.CLUSTER_ACTION)) {
-                skipFinished(group.groupId(), committed.getOrDefault(group.groupId(), Map.of()));
-            }
-        }
         var configs = admin.describeConfigs(listed.values().stream()
                 .filter(group -> group.type().isPresent() && !group.groupId().isEmpty())
                 .map(group -> new ConfigResource(ConfigResource.Type.GROUP, group.groupId()))
@@ -118,7 +113,7 @@ public final class SourceGroups {
 
     /// Sends all requests together. Each supplier waits for the answer of one group.
     private SortedMap<String, Supplier<Map<String, Map<Integer, SourceGroup.Position>>>> requestOffsets(
-            Collection<GroupListing> groups) {
+            Collection<GroupListing> groups, boolean mayReadShareStates) {
         var shares = new HashMap<String, ListShareGroupOffsetsSpec>();
         var others = new HashMap<String, ListConsumerGroupOffsetsSpec>();
         for (var group : groups) {
@@ -134,53 +129,48 @@ public final class SourceGroups {
         for (var group : groups) {
             var name = group.groupId();
             var failure = "the offsets of group " + name + " cannot be read";
+            boolean exact = mayReadShareStates && group.groupState().equals(Optional.of(GroupState.EMPTY));
             answers.put(
                     name,
                     () -> shares.containsKey(name)
-                            ? starts(get(failure, starts.partitionsToOffsetInfo(name)))
+                            ? starts(name, get(failure, starts.partitionsToOffsetInfo(name)), exact)
                             : positions(name, get(failure, commits.partitionsToOffsetAndMetadata(name))));
         }
         return answers;
     }
 
-    /// A partition from which the group has never fetched has the offset -1.
     private static Map<String, Map<Integer, SourceGroup.Position>> starts(
-            Map<TopicPartition, SharePartitionOffsetInfo> starts) {
+            Map<TopicPartition, SharePartitionOffsetInfo> listed,
+            BiFunction<TopicPartition, SharePartitionOffsetInfo, SourceGroup.Position> position) {
         var positions = new TreeMap<String, Map<Integer, SourceGroup.Position>>();
-        starts.forEach((partition, start) -> positions
+        listed.forEach((partition, info) -> positions
                 .computeIfAbsent(partition.topic(), _ -> new TreeMap<>())
-                .put(
-                        partition.partition(),
-                        start == null
-                                ? new SourceGroup.Position(-1, "")
-                                : new SourceGroup.Position(
-                                        start.startOffset(),
-                                        "",
-                                        start.lag().map(OptionalLong::of).orElseGet(OptionalLong::empty))));
+                .put(partition.partition(), position.apply(partition, info)));
         return positions;
     }
 
-    private void skipFinished(String group, Map<String, Map<Integer, SourceGroup.Position>> starts) {
+    /// @param exact whether the share coordinators are asked for the acknowledgements beyond the listed offsets
+    private Map<String, Map<Integer, SourceGroup.Position>> starts(
+            String group, Map<TopicPartition, SharePartitionOffsetInfo> listed, boolean exact) {
+        if (!exact || listed.isEmpty()) {
+            return starts(listed, (_, info) -> ShareStates.listed(info));
+        }
+        var brokers = List.copyOf(
+                get("its brokers cannot be listed", admin.describeCluster().nodes()));
+        var topics = admin.describeTopics(
+                        listed.keySet().stream().map(TopicPartition::topic).collect(Collectors.toSet()))
+                .topicNameValues();
         try (var requests = new BrokerRequests(new AdminClientConfig(properties), group)) {
-            var broker = get(
-                            "its brokers cannot be listed",
-                            admin.describeCluster().nodes())
-                    .iterator()
-                    .next();
-            for (var topic : get(
-                            "its topics cannot be described",
-                            admin.describeTopics(starts.keySet()).allTopicNames())
-                    .values()) {
-                for (var partition : starts.getOrDefault(topic.name(), Map.of()).entrySet()) {
-                    long start = ShareStates.start(requests, broker, group, topic.topicId(), partition.getKey());
-                    partition.setValue(new SourceGroup.Position(
-                            Math.max(start, partition.getValue().offset()),
-                            "",
-                            partition.getValue().lag()));
+            var states = new ShareStates(new ShareCoordinators(requests, brokers, group), SHARE_PATIENCE);
+            return starts(listed, (partition, info) -> {
+                try {
+                    var topic =
+                            get("the topic cannot be described", Objects.requireNonNull(topics.get(partition.topic())));
+                    return states.exact(new TopicIdPartition(topic.topicId(), partition), info);
+                } catch (SourceException e) {
+                    return ShareStates.listed(info).unverified(e.getMessage());
                 }
-            }
-        } catch (IOException | KafkaException | SourceException unavailable) {
-            // The listed start offsets skip nothing, and the command reports the records that they repeat.
+            });
         }
     }
 
