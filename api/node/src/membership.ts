@@ -139,7 +139,8 @@ export class Membership {
       this.rewind();
       throw notOwned(dropped);
     }
-    const readings = this.assignment.readings.filter(({ position }) => position !== undefined);
+    // An untouched start may lie beyond a truncated log's end, and would then fail every write before its reset.
+    const readings = this.assignment.readings.filter(({ touched }) => touched);
     for (const reading of readings) reading.committed = undefined;
     const offsets = readings.map(({ place, topicId, position, epoch, epochReadFrom }) =>
       ({ ...place, topicId, nextOffset: position, leaderEpoch: epoch, epochReadFrom }));

@@ -30,6 +30,8 @@ export class Reading {
   /** The leader's end of the partition, once it was looked up. A follower may report an earlier one. */
   leaderEnd?: number;
   paused = false;
+  /** A broker has read at the position, or a seek has set it. Until then it is at most a copy of the group's offset. */
+  touched = false;
   /** Transient failures since the last batch. */
   failures = 0;
   #failingSince = 0;
@@ -93,6 +95,7 @@ export class Reading {
   seek(offset: number): void {
     this.discard();
     this.position = offset;
+    this.touched = true;
     this.epoch = this.epochReadFrom = this.leaderEnd = undefined;
     this.uncommittedEnd &&= Math.min(this.uncommittedEnd, offset);
     this.#proven = false;
@@ -127,7 +130,7 @@ export class Reading {
   #served(offset: number, end: number): void {
     this.position ??= offset;
     this.#end = Math.min(this.#end, end);
-    this.#proven = true;
+    this.#proven = this.touched = true;
     this.failures = 0;
   }
 

@@ -151,6 +151,7 @@ export class Routes {
     if (reading.paused && !message?.endOfPartition) {
       // Its records would hold the credit that the stream's other partitions need.
       reading.position ??= message?.batch?.baseOffset;
+      if (message?.batch) reading.touched = true;
       this.restart(reading);
       return false;
     }

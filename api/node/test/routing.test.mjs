@@ -114,6 +114,20 @@ for (const group of [undefined, 'g']) {
   });
 }
 
+test('a write leaves out a truncated start that no broker has checked yet', { timeout: 20_000 }, async (t) => {
+  const cluster = await scriptedCluster(t);
+  const client = connect(t, cluster.addresses[0]);
+  let assignments = 0;
+  const consumer = client.consumer('t', { group: 'g', autoCommit: false, onAssigned: () => void assignments++ });
+  await idleUntil(consumer, () => assignments === 1);
+  const truncated = { ...PLACE, partition: 1, assignment: 2, startOffset: 10, lastLeaderEpoch: 0 };
+  cluster.tellMember({ assigned: { partitions: [truncated] } });
+  await idleUntil(consumer, () => assignments === 2);
+  cluster.append(1);
+  await client.write([{ topic: 't', value: await next(consumer) }], { consumer });
+  assert.deepEqual(cluster.written.map(({ nextOffset }) => nextOffset), [1]);
+});
+
 scripted('a partition without a leader has not ended', async ({ cluster, open }) => {
   cluster.change({ leader: undefined, log: [0] });
   const consumer = open({ untilEnd: true });

@@ -19,6 +19,8 @@ class ScriptedCluster {
   /** The `id` of a broker that serves readers with a rack, and the `end` of its log. */
   follower;
   committed = { nextOffset: 0 };
+  /** The offsets of the last `Write`. */
+  written;
   addresses = [];
   servers = [];
   streams = new Set();
@@ -63,6 +65,10 @@ class ScriptedCluster {
     serve('ConsumerService', 'ListOffsets', 'unary', (_, answer) => answer(null, {
       offsets: [this.leader === undefined ? { problem: { reason: 'ERROR_REASON_NO_LEADER' } } : { offset: this.log.length }],
     }));
+    serve('TransactionService', 'Write', 'unary', ({ request }, answer) => {
+      this.written = request.offsets.offsets;
+      answer(null, {});
+    });
     serve('ConsumerService', 'Consume', 'bidi', (call) => {
       const stream = { id, call, cursors: new Map(), last: 0 };
       call.on('data', (request) => this.#receive(stream, request));
