@@ -33,6 +33,9 @@ import org.slf4j.LoggerFactory;
 ///      └────────────┴───────────┴────────┴───
 /// ```
 ///
+/// The other slot may be far behind, so reading corrects a single wrong bit. Otherwise that bit would turn damage to
+/// synced data into a torn tail. A torn slot that is corrected has its old offset or its new one, and both are true.
+///
 /// Not thread-safe.
 final class SyncedOffsetFile implements Closeable {
     private static final Logger LOG = LoggerFactory.getLogger(SyncedOffsetFile.class);
@@ -137,16 +140,16 @@ final class SyncedOffsetFile implements Closeable {
     /// @throws LogOpenException if a newer program wrote all of them
     static Optional<Long> read(Storage storage, Path directory) throws IOException {
         var slots = validSlots(storage, directory);
-        var largest = slots.stream()
-                .filter(slot -> slot.version() == 0)
-                .map(Slot::offset)
-                .max(Comparator.naturalOrder());
-        if (largest.isEmpty() && !slots.isEmpty()) {
+        if (!slots.isEmpty() && slots.stream().noneMatch(slot -> slot.version() == 0)) {
             throw new LogOpenException(new LogOpenFailure.UnknownVersion(
                     directory.resolve(LogFileNames.SYNCED_OFFSET),
                     String.valueOf(slots.getLast().version())));
         }
-        return largest;
+        // No CRC covers the version. Beside a slot of version 0, a single set bit in it is a wrong one.
+        return slots.stream()
+                .filter(slot -> Integer.bitCount(slot.version()) <= 1)
+                .map(Slot::offset)
+                .max(Comparator.naturalOrder());
     }
 
     /// Whether a slot of any version has an offset above 0.
@@ -166,8 +169,10 @@ final class SyncedOffsetFile implements Closeable {
             in.read(0, bytes);
             var slots = new ArrayList<Slot>();
             for (var at = 0; at + SLOT_BYTES <= bytes.limit(); at += SLOT_BYTES) {
+                var crc = bytes.getInt(at + Long.BYTES);
+                WrongBit.correct(bytes.slice(at, Long.BYTES), crc);
                 var offset = bytes.getLong(at);
-                if (offset >= 0 && bytes.getInt(at + Long.BYTES) == crcOf(offset)) {
+                if (offset >= 0 && Integer.bitCount(crc ^ crcOf(offset)) <= 1) {
                     slots.add(new Slot(offset, bytes.getInt(at + Long.BYTES + Integer.BYTES)));
                 }
             }

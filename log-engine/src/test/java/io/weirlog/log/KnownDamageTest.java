@@ -26,6 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// the offsets 0, 2 and 4, and its synced offset lags at 0.
 class KnownDamageTest {
     private static final Offset END = new Offset(6);
+    private static final Path SYNCED_OFFSET = CrashRun.DIRECTORY.resolve(LogFileNames.SYNCED_OFFSET);
 
     private final FaultyStorage sound = CrashRun.newDisk(1);
     private final FaultyStorage disk = CrashRun.newDisk(2);
@@ -80,15 +81,39 @@ class KnownDamageTest {
                 .orElseThrow();
     }
 
+    /// Only one slot covers the damage, as after a journal's replay, and no watermark does.
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void noWrongBitInTheSyncedOffsetMakesDamageATornEnd(int writes) throws IOException {
+        try (var synced = new SyncedOffsetFile(disk, CrashRun.DIRECTORY)) {
+            for (var i = 1; i <= writes; i++) {
+                synced.write(i == writes ? END.value() : 0);
+            }
+        }
+        flip(4);
+
+        for (var bit = 0; bit < disk.sizeBytes(SYNCED_OFFSET) * Byte.SIZE; bit++) {
+            disk.flipBit(SYNCED_OFFSET, bit);
+            var failure = assertThrows(LogOpenException.class, () -> CrashRun.open(disk, CONFIG), "bit " + bit)
+                    .failure();
+            assertEquals(
+                    END,
+                    assertInstanceOf(LogOpenFailure.CorruptMiddle.class, failure)
+                            .syncedEnd());
+            disk.flipBit(SYNCED_OFFSET, bit);
+        }
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void aWrongBitInTheSyncedOffsetDuringARepairHidesNoLaterDamage(boolean deletesFirst) throws IOException {
+    void aLostSlotOfTheSyncedOffsetDuringARepairHidesNoLaterDamage(boolean deletesFirst) throws IOException {
         flip(0);
         flip(4);
         assertRefusedAt(0, disk);
 
         try (var damaged = openDamaged()) {
-            disk.flipBit(CrashRun.DIRECTORY.resolve(LogFileNames.SYNCED_OFFSET), Long.SIZE);
+            disk.flipBit(SYNCED_OFFSET, Long.SIZE);
+            disk.flipBit(SYNCED_OFFSET, Long.SIZE + 1);
             if (deletesFirst) {
                 damaged.deleteRecordsBefore(new Offset(2));
             }
