@@ -2,6 +2,7 @@ package io.weirlog.server.restore;
 
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.image.ClusterRestore;
+import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.metadata.image.TopicOrigin;
 import io.weirlog.server.ProtoTimes;
 import io.weirlog.server.partition.RestoredTopics;
@@ -32,10 +33,11 @@ record RestorePlan(
             notes.accept(
                     "that cluster may still run: version 0.3.0 would then delete objects that the restored topics use, as its retention says");
         }
-        var plans = source.topics().stream()
+        var plans = source.topics(image).stream()
                 .map(topic -> TopicPlan.of(source, image, topic))
                 .toList();
         requireOneTime(source, image, plans);
+        noteFormerTopics(source, image, notes);
         var topics = LaterUploads.offer(calls, source, plans, notes).stream()
                 .map(plan -> new TopicRestore(context, calls, plan))
                 .toList();
@@ -67,6 +69,22 @@ record RestorePlan(
             throw RestoreProblems.refused("this backup was restored from the checkpoint of "
                     + Instant.ofEpochMilli(earlier.get().millis())
                     + ": give that time, name one topic, or delete the restored topics first");
+        }
+    }
+
+    private static void noteFormerTopics(RestoreSource source, MetadataImage image, Consumer<String> notes) {
+        var names = source.formerTopics(image).stream().map(TopicImage::name).toList();
+        var reused = names.stream()
+                .filter(name -> source.image().topic(name).isPresent())
+                .toList();
+        if (!names.isEmpty()) {
+            notes.accept(
+                    "this checkpoint lacks topics that an earlier call began, so unfinished ones may get no offsets: "
+                            + BackupFolder.some(names));
+        }
+        if (!reused.isEmpty()) {
+            notes.accept("the backup has other topics of these names now, which need a restore under a new name: "
+                    + BackupFolder.some(reused));
         }
     }
 

@@ -18,10 +18,13 @@ import io.weirlog.server.request.ProblemException;
 import io.weirlog.v1.RestoreRequest;
 import java.io.IOException;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// The checkpoint and the topics that a request names. Finding them only reads the store.
 ///
@@ -111,7 +114,7 @@ record RestoreSource(
         return at(request)
                 .map(Instant::toEpochMilli)
                 .flatMap(millis -> cluster.topic(targetName(request))
-                        .flatMap(topic -> origin(topic, backup, request))
+                        .flatMap(topic -> origin(topic, backup, request.getTopic()))
                         .filter(origin ->
                                 !origin.finished() && origin.checkpoint().millis() <= millis)
                         .filter(origin -> keys.stream()
@@ -127,15 +130,15 @@ record RestoreSource(
         return request.getTopic().isEmpty()
                 ? cluster.state().archives().restores().of(backup.name()).map(ClusterRestore::checkpoint)
                 : cluster.topic(targetName(request))
-                        .flatMap(topic -> origin(topic, backup, request))
+                        .flatMap(topic -> origin(topic, backup, request.getTopic()))
                         .map(TopicOrigin::checkpoint);
     }
 
-    private static Optional<TopicOrigin> origin(TopicImage topic, BackupFolder backup, RestoreRequest request) {
+    private static Optional<TopicOrigin> origin(TopicImage topic, BackupFolder backup, String nameOrId) {
         return RestoredTopics.origin(topic)
                 .filter(origin -> origin.backup().equals(backup.name())
                         && List.of(origin.sourceName(), origin.source().toString())
-                                .contains(request.getTopic()));
+                                .contains(nameOrId));
     }
 
     private static String targetName(RestoreRequest request) {
@@ -216,13 +219,45 @@ record RestoreSource(
                 .filter(known -> isWhole() && repeats(known.checkpoint()));
     }
 
-    List<TopicImage> topics() {
-        if (isWhole()) {
-            return image.topics().stream()
-                    .filter(topic -> !InternalTopics.isReserved(topic.name()))
-                    .toList();
+    List<TopicImage> topics(MetadataImage cluster) {
+        if (undeletes()) {
+            return List.of(deleted());
         }
-        return List.of(undeletes() ? deleted() : BackupTopics.require(image, request.getTopic()));
+        var former = formerTopics(cluster);
+        if (!isWhole()) {
+            return former.isEmpty() ? List.of(BackupTopics.require(image, request.getTopic())) : former;
+        }
+        var names = former.stream().map(TopicImage::name).collect(Collectors.toSet());
+        var others = image.topics().stream()
+                .filter(topic -> !InternalTopics.isReserved(topic.name()) && !names.contains(topic.name()));
+        return Stream.concat(former.stream(), others).toList();
+    }
+
+    /// Returns the sources of an earlier call's topics that this checkpoint lacks. A repetition reads another
+    /// checkpoint if the first is gone or damaged. The old cluster may have deleted or replaced a topic in between.
+    List<TopicImage> formerTopics(MetadataImage cluster) {
+        if (undeletes() || (isWhole() && repeated(cluster).isEmpty())) {
+            return List.of();
+        }
+        var targets = isWhole() ? cluster.topics().stream() : cluster.topic(targetName(request)).stream();
+        return targets.flatMap(topic -> earlierOrigin(topic)
+                        .filter(origin -> image.topic(origin.source()).isEmpty())
+                        .map(origin -> asSource(topic, origin))
+                        .stream())
+                .toList();
+    }
+
+    /// Returns the origin of a topic that an earlier call of this request has created from another checkpoint.
+    Optional<TopicOrigin> earlierOrigin(TopicImage topic) {
+        return origin(topic, backup, isWhole() ? topic.name() : request.getTopic())
+                .filter(origin -> !origin.checkpoint().equals(checkpointId()) && repeats(origin.checkpoint()));
+    }
+
+    /// A restored topic has the partitions, configs and heads of its source, so it can stand in for it.
+    private static TopicImage asSource(TopicImage restored, TopicOrigin origin) {
+        var configs = new HashMap<>(restored.configs());
+        configs.remove(TopicConfigs.IMPORTING);
+        return new TopicImage(origin.sourceName(), origin.source(), restored.partitions(), configs, restored.archive());
     }
 
     /// A restored topic takes over the heads of the deleted one, so a repeated restore finds only the restored topic.
@@ -233,7 +268,7 @@ record RestoreSource(
                                 && topic.archive().id().toString().equals(request.getTopic()))
                         .findFirst())
                 .filter(topic -> RestoredTopics.origin(topic).isPresent()
-                        ? origin(topic, backup, request).isPresent()
+                        ? origin(topic, backup, request.getTopic()).isPresent()
                         : !topic.archive().id().equals(topic.id()));
         return heir.filter(topic -> !RestoredTopics.isFinished(topic))
                 .or(() -> BackupTopics.findDeleted(image, request.getTopic()))

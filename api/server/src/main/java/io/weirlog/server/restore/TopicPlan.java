@@ -109,8 +109,11 @@ record TopicPlan(
                         + ": give that time, delete the topic, or restore under a new name");
     }
 
+    /// The first checkpoint decides, because the source may have another cleanup policy in that of a repetition.
     boolean isCopied() {
-        return TopicConfigs.effective(source.configs()).isCompacted();
+        var first =
+                existing.filter(topic -> from.earlierOrigin(topic).isPresent()).orElse(source);
+        return TopicConfigs.effective(first.configs()).isCompacted();
     }
 
     /// Returns whether the original was itself the target of an unfinished copy.

@@ -26,6 +26,7 @@ import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -178,6 +179,51 @@ class RestoreRacesTest {
             assertEquals(
                     List.of(), backups.restore(options, later, TIMEOUT, _ -> {}).problems());
             assertEquals(10, records(node.client(), "orders").size());
+        }
+    }
+
+    @Test
+    void aRepetitionFinishesTopicsThatTheOldClusterHasReplacedOrDeleted() throws Exception {
+        try (var old = scene.startNode("old");
+                var node = scene.startNode("new")) {
+            old.create("orders", 1, TIERED);
+            old.create("prices", 1, COMPACTED);
+            old.create("plain", 1, Map.of());
+            scene.archive(old, "orders", 5);
+            scene.archive(old, "prices", 5);
+            var backup = scene.backupOf(old.client());
+            var whole = RestoreOptions.cluster(backup.name());
+            var named = new RestoreOptions(whole.backup(), Optional.of("orders"), Optional.of("copy"), true);
+            var aside = new HashMap<Path, Path>();
+            for (var object : scene.files(backup.name(), ".records")) {
+                aside.put(object, Files.move(object, scene.root().resolveSibling("aside" + aside.size())));
+            }
+            assertEquals(2, restore(node.client(), whole).problems().size());
+            assertProblem("cannot be read", restore(node.client(), named));
+            for (var object : aside.entrySet()) {
+                Files.move(object.getValue(), object.getKey());
+            }
+
+            var first = backup.checkpoints();
+            List.of("orders", "prices", "plain").forEach(old.client().admin()::deleteTopic);
+            old.create("plain", 1, Map.of());
+            old.create("orders", 1, TIERED);
+            scene.archive(old, "orders", 2);
+            for (var key : first) {
+                backup.store().delete(key.text());
+            }
+
+            for (var options : List.of(whole, named, whole, named)) {
+                var report = restore(node.client(), options);
+                assertEquals(List.of(), report.problems());
+                assertTrue(report.notes().toString().contains("under a new name"), report::toString);
+            }
+            for (var topic : List.of("orders", "prices", "copy")) {
+                RestoreScene.write(node.client(), topic, 0, 1);
+                assertEquals(6, records(node.client(), topic).size());
+            }
+            assertEquals(List.of(), restore(node.client(), named.as("later")).problems());
+            assertEquals(2, records(node.client(), "later").size());
         }
     }
 

@@ -1,30 +1,90 @@
 package io.weirlog.server.restore;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.common.LeaderEpoch;
+import io.weirlog.common.TopicId;
+import io.weirlog.log.store.ObjectStore;
 import io.weirlog.log.store.StoreLocation;
 import io.weirlog.metadata.MetadataImage;
+import io.weirlog.metadata.command.MetadataEvent;
+import io.weirlog.metadata.command.RestoreStep;
+import io.weirlog.metadata.core.MetadataState;
 import io.weirlog.metadata.core.TopicConfigs;
+import io.weirlog.metadata.image.CheckpointId;
 import io.weirlog.metadata.image.PartitionImage;
+import io.weirlog.metadata.image.TopicArchive;
 import io.weirlog.metadata.image.TopicImage;
+import io.weirlog.metadata.image.TopicOrigin;
 import io.weirlog.server.fixture.LedPartition;
+import io.weirlog.server.partition.RestoredTopics;
 import io.weirlog.v1.RestoreRequest;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class TopicPlanTest {
-    @Test
-    void anOlderTopicBeginsToCompressOnlyIfTheRestoreSetsItsType(@TempDir Path folder) throws IOException {
+    private static final TopicId ORIGINAL = new TopicId(new UUID(1, 1));
+    private static final TopicId NAMESAKE = new TopicId(new UUID(2, 2));
+    private static final CheckpointId GONE = new CheckpointId(5, 500, 0);
+
+    private static TopicImage topic(TopicId id, Map<String, String> configs) {
         var self = List.of(LedPartition.SELF);
         var partition = new PartitionImage(0, self, self, Optional.empty(), new LeaderEpoch(1), 1);
-        var source = new TopicImage(
-                "t", LedPartition.ID.topicId(), List.of(partition), Map.of(TopicConfigs.COMPRESSION_TYPE, "zstd"));
+        return new TopicImage("t", id, List.of(partition), configs);
+    }
+
+    /// Plans a whole restore that has created a compacted topic from one checkpoint, and now reads another.
+    private static TopicPlan repetition(ObjectStore store, TopicImage... inBackup) {
+        var created = topic(
+                RestoredTopics.newId(ORIGINAL),
+                Map.of(TopicConfigs.CLEANUP_POLICY, "compact", TopicConfigs.IMPORTING, "true"));
+        var origin = new TopicOrigin("old", GONE, ORIGINAL, "t", Map.of(), List.of(), false);
+        var cluster = MetadataImage.of(MetadataState.EMPTY
+                .evolve(new MetadataEvent.RestoreAdvanced(new RestoreStep.Begun("old", GONE)))
+                .evolve(new MetadataEvent.TopicCreated(
+                        created.withArchive(new TopicArchive(created.id(), Map.of(), Optional.of(origin))))));
+        var backup = MetadataState.EMPTY;
+        for (var topic : inBackup) {
+            backup = backup.evolve(new MetadataEvent.TopicCreated(topic));
+        }
+        var from = new RestoreSource(
+                RestoreRequest.getDefaultInstance(),
+                new BackupFolder(store, "old"),
+                false,
+                List.of(),
+                Optional.empty(),
+                MetadataImage.of(backup),
+                Map.of());
+        var sources = from.topics(cluster);
+        assertEquals(List.of(ORIGINAL), sources.stream().map(TopicImage::id).toList());
+        return TopicPlan.of(from, cluster, sources.getFirst());
+    }
+
+    @Test
+    void aRepetitionContinuesATopicWhoseSourceWasDeletedReplacedOrChanged(@TempDir Path folder) throws IOException {
+        try (var store = new StoreLocation.Folder(folder).open()) {
+            for (var plan : List.of(
+                    repetition(store),
+                    repetition(store, topic(NAMESAKE, Map.of())),
+                    repetition(store, topic(ORIGINAL, Map.of())))) {
+                assertEquals(Optional.empty(), plan.conflict());
+                assertTrue(plan.isCopied());
+                assertFalse(plan.staysClosed());
+            }
+        }
+    }
+
+    @Test
+    void anOlderTopicBeginsToCompressOnlyIfTheRestoreSetsItsType(@TempDir Path folder) throws IOException {
+        var source = topic(ORIGINAL, Map.of(TopicConfigs.COMPRESSION_TYPE, "zstd"));
         try (var store = new StoreLocation.Folder(folder).open()) {
             Map.of(Map.of(TopicConfigs.RETENTION_MS, "-1"), false, source.configs(), true)
                     .forEach((given, marked) -> {
