@@ -7,9 +7,8 @@ import io.weirlog.deploy.Tool;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// A client in another Kubernetes resolves the brokers' names to a release of its own, with the same cluster id. A
-/// second
-/// namespace and a host alias stand for that Kubernetes.
+/// A client in another Kubernetes resolves the brokers' names to a release of its own, with the same cluster id.
+/// A second namespace and a host alias stand for that Kubernetes.
 @Tag("long")
 @Needs(Tool.KUBERNETES)
 class HelmNamesakeTest extends OnKubernetes {
