@@ -38,7 +38,12 @@ class HelmValuesTest extends OnKubernetes {
 
     @Test
     void aDrainThatGivesUpSaysSoInTheLog() throws Exception {
-        release.weirlog("topic create single -p 2 -r 1");
+        // After a restart of the only controller, broker 1 is fenced until DNS has the new address. It would get no
+        // replica then, and its stop would be safe.
+        var weirlog = "kubectl exec weirlog-1 -- weirlog ";
+        release.await(weirlog + "cluster health");
+        release.sh(weirlog + "topic create single -p 2 -r 1");
+        assertContains(release.sh(weirlog + "broker describe 1 -o json"), "\"can_stop\":false");
         try (var log = release.start("kubectl logs weirlog-1 --follow --tail=1")) {
             log.line(_ -> true);
             release.sh("kubectl delete pod weirlog-1");
