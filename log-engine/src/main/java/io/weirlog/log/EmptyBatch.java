@@ -16,6 +16,11 @@ public final class EmptyBatch {
 
     private EmptyBatch() {}
 
+    /// Whether [#of] has built the batch. One that compaction has emptied keeps its timestamp and its producer.
+    public static boolean matches(RecordBatch batch) {
+        return batch.recordCount() == 0 && batch.maxTimestamp() == BatchFormat.NO_TIMESTAMP && batch.producerId() < 0;
+    }
+
     /// @param end one past its last offset
     public static ByteBuffer of(long baseOffset, long end, LeaderEpoch epoch) {
         var builder = new RecordBatchBuilder(Compression.NONE, BatchFormat.HEADER_BYTES);

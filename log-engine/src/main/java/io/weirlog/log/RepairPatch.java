@@ -171,12 +171,17 @@ final class RepairPatch implements AutoCloseable {
 
     /// See [SegmentRepair#acceptUnfiltered].
     boolean acceptUnfiltered(RepairAnswer.Batches answer) throws IOException {
-        var hole = current().orElseThrow();
         // The segment gets its own bytes back, so the deletes that the supplier has dropped do not matter.
+        return fillsExactly(answer)
+                && accept(new RepairAnswer.Batches(answer.bytes(), answer.next(), new Offset(ownDeletesEnd)));
+    }
+
+    /// See [SegmentRepair#fillsExactly].
+    boolean fillsExactly(RepairAnswer.Batches answer) throws IOException {
+        var hole = current().orElseThrow();
         return scope == RepairScope.HOLES
                 && answer.next().equals(hole.to())
-                && hasBytes(hole, suppliedBytes() + answer.bytes().remaining())
-                && accept(new RepairAnswer.Batches(answer.bytes(), answer.next(), new Offset(ownDeletesEnd)));
+                && hasBytes(hole, suppliedBytes() + answer.bytes().remaining());
     }
 
     private boolean hasBytes(OffsetRange hole, long expectedBytes) throws IOException {

@@ -55,6 +55,12 @@ public final class SegmentRepair implements AutoCloseable {
         return patch.acceptUnfiltered(answer);
     }
 
+    /// Whether the answer to [#wanted] completes its hole to the byte. Reads the segment up to that hole.
+    public boolean fillsExactly(RepairAnswer.Batches answer) throws IOException {
+        state.checkOpen();
+        return patch.fillsExactly(answer);
+    }
+
     /// False if the answer cannot be joined with earlier ones, because its log has dropped other deletes.
     public boolean suits(RepairAnswer.Batches answer) {
         return patch.suits(answer);

@@ -17,6 +17,9 @@ public final class RepairSources {
     /// The replicas that lack the wanted offset.
     private final List<BrokerId> lacking = new ArrayList<>();
 
+    /// The replicas that were unavailable for a comparison. Each further one would wait for them again.
+    private final List<BrokerId> silent = new ArrayList<>();
+
     private long lackingEnd = Long.MAX_VALUE;
 
     /// Rotates the replicas, so that each attempt asks a different one first. In a compacted log the first supplier
@@ -29,6 +32,19 @@ public final class RepairSources {
     /// Returns the replica to ask next; empty if none is left that may have the wanted offset.
     public Optional<BrokerId> next() {
         return replicas.stream().filter(replica -> !lacking.contains(replica)).findFirst();
+    }
+
+    /// Returns the replicas whose answers are [compared][RepairGaps] with that of a supplier.
+    public List<BrokerId> besides(BrokerId supplier) {
+        return replicas.stream()
+                .filter(replica -> !replica.equals(supplier) && !silent.contains(replica))
+                .toList();
+    }
+
+    public void compared(BrokerId replica, RepairAnswer answer) {
+        if (answer instanceof RepairAnswer.Unavailable) {
+            silent.add(replica);
+        }
     }
 
     public void answered(BrokerId replica, RepairAnswer answer) {

@@ -14,14 +14,17 @@ import io.weirlog.log.RepairRequest;
 import io.weirlog.log.SegmentRepair;
 import io.weirlog.log.cache.ArchiveReadException;
 import io.weirlog.log.cache.NotCachedException;
+import io.weirlog.replication.core.RepairGaps;
 import io.weirlog.replication.core.RepairSources;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.SequencedMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -182,7 +185,42 @@ final class RepairRound {
         } else {
             var _ = services.transport()
                     .fetch(source.get(), assignment.id(), wanted.get())
-                    .thenAccept(answer -> onDisk(() -> takeOrAskAgain(source.get(), wanted.get(), answer)));
+                    .thenAccept(answer -> onDisk(() -> received(source.get(), wanted.get(), answer)));
+        }
+    }
+
+    private void received(BrokerId source, RepairRequest wanted, RepairAnswer answer) throws IOException {
+        if (answer instanceof RepairAnswer.Batches batches
+                && segment().suits(batches)
+                && RepairGaps.hasGaps(wanted.range().from(), batches)) {
+            compare(wanted, new RepairGaps.Choice(source, batches), new LinkedHashMap<>());
+        } else {
+            takeOrAskAgain(source, wanted, answer);
+        }
+    }
+
+    /// Asks the other replicas for the records that the first answer lacks.
+    private void compare(RepairRequest wanted, RepairGaps.Choice first, SequencedMap<BrokerId, RepairAnswer> others)
+            throws IOException {
+        for (var other : sources.besides(first.source())) {
+            if (!others.containsKey(other)) {
+                var _ = services.transport()
+                        .fetch(other, assignment.id(), wanted)
+                        .thenAccept(answer -> onDisk(() -> {
+                            sources.compared(other, answer);
+                            others.put(other, answer);
+                            compare(wanted, first, others);
+                        }));
+                return;
+            }
+        }
+        var better = RepairGaps.better(wanted.range().from(), first, others).orElse(null);
+        // A log that had the same gaps keeps them, because it may not know the transactions of those records (P3).
+        if (better != null && !segment().fillsExactly(first.batches()) && accept(better.batches())) {
+            sources.answered(better.source(), better.batches());
+            fetch();
+        } else {
+            take(first.source(), first.batches());
         }
     }
 
