@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
 /// Refuses the reassignments that may drop the last good copy of damaged records (L3). A move to a new broker needs no
 /// check, because it cannot complete before that broker has validated the whole log.
@@ -50,12 +51,9 @@ public final class LastGoodCopies {
     private static Optional<ItemResult> refusal(MetadataImage image, ReplicaMove move, BrokerReports.Answers answers) {
         var partition = image.partition(move.partition()).orElseThrow();
         var dropped = dropped(partition, move);
-        var staying = partition.inSyncReplicas().stream()
-                .filter(replica -> !dropped.contains(replica))
-                .flatMap(replica -> answers.replica(replica, move.partition()).stream())
-                .map(ReplicaReport::damage)
-                .toList();
-        return endangered(staying, dropped)
+        Function<BrokerId, Optional<ReplicaDamage>> reported =
+                replica -> answers.replica(replica, move.partition()).map(ReplicaReport::damage);
+        return endangered(partition, dropped, reported)
                 .map(offsets -> new ItemResult.Refused(
                         RejectReason.WOULD_LOSE_RECORDS,
                         "the offsets " + offsets + " are damaged in the replicas that would stay, and the brokers "
@@ -64,7 +62,15 @@ public final class LastGoodCopies {
     }
 
     /// Returns offsets that are damaged in all staying replicas, unless the dropped ones are known to lack them too.
-    static Optional<OffsetRange> endangered(List<ReplicaDamage> staying, List<BrokerId> dropped) {
+    static Optional<OffsetRange> endangered(
+            PartitionImage partition, List<BrokerId> dropped, Function<BrokerId, Optional<ReplicaDamage>> reported) {
+        // A move to lagging replicas completes when they have caught up, which repairs none of their older batches.
+        var relevant =
+                dropped.containsAll(partition.inSyncReplicas()) ? partition.replicas() : partition.inSyncReplicas();
+        var staying = relevant.stream()
+                .filter(replica -> !dropped.contains(replica))
+                .flatMap(replica -> reported.apply(replica).stream())
+                .toList();
         return staying.stream()
                 .flatMap(damage -> damage.offsets().stream().filter(range -> !isLostIn(dropped, damage, range)))
                 .filter(range -> staying.stream()
