@@ -189,10 +189,10 @@ final class HistoryRules {
                     return invalid("two histories have written " + topic.name() + "-" + partition.partition()
                             + ": choose one of its logs first");
                 }
-                // A foreign log that wins may begin after the archive's head, and readers would skip the gap (A7).
+                // A foreign log may still conflict. One that wins may begin after the archive's head, and readers
+                // would skip the gap (A7).
                 var uncompared = BrokerLists.those(partition.review().foreign(), state::isLive);
-                if (!uncompared.isEmpty()
-                        && TopicConfigs.effective(topic.configs()).isTiered()) {
+                if (!uncompared.isEmpty()) {
                     return invalid("the logs of " + topic.name() + "-" + partition.partition() + " on the brokers "
                             + uncompared + " are not compared yet: try again, or stop these brokers if that lasts");
                 }

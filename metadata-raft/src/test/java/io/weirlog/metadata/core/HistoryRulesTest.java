@@ -8,7 +8,6 @@ import io.weirlog.common.BrokerId;
 import io.weirlog.metadata.Commands;
 import io.weirlog.metadata.codec.CommandCodec;
 import io.weirlog.metadata.codec.SnapshotCodec;
-import io.weirlog.metadata.command.ArchiveRequest;
 import io.weirlog.metadata.command.ElectionKind;
 import io.weirlog.metadata.command.HistoryRequest;
 import io.weirlog.metadata.command.MetadataCommand;
@@ -23,7 +22,6 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -131,10 +129,7 @@ class HistoryRulesTest extends RecoveryScenario {
     }
 
     @Test
-    void aRecoveryOutlastsTheComparisonOfATieredPartitionsLogs() {
-        cluster.accepted(new MetadataCommand.AlterArchive(Commands.request(), new ArchiveRequest.Claim("own")));
-        cluster.accepted(new MetadataCommand.AlterTopicConfigs(
-                Commands.request(), new TopicRef.ByName("t"), Map.of("remote.storage.enable", "true"), Set.of()));
+    void aRecoveryOutlastsTheComparisonOfForeignLogs() {
         secondBrokerReturnsFromAnotherHistory();
         report(3, false);
         BooleanSupplier mayEnd =
