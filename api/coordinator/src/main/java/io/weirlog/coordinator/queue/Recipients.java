@@ -8,7 +8,8 @@ import java.util.stream.Stream;
 ///
 /// A repeated take gets the same lease, so several calls may have it, and any of them may reach the worker. Only the
 /// last one that gives the records back can end the lease (Q1). A call whose broker has died never does. Such a lease
-/// runs out, but it must not cost an attempt of a job that no worker has seen.
+/// runs out, and its attempt counts, because that call may have delivered it (Q6). [Delivery] only decides whether the
+/// expiry also counts as a crash.
 ///
 /// @param calls in the order of their arrival
 /// @param areAll false if another coordinator has granted the lease, or the calls were too many. No call can end the

@@ -204,7 +204,7 @@ final class Settling {
         }
         var others = open.recipients().without(call.get());
         if (others.seemsUndelivered() && !open.slot().isHeld()) {
-            release(open, slot.revoked(), EXHAUSTED, changes);
+            release(open, slot.revoked(), EXPIRED, changes);
         } else {
             queue.slots().replace(open, open.with(others), changes);
         }

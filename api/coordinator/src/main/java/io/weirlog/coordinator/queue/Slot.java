@@ -179,9 +179,9 @@ public record Slot(
         return new Slot(number, span, next, countedAttempts, Optional.empty(), lastLease, death, crashes);
     }
 
-    /// Takes back a worker's lease with its attempt. Its receipts become stale, because nobody has settled them (Q2).
+    /// Ends a worker's lease without a crash. Its receipts become stale, because nobody has settled them (Q2).
     Slot revoked() {
-        return new Slot(number, span, READY, attempts - 1, Optional.empty(), 0, death, crashes);
+        return new Slot(number, span, READY, attempts, Optional.empty(), 0, death, crashes);
     }
 
     Slot dying(Death of) {

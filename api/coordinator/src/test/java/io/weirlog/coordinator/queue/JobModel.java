@@ -269,7 +269,6 @@ final class JobModel {
     }
 
     private static void revoke(Job job) {
-        job.attempts--;
         job.leaseNumber = 0;
         job.receiptCounts = false;
     }

@@ -5,6 +5,7 @@ import static io.weirlog.coordinator.queue.QueueBench.put;
 import static io.weirlog.coordinator.queue.QueueBench.settings;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.coordinator.queue.message.LeasedRange;
 import io.weirlog.coordinator.queue.message.QueueRequest;
@@ -24,8 +25,9 @@ class RepeatedTakesTest {
 
     @BeforeEach
     void createQueue() {
+        bench.raise();
         put(bench.mail, 1);
-        bench.create(settings());
+        bench.create(settings().crashesMax(5));
     }
 
     private LeasedRange call(long call) {
@@ -94,37 +96,57 @@ class RepeatedTakesTest {
         assertEquals(1, bench.take(1).getFirst().attempt());
     }
 
-    private int attemptAfterExpiry() {
+    /// The attempt of a lease that has stayed always counts (Q6).
+    private boolean isSuspectAfterExpiry() {
         bench.pass(30_000);
-        return bench.take(1).getFirst().attempt();
+        var next = bench.take(1).getFirst();
+        assertEquals(2, next.attempt());
+        return next.suspect();
+    }
+
+    /// Call 2 has delivered the job. The client has left call 1, but its broker has not noticed.
+    @Test
+    void anAbandonedCallThatArrivesLateLeavesTheAttemptCounted() {
+        call(2);
+        failToRead(1, call(1));
+        bench.pass(30_000);
+        assertEquals(2, bench.take(1).getFirst().attempt());
     }
 
     @Test
-    void aCallWhoseBrokerHasDiedCostsNoAttempt() {
+    void anAbandonedCallThatFailsAtANewCoordinatorLeavesTheAttemptCounted() {
+        var range = call(1);
+        call(2);
+        bench.settle(range.settle(new Verdict.Extend(OptionalLong.empty())));
+        bench.reload();
+        failToRead(1, range);
+        bench.pass(30_000);
+        assertEquals(2, bench.take(1).getFirst().attempt());
+    }
+
+    @Test
+    void aCallWhoseBrokerHasDiedCountsNoCrash() {
         call(1);
         failToRead(2, call(2));
         failToRead(3, call(3));
-        bench.pass(30_000);
-        var next = bench.take(1).getFirst();
-        assertEquals(1, next.attempt());
-        assertFalse(next.suspect());
+        assertFalse(isSuspectAfterExpiry());
     }
 
     @Test
-    void aMoveOfTheCoordinatorDuringTheReadCostsNoAttempt() {
+    void aMoveOfTheCoordinatorDuringTheReadCountsNoCrash() {
         var range = call(1);
         bench.reload();
         failToRead(1, range);
-        assertEquals(1, attemptAfterExpiry());
+        assertFalse(isSuspectAfterExpiry());
     }
 
     @Test
-    void aReadThatOutlastsItsLeaseCostsNoAttempt() {
+    void aReadThatOutlastsItsLeaseCountsNoCrash() {
         call(1);
         var range = call(2);
         bench.pass(30_000);
         failToRead(2, range);
-        assertEquals(1, bench.take(1).getFirst().attempt());
+        assertFalse(isSuspectAfterExpiry());
     }
 
     @Test
@@ -136,11 +158,11 @@ class RepeatedTakesTest {
     }
 
     @Test
-    void theAttemptCountsIfAWorkerExtendsTheLease() {
+    void aCrashCountsIfAWorkerExtendsTheLease() {
         var range = call(1);
         failToRead(2, call(2));
         bench.settle(range.settle(new Verdict.Extend(OptionalLong.empty())));
-        assertEquals(2, attemptAfterExpiry());
+        assertTrue(isSuspectAfterExpiry());
     }
 
     /// The client has left call 1 long ago, but its broker has not noticed.
@@ -149,24 +171,24 @@ class RepeatedTakesTest {
         var range = call(2);
         bench.settle(range.settle(new Verdict.Extend(OptionalLong.empty())));
         failToRead(1, call(1));
-        assertEquals(2, attemptAfterExpiry());
+        assertTrue(isSuspectAfterExpiry());
     }
 
     @Test
-    void theAttemptCountsIfTheFailedCallHasNoClient() {
+    void aCrashCountsIfTheFailedCallHasNoClient() {
         call(1);
         failToRead(new Verdict.Call(2, false), call(2));
-        assertEquals(2, attemptAfterExpiry());
+        assertTrue(isSuspectAfterExpiry());
     }
 
     @Test
-    void theAttemptCountsIfALaterCallMayHaveDeliveredTheJob() {
+    void aCrashCountsIfALaterCallMayHaveDeliveredTheJob() {
         call(1);
         var range = call(2);
         failToRead(2, range);
         call(3);
         failToRead(2, range);
-        assertEquals(2, attemptAfterExpiry());
+        assertTrue(isSuspectAfterExpiry());
     }
 
     @Test
