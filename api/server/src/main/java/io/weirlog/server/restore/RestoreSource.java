@@ -113,7 +113,7 @@ record RestoreSource(
             BackupFolder backup, List<CheckpointKey> keys, MetadataImage cluster, RestoreRequest request, boolean own) {
         return at(request)
                 .map(Instant::toEpochMilli)
-                .flatMap(millis -> cluster.topic(targetName(request))
+                .flatMap(millis -> target(cluster, backup, request)
                         .flatMap(topic -> origin(topic, backup, request.getTopic()))
                         .filter(origin ->
                                 !origin.finished() && origin.checkpoint().millis() <= millis)
@@ -129,7 +129,7 @@ record RestoreSource(
             BackupFolder backup, MetadataImage cluster, RestoreRequest request) {
         return request.getTopic().isEmpty()
                 ? cluster.state().archives().restores().of(backup.name()).map(ClusterRestore::checkpoint)
-                : cluster.topic(targetName(request))
+                : target(cluster, backup, request)
                         .flatMap(topic -> origin(topic, backup, request.getTopic()))
                         .map(TopicOrigin::checkpoint);
     }
@@ -139,6 +139,17 @@ record RestoreSource(
                 .filter(origin -> origin.backup().equals(backup.name())
                         && List.of(origin.sourceName(), origin.source().toString())
                                 .contains(nameOrId));
+    }
+
+    /// Returns the topic that a request for one topic writes. A source that is given by its id passes its name on.
+    private static Optional<TopicImage> target(MetadataImage cluster, BackupFolder backup, RestoreRequest request) {
+        return cluster.topic(targetName(request))
+                .or(() -> cluster.topics().stream()
+                        .filter(topic -> request.getNewName().isEmpty()
+                                && origin(topic, backup, request.getTopic())
+                                        .filter(origin -> origin.sourceName().equals(topic.name()))
+                                        .isPresent())
+                        .findFirst());
     }
 
     private static String targetName(RestoreRequest request) {
@@ -239,7 +250,7 @@ record RestoreSource(
         if (undeletes() || (isWhole() && repeated(cluster).isEmpty())) {
             return List.of();
         }
-        var targets = isWhole() ? cluster.topics().stream() : cluster.topic(targetName(request)).stream();
+        var targets = isWhole() ? cluster.topics().stream() : target(cluster, backup, request).stream();
         return targets.flatMap(topic -> earlierOrigin(topic)
                         .filter(origin -> image.topic(origin.source()).isEmpty())
                         .map(origin -> asSource(topic, origin))
@@ -254,15 +265,18 @@ record RestoreSource(
     }
 
     /// A restored topic has the partitions, configs and heads of its source, so it can stand in for it.
-    private static TopicImage asSource(TopicImage restored, TopicOrigin origin) {
+    private TopicImage asSource(TopicImage restored, TopicOrigin origin) {
         var configs = new HashMap<>(restored.configs());
-        configs.remove(TopicConfigs.IMPORTING);
+        var deleted = BackupTopics.findDeleted(image, origin.source().toString());
+        if (deleted.filter(RestoredTopics::isImporting).isEmpty()) {
+            configs.remove(TopicConfigs.IMPORTING);
+        }
         return new TopicImage(origin.sourceName(), origin.source(), restored.partitions(), configs, restored.archive());
     }
 
     /// A restored topic takes over the heads of the deleted one, so a repeated restore finds only the restored topic.
     private TopicImage deleted() {
-        var heir = image.topic(targetName(request))
+        var heir = target(image, backup, request)
                 .or(() -> image.topics().stream()
                         .filter(topic -> request.getNewName().isEmpty()
                                 && topic.archive().id().toString().equals(request.getTopic()))

@@ -19,6 +19,7 @@ import io.weirlog.metadata.image.TopicOrigin;
 import io.weirlog.server.Uuids;
 import io.weirlog.server.partition.RestoredTopics;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -49,10 +50,21 @@ record TopicPlan(
         return new TopicPlan(
                 from,
                 cluster,
-                source,
+                existing.filter(topic -> from.earlierOrigin(topic).isPresent())
+                        .map(begun -> withPolicyOf(begun, source))
+                        .orElse(source),
                 name,
                 existing,
                 existing.map(TopicImage::id).orElseGet(() -> RestoredTopics.newId(source.id())));
+    }
+
+    /// The first checkpoint decides, because the source may have another cleanup policy in that of a repetition.
+    private static TopicImage withPolicyOf(TopicImage begun, TopicImage source) {
+        var configs = new HashMap<>(source.configs());
+        configs.put(
+                TopicConfigs.CLEANUP_POLICY,
+                TopicConfigs.effective(begun.configs()).text(TopicConfigs.CLEANUP_POLICY));
+        return source.withConfigs(configs);
     }
 
     boolean isRecorded() {
@@ -109,11 +121,8 @@ record TopicPlan(
                         + ": give that time, delete the topic, or restore under a new name");
     }
 
-    /// The first checkpoint decides, because the source may have another cleanup policy in that of a repetition.
     boolean isCopied() {
-        var first =
-                existing.filter(topic -> from.earlierOrigin(topic).isPresent()).orElse(source);
-        return TopicConfigs.effective(first.configs()).isCompacted();
+        return TopicConfigs.effective(source.configs()).isCompacted();
     }
 
     /// Returns whether the original was itself the target of an unfinished copy.

@@ -4,7 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.weirlog.common.ArchiveHead;
 import io.weirlog.common.LeaderEpoch;
+import io.weirlog.common.Offset;
 import io.weirlog.common.TopicId;
 import io.weirlog.log.store.ObjectStore;
 import io.weirlog.log.store.StoreLocation;
@@ -43,6 +45,14 @@ class TopicPlanTest {
 
     /// Plans a whole restore that has created a compacted topic from one checkpoint, and now reads another.
     private static TopicPlan repetition(ObjectStore store, TopicImage... inBackup) {
+        var backup = MetadataState.EMPTY;
+        for (var topic : inBackup) {
+            backup = backup.evolve(new MetadataEvent.TopicCreated(topic));
+        }
+        return repetition(store, RestoreRequest.getDefaultInstance(), backup);
+    }
+
+    private static TopicPlan repetition(ObjectStore store, RestoreRequest request, MetadataState backup) {
         var created = topic(
                 RestoredTopics.newId(ORIGINAL),
                 Map.of(TopicConfigs.CLEANUP_POLICY, "compact", TopicConfigs.IMPORTING, "true"));
@@ -51,12 +61,8 @@ class TopicPlanTest {
                 .evolve(new MetadataEvent.RestoreAdvanced(new RestoreStep.Begun("old", GONE)))
                 .evolve(new MetadataEvent.TopicCreated(
                         created.withArchive(new TopicArchive(created.id(), Map.of(), Optional.of(origin))))));
-        var backup = MetadataState.EMPTY;
-        for (var topic : inBackup) {
-            backup = backup.evolve(new MetadataEvent.TopicCreated(topic));
-        }
         var from = new RestoreSource(
-                RestoreRequest.getDefaultInstance(),
+                request,
                 new BackupFolder(store, "old"),
                 false,
                 List.of(),
@@ -77,8 +83,33 @@ class TopicPlanTest {
                     repetition(store, topic(ORIGINAL, Map.of())))) {
                 assertEquals(Optional.empty(), plan.conflict());
                 assertTrue(plan.isCopied());
+                // The rebuild of a lost manifest reads the source's policy.
+                assertTrue(TopicConfigs.effective(plan.source().configs()).isCompacted());
                 assertFalse(plan.staysClosed());
             }
+        }
+    }
+
+    @Test
+    void aRepetitionFindsItsTopicByTheIdOfItsSource(@TempDir Path folder) throws IOException {
+        var request = RestoreRequest.newBuilder().setTopic(ORIGINAL.toString()).build();
+        try (var store = new StoreLocation.Folder(folder).open()) {
+            var plan = repetition(store, request, MetadataState.EMPTY);
+            assertEquals("t", plan.name());
+            assertEquals(Optional.of(GONE), plan.origin().map(TopicOrigin::checkpoint));
+        }
+    }
+
+    @Test
+    void aRepetitionOpensNoTopicWhoseSourceWasDeletedDuringItsImport(@TempDir Path folder) throws IOException {
+        var source = topic(ORIGINAL, Map.of(TopicConfigs.IMPORTING, "true"));
+        var archive = source.archive().with(0, ArchiveHead.emptyAt(Offset.ZERO, Optional.empty(), 1));
+        var backup = MetadataState.EMPTY
+                .evolve(new MetadataEvent.TopicCreated(source.withArchive(archive)))
+                .evolve(new MetadataEvent.TopicDeleted(ORIGINAL, "t"));
+        try (var store = new StoreLocation.Folder(folder).open()) {
+            assertTrue(repetition(store, RestoreRequest.getDefaultInstance(), backup)
+                    .staysClosed());
         }
     }
 
