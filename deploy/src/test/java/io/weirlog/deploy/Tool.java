@@ -73,6 +73,15 @@ public enum Tool {
         this.probe = probe;
     }
 
+    public boolean isUsable() {
+        try (var run = Run.shell(probe, Repository.ROOT)) {
+            return run.exitCode() == 0;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new AssertionError("interrupted while it looked for " + description, e);
+        }
+    }
+
     /// Whether it can be installed. A container may have no loop devices or cgroups, whatever is installed in it.
     boolean isInstallable() {
         return this != LOOP_DEVICES && this != KUBERNETES;

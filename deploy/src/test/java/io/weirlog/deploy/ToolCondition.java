@@ -20,7 +20,7 @@ final class ToolCondition implements ExecutionCondition {
         var lacking =
                 context.getElement().flatMap(element -> AnnotationSupport.findAnnotation(element, Needs.class)).stream()
                         .flatMap(needs -> Arrays.stream(needs.value()))
-                        .filter(tool -> !USABLE.computeIfAbsent(tool, ToolCondition::isUsable))
+                        .filter(tool -> !USABLE.computeIfAbsent(tool, Tool::isUsable))
                         .toList();
         var missing = lacking.stream().map(tool -> tool.description).collect(Collectors.joining("; "));
         if (missing.isEmpty()) {
@@ -31,14 +31,5 @@ final class ToolCondition implements ExecutionCondition {
         }
         System.out.println("skipped " + context.getDisplayName() + ", for want of " + missing);
         return ConditionEvaluationResult.disabled("not installed: " + missing);
-    }
-
-    private static boolean isUsable(Tool tool) {
-        try (var probe = Run.shell(tool.probe, Repository.ROOT)) {
-            return probe.exitCode() == 0;
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new AssertionError("interrupted while it looked for " + tool.description, e);
-        }
     }
 }

@@ -1,0 +1,34 @@
+package io.weirlog.deploy.chaos.judge;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+
+/// Checks the promises of `docs/guarantees.md` against the evidence. It uses no cluster, clock or file.
+public final class Judge {
+    private Judge() {}
+
+    public static Verdict judge(Evidence evidence) {
+        var all = new ArrayList<Finding>();
+        var counts = new LinkedHashMap<String, Long>();
+        for (var recording : evidence.recordings()) {
+            var findings = new Findings(recording.workload().label(), all, counts);
+            switch (recording.workload()) {
+                case STREAM -> {
+                    LogRules.check(recording, findings);
+                    GroupRules.check(recording, findings);
+                }
+                case ARCHIVE -> {
+                    LogRules.check(recording, findings);
+                    LogRules.checkArchiveWasRead(recording, findings);
+                }
+                case TRANSFERS -> TransferRules.check(recording, findings);
+                case TABLE -> TableRules.check(recording, findings);
+                case QUEUE -> QueueRules.checkOrdered(recording, evidence.spans(), findings);
+                case SHARES -> QueueRules.checkShared(recording, findings);
+            }
+            ProgressRules.check(recording, evidence.calmMillis(), findings);
+        }
+        ClusterRules.check(evidence, new Findings("the cluster", all, counts));
+        return new Verdict(all, counts, Outage.of(evidence), evidence.skipped());
+    }
+}

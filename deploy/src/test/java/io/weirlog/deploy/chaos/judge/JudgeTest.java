@@ -1,0 +1,305 @@
+package io.weirlog.deploy.chaos.judge;
+
+import static io.weirlog.deploy.chaos.judge.Event.Place.DEAD;
+import static io.weirlog.deploy.chaos.judge.Event.Place.INPUT;
+import static io.weirlog.deploy.chaos.judge.Event.Place.OUTPUT;
+import static io.weirlog.deploy.chaos.judge.SoundRun.COUNT;
+import static io.weirlog.deploy.chaos.judge.SoundRun.END_MILLIS;
+import static io.weirlog.deploy.chaos.judge.SoundRun.LANE;
+import static io.weirlog.deploy.chaos.judge.SoundRun.item;
+import static io.weirlog.deploy.chaos.judge.SoundRun.row;
+import static io.weirlog.deploy.chaos.judge.SoundRun.value;
+import static io.weirlog.deploy.chaos.judge.Workload.ARCHIVE;
+import static io.weirlog.deploy.chaos.judge.Workload.QUEUE;
+import static io.weirlog.deploy.chaos.judge.Workload.SHARES;
+import static io.weirlog.deploy.chaos.judge.Workload.STREAM;
+import static io.weirlog.deploy.chaos.judge.Workload.TABLE;
+import static io.weirlog.deploy.chaos.judge.Workload.TRANSFERS;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.weirlog.deploy.chaos.judge.Event.Item;
+import io.weirlog.deploy.chaos.judge.Event.Lane;
+import io.weirlog.deploy.chaos.judge.Event.Outcome;
+import io.weirlog.deploy.chaos.judge.Event.Row;
+import io.weirlog.deploy.chaos.judge.Finding.Kind;
+import io.weirlog.deploy.chaos.report.Report;
+import io.weirlog.deploy.history.Anomaly;
+import io.weirlog.deploy.history.Entry;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/// The judge names each kind of spoiled run, and passes everything that the guarantees allow.
+@Tag("side-by-side")
+class JudgeTest {
+    record Spoil(String name, Kind expected, Consumer<SoundRun> apply) {
+        @Override
+        public String toString() {
+            return name;
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("spoils")
+    void namesEachSpoiledRun(Spoil spoil) {
+        var run = new SoundRun();
+        spoil.apply().accept(run);
+        var verdict = Judge.judge(run.evidence());
+        assertTrue(
+                verdict.findings().stream().anyMatch(finding -> finding.kind() == spoil.expected()),
+                verdict.findings()::toString);
+        assertTrue(verdict.lines().getLast().matches("FAILED: .*" + spoil.expected() + ".*"));
+    }
+
+    @Test
+    void eachKindOfFindingHasASpoiledRun() {
+        assertEquals(EnumSet.allOf(Kind.class), spoils().map(Spoil::expected).collect(Collectors.toSet()));
+        Arrays.stream(Anomaly.Kind.values()).forEach(kind -> assertDoesNotThrow(() -> Kind.valueOf(kind.name())));
+    }
+
+    @Test
+    void passesASoundRun() {
+        assertEquals(
+                "PASSED: no anomaly",
+                Judge.judge(new SoundRun().evidence()).lines().getLast());
+    }
+
+    @Test
+    void passesWhatFaultsMayCause() {
+        var run = new SoundRun();
+        overtake(run.in(ARCHIVE)).add(new Entry.SendUnknown("writer", 50));
+        resume(run.in(STREAM).add(new Event.Committed("group", 0, 3, false)));
+        run.in(TRANSFERS).write(Outcome.UNKNOWN, item(50), item(51)).write(Outcome.NOT_WRITTEN, item(52));
+        run.in(TABLE)
+                .write(Outcome.UNKNOWN, item(50))
+                .write(Outcome.WRITTEN, item(51))
+                .store(INPUT, row(50));
+        run.in(SHARES).add(new Event.Worked(item(3), true), new Event.Failed("client", "no leader"));
+        runEarly(run).spans.add(new Span(Span.Type.FAULT, "clock step", "node 1", 0, END_MILLIS, false, ""));
+        assertEquals(List.of(), Judge.judge(run.evidence()).findings());
+    }
+
+    @Test
+    void anOutageCountsInFullForTheFaultInWhichItBegan() {
+        var run = new SoundRun().at(130_000).add(new Event.Succeeded(LANE, 100_000));
+        assertEquals(
+                List.of(
+                        new Outage("kill", 1, Map.of(Activity.WRITES, 100_000L)),
+                        new Outage("rolling restart", 1, Map.of(Activity.WRITES, 5L))),
+                Judge.judge(run.evidence()).outages());
+    }
+
+    @Test
+    void savedEvidenceLoadsUnchanged(@TempDir Path folder) {
+        var evidence = new SoundRun().evidence();
+        evidence.save(folder);
+        assertEquals(evidence, Evidence.load(folder));
+    }
+
+    @Test
+    void theReportShowsFindingsAsText() {
+        var evidence = new SoundRun().add(new Event.Crashed("client", "<init>")).evidence();
+        var page = Report.html(evidence, Judge.judge(evidence), "./check chaos --seed 7");
+        List.of("FAILED: CLIENT_CRASHED", "&lt;init&gt;", "--seed 7", "<td>kill</td>", "table: client")
+                .forEach(text -> assertTrue(page.contains(text), text));
+    }
+
+    static Stream<Spoil> spoils() {
+        return Stream.of(logs(), transfers(), tablesAndQueues(), progress(), cluster())
+                .flatMap(List::stream);
+    }
+
+    private static List<Spoil> logs() {
+        return List.of(
+                new Spoil(
+                        "a lost record", Kind.LOST, run -> run.in(ARCHIVE).remove(new Entry.FinalRead(0, 0, value(0)))),
+                new Spoil(
+                        "a lost retry", Kind.LOST, run -> run.in(STREAM).add(new Event.AckedWithoutOffset(value(50)))),
+                new Spoil(
+                        "a retry stored twice",
+                        Kind.DUPLICATE,
+                        run -> run.in(STREAM).add(new Entry.FinalRead(0, COUNT, value(3)))),
+                new Spoil(
+                        "a damaged record",
+                        Kind.PHANTOM,
+                        run -> run.in(STREAM).add(new Entry.FinalRead(0, COUNT, "noise"))),
+                new Spoil(
+                        "diverged replicas",
+                        Kind.INCONSISTENT_OFFSET,
+                        run -> run.in(STREAM).add(new Entry.Polled("other", 0, 3, value(4)))),
+                new Spoil(
+                        "a refused record",
+                        Kind.FAILED_BUT_PRESENT,
+                        run -> run.in(STREAM).add(new Entry.SendFailed("writer", 3))),
+                new Spoil("swapped records", Kind.REORDERED, run -> overtake(run.in(ARCHIVE))),
+                new Spoil(
+                        "a shrunk log",
+                        Kind.END_WENT_BACK,
+                        run -> run.in(STREAM)
+                                .add(new Entry.EndInvoked("lister", 0), new Entry.EndListed("lister", 0, 3))),
+                new Spoil(
+                        "a gap between members",
+                        Kind.GROUP_SKIPPED,
+                        run -> run.in(STREAM).remove(new Entry.Polled("member", 0, 3, value(3)))),
+                new Spoil("a forgotten commit", Kind.COMMIT_LOST, run -> resume(run.in(STREAM))));
+    }
+
+    private static List<Spoil> transfers() {
+        return List.of(
+                new Spoil(
+                        "half a transfer",
+                        Kind.TORN_TRANSACTION,
+                        run -> run.in(TRANSFERS).lose(INPUT, 3)),
+                new Spoil("a lost transfer", Kind.LOST, run -> run.in(TRANSFERS).write(Outcome.WRITTEN, item(50))),
+                new Spoil(
+                        "an ignored abort",
+                        Kind.FAILED_BUT_PRESENT,
+                        run -> run.in(TRANSFERS)
+                                .write(Outcome.NOT_WRITTEN, item(50))
+                                .store(INPUT, row(50))),
+                new Spoil(
+                        "a dirty read",
+                        Kind.UNCOMMITTED_READ,
+                        run -> run.in(TRANSFERS).add(new Event.Seen(row(50)))),
+                new Spoil(
+                        "a dirty copy",
+                        Kind.UNCOMMITTED_READ,
+                        run -> run.in(TRANSFERS).store(OUTPUT, row(50))),
+                new Spoil(
+                        "a hidden commit",
+                        Kind.SKIPPED,
+                        run -> run.in(TRANSFERS).remove(new Event.Seen(row(3)))),
+                new Spoil(
+                        "a repeated read",
+                        Kind.WENT_BACK,
+                        run -> run.in(TRANSFERS).add(new Event.Seen(row(3)))),
+                new Spoil(
+                        "offsets without records",
+                        Kind.NOT_PROCESSED,
+                        run -> run.in(TRANSFERS).lose(OUTPUT, 3)),
+                new Spoil(
+                        "records without offsets",
+                        Kind.PROCESSED_TWICE,
+                        run -> run.in(TRANSFERS).store(OUTPUT, row(3))));
+    }
+
+    private static List<Spoil> tablesAndQueues() {
+        return List.of(
+                new Spoil("a lost key", Kind.LOST, run -> run.in(TABLE).lose(INPUT, 3)),
+                new Spoil("an invented key", Kind.PHANTOM, run -> run.in(TABLE).store(INPUT, row(50))),
+                new Spoil(
+                        "an older value",
+                        Kind.STALE_VALUE,
+                        run -> run.in(TABLE).lose(INPUT, 3).store(INPUT, row(2))),
+                new Spoil(
+                        "a lost tombstone",
+                        Kind.DELETED_KEY_RETURNED,
+                        run -> run.in(TABLE).write(Outcome.WRITTEN, new Item("key-1", ""))),
+                new Spoil("a lost put", Kind.LOST, run -> run.in(QUEUE).write(Outcome.WRITTEN, item(50))),
+                new Spoil(
+                        "a job put twice", Kind.DUPLICATE, run -> run.in(QUEUE).store(INPUT, row(3))),
+                new Spoil(
+                        "a lost dead letter",
+                        Kind.NOT_PROCESSED,
+                        run -> run.in(QUEUE).lose(DEAD, 0)),
+                new Spoil(
+                        "a job both done and dead",
+                        Kind.PROCESSED_TWICE,
+                        run -> run.in(QUEUE).store(DEAD, row(3))),
+                new Spoil(
+                        "an aborted job",
+                        Kind.UNCOMMITTED_READ,
+                        run -> run.in(QUEUE).add(new Event.Worked(item(50), true))),
+                new Spoil("a short delay", Kind.JOB_EARLY, JudgeTest::runEarly),
+                new Spoil(
+                        "swapped jobs",
+                        Kind.JOB_OUT_OF_ORDER,
+                        run -> run.in(QUEUE)
+                                .remove(new Event.Worked(item(2), true))
+                                .add(new Event.Worked(item(2), true))),
+                new Spoil(
+                        "swapped results",
+                        Kind.JOB_OUT_OF_ORDER,
+                        run -> run.in(QUEUE).lose(OUTPUT, 2).store(OUTPUT, new Row(0, 50, item(2)))),
+                new Spoil(
+                        "a skipped share",
+                        Kind.NOT_PROCESSED,
+                        run -> run.in(SHARES).remove(new Event.Worked(item(3), true))));
+    }
+
+    private static List<Spoil> progress() {
+        var success = new Event.Succeeded(LANE, 5);
+        return List.of(
+                new Spoil("an empty history", Kind.VACUOUS, run -> run.events().clear()),
+                new Spoil("progress only at the end", Kind.VACUOUS, run -> {
+                    run.remove(success);
+                    IntStream.range(0, COUNT).forEach(_ -> run.add(success));
+                }),
+                new Spoil(
+                        "an unused archive",
+                        Kind.VACUOUS,
+                        run -> run.in(ARCHIVE).events().removeIf(timed -> timed.event() instanceof Event.LocalStart)),
+                new Spoil(
+                        "a dead partition",
+                        Kind.NOT_HEALED,
+                        run -> run.add(new Event.Opened(new Lane("client", Activity.WRITES, 1)))),
+                new Spoil(
+                        "a hanging transaction", Kind.NOT_HEALED, run -> run.add(new Event.TimedOut("the final read"))),
+                new Spoil("a library's bug", Kind.CLIENT_CRASHED, run -> run.add(new Event.Crashed("client", "null"))));
+    }
+
+    private static List<Spoil> cluster() {
+        return List.of(
+                new Spoil("no faults", Kind.VACUOUS, run -> run.spans.clear()),
+                new Spoil("no final health", Kind.VACUOUS, run -> run.health.removeLast()),
+                new Spoil("no final resources", Kind.VACUOUS, run -> run.resources.removeLast()),
+                new Spoil(
+                        "a failed drain",
+                        Kind.OPERATION_FAILED,
+                        run -> run.spans.add(new Span(Span.Type.OPERATION, "drain", "node 1", 0, 1, false, "stuck"))),
+                new Spoil(
+                        "a lasting problem",
+                        Kind.NOT_HEALED,
+                        run -> run.health.add(new HealthSample(END_MILLIS, HealthSample.State.UNHEALTHY, "no leader"))),
+                new Spoil(
+                        "an unnoticed fault",
+                        Kind.FALSELY_HEALTHY,
+                        run -> run.health.set(1, new HealthSample(40_000, HealthSample.State.HEALTHY, ""))),
+                new Spoil("leaked threads", Kind.THREAD_LEAK, run -> beforeRestart(run, 160, 200, 50)),
+                new Spoil("leaked files", Kind.FILE_LEAK, run -> beforeRestart(run, 80, 450, 50)),
+                new Spoil("leaked heap", Kind.HEAP_LEAK, run -> beforeRestart(run, 80, 200, 130)));
+    }
+
+    private static SoundRun overtake(SoundRun run) {
+        return run.add(
+                new Entry.SendInvoked("writer", 50, 0, value(50)),
+                new Entry.SendInvoked("writer", 51, 0, value(51)),
+                new Entry.FinalRead(0, COUNT, value(51)),
+                new Entry.FinalRead(0, COUNT + 1, value(50)));
+    }
+
+    private static void resume(SoundRun run) {
+        run.add(new Event.Assigned("group", "other", 0)).add(new Entry.Positioned("other", 0, 3));
+    }
+
+    private static SoundRun runEarly(SoundRun run) {
+        return run.in(QUEUE).add(new Event.Delayed(item(3), END_MILLIS + 1000), new Event.Worked(item(3), true));
+    }
+
+    private static void beforeRestart(SoundRun run, int threads, int files, long heapMebibytes) {
+        run.resources.add(1, new ResourceSample(10_000, "node 1", 1, threads, files, heapMebibytes << 20));
+    }
+}

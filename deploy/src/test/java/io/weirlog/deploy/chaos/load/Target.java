@@ -1,0 +1,79 @@
+package io.weirlog.deploy.chaos.load;
+
+import com.google.common.base.Splitter;
+import io.weirlog.client.ProducerOptions;
+import io.weirlog.client.TlsOptions;
+import io.weirlog.client.WeirlogClient;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.common.serialization.StringDeserializer;
+import org.apache.kafka.common.serialization.StringSerializer;
+
+/// The cluster as its clients see it. Addresses are separated by commas.
+///
+/// @param ca a PEM file that trusts all certificates of the run
+/// @param user has all rights on the topics, groups and transactional ids that begin with `load-`
+/// @param archive whether the cluster has a store
+public record Target(
+        String bootstrap, String kafkaBootstrap, Path ca, String user, String password, int replicas, boolean archive) {
+    /// Long faults outlast this, so that histories also have failed and unknown outcomes.
+    static final Duration TIMEOUT = Duration.ofSeconds(15);
+    static final Duration POLL = Duration.ofMillis(500);
+
+    private static final Duration ATTEMPT_TIMEOUT = Duration.ofSeconds(8);
+    private static final Duration METADATA_AGE = Duration.ofSeconds(10);
+
+    static final ProducerOptions PRODUCER = ProducerOptions.builder()
+            .requestTimeout(ATTEMPT_TIMEOUT)
+            .deliveryTimeout(TIMEOUT)
+            .maxBlock(TIMEOUT)
+            .build();
+
+    WeirlogClient connect() {
+        return WeirlogClient.builder()
+                .bootstrap(Splitter.on(',').splitToList(bootstrap))
+                .tls(TlsOptions.trusting(ca))
+                .login(user, password.toCharArray())
+                .requestTimeout(TIMEOUT)
+                .metadataMaxAge(METADATA_AGE)
+                .build();
+    }
+
+    Map<String, Object> kafkaConfigs(Map<String, Object> more) {
+        var configs = new HashMap<>(more);
+        configs.put("bootstrap.servers", kafkaBootstrap);
+        configs.put("security.protocol", "SASL_SSL");
+        configs.put("ssl.truststore.type", "PEM");
+        configs.put("ssl.truststore.location", ca.toString());
+        configs.put("sasl.mechanism", "SCRAM-SHA-256");
+        configs.put(
+                "sasl.jaas.config",
+                "org.apache.kafka.common.security.scram.ScramLoginModule required username=\"%s\" password=\"%s\";"
+                        .formatted(user, password));
+        configs.put("enable.metrics.push", false);
+        configs.put("metadata.max.age.ms", METADATA_AGE.toMillis());
+        configs.put("request.timeout.ms", (int) ATTEMPT_TIMEOUT.toMillis());
+        configs.put("default.api.timeout.ms", (int) TIMEOUT.toMillis());
+        return configs;
+    }
+
+    KafkaProducer<String, String> kafkaProducer(Map<String, Object> more) {
+        var configs = kafkaConfigs(more);
+        List.of("delivery.timeout.ms", "max.block.ms", "transaction.timeout.ms")
+                .forEach(key -> configs.put(key, (int) TIMEOUT.toMillis()));
+        return new KafkaProducer<>(configs, new StringSerializer(), new StringSerializer());
+    }
+
+    KafkaConsumer<String, String> kafkaConsumer(Map<String, Object> more) {
+        var configs = kafkaConfigs(more);
+        configs.put("enable.auto.commit", false);
+        configs.put("auto.offset.reset", "earliest");
+        configs.put("allow.auto.create.topics", false);
+        return new KafkaConsumer<>(configs, new StringDeserializer(), new StringDeserializer());
+    }
+}

@@ -1,0 +1,5 @@
+/// Shows a run as one HTML page.
+@NullMarked
+package io.weirlog.deploy.chaos.report;
+
+import org.jspecify.annotations.NullMarked;
