@@ -3,10 +3,12 @@ package io.weirlog.log;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
+import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.zip.CRC32;
 import java.util.zip.CRC32C;
 import java.util.zip.Checksum;
@@ -27,6 +29,7 @@ final class JournalBlocks {
     private static final int CRC32_AT = BLOCK_BYTES - 2 * Integer.BYTES;
     private static final int CRC32C_AT = BLOCK_BYTES - Integer.BYTES;
     private static final int ENTRY_FIELDS_BYTES = 2 * Short.BYTES + 3 * Long.BYTES + Integer.BYTES;
+    private static final Pattern LOG_NAME = Pattern.compile("(?!\\.\\.?$)[ -~&&[^/]]{1,255}");
     private static final ByteBuffer ZEROS = ByteBuffer.allocate(BLOCK_BYTES).asReadOnlyBuffer();
 
     private final ByteBuffer blocks;
@@ -109,12 +112,28 @@ final class JournalBlocks {
         if (in.getInt() != MAGIC) {
             throw new IOException("a block of the journal has the unknown version " + block.get(Integer.BYTES - 1));
         }
+        try {
+            return Optional.of(entries(in)).filter(all -> all.stream().allMatch(JournalBlocks::isPossible));
+        } catch (BufferUnderflowException | IndexOutOfBoundsException wrongLength) {
+            return Optional.empty();
+        }
+    }
+
+    /// A replay writes where the entry says, so a name must not lead out of the data directory.
+    private static boolean isPossible(Entry entry) {
+        return LOG_NAME.matcher(entry.log()).matches()
+                && entry.segment() >= 0
+                && entry.position() >= 0
+                && entry.position() <= Integer.MAX_VALUE - entry.bytes().remaining();
+    }
+
+    private static List<Entry> entries(ByteBuffer in) {
         var entries = new ArrayList<Entry>();
         while (in.remaining() > ENTRY_FIELDS_BYTES && in.getShort(in.position()) != 0) {
             var log = UTF_8.decode(takeSized(in)).toString();
             entries.add(new Entry(log, in.getLong(), in.getLong(), in.getLong(), in.getInt(), takeSized(in)));
         }
-        return Optional.of(entries);
+        return entries;
     }
 
     private static ByteBuffer takeSized(ByteBuffer in) {

@@ -125,7 +125,7 @@ public enum Compression {
         try {
             switch (this) {
                 case NONE -> {}
-                case GZIP -> decompressStream(new GZIPInputStream(new ByteBufferInput(source)), out);
+                case GZIP -> decompressStream(new ShallowGzip(new ByteBufferInput(source)), out);
                 case SNAPPY -> SnappyFraming.decompress(source, out);
                 case LZ4 -> Lz4Frame.decompress(source, out);
                 case ZSTD ->
@@ -139,6 +139,27 @@ public enum Compression {
             throw new MalformedBatchException(configValue + ": damaged data: " + e.getMessage(), e);
         }
         return ByteBuffer.wrap(out.array(), 0, out.size()).slice();
+    }
+
+    /// The JDK's stream calls itself once for each empty member, so a long run of them would overflow the stack.
+    private static final class ShallowGzip extends GZIPInputStream {
+        private static final int DEPTH_MAX = 100;
+
+        private int depth;
+
+        ShallowGzip(InputStream packed) throws IOException {
+            super(packed);
+        }
+
+        @Override
+        public int read(byte[] target, int offset, int length) throws IOException {
+            if (++depth > DEPTH_MAX) {
+                throw new IOException("too many empty members");
+            }
+            var count = super.read(target, offset, length);
+            depth--;
+            return count;
+        }
     }
 
     private static void decompressStream(InputStream unpacking, GrowingBytes out) throws IOException {

@@ -31,7 +31,7 @@ public final class DataPlane {
             ProduceRequest.parser(),
             ProduceRequest.APPEND_FIELD_NUMBER,
             ProduceAppend.BATCH_FIELD_NUMBER,
-            request -> List.of(request.getAppend()));
+            request -> request.hasAppend() ? List.of(request.getAppend()) : List.of());
     private static final FramedLayout<FetchResponse> FETCH = FramedLayout.nested(
             FetchResponse.parser(),
             FetchResponse.PARTITIONS_FIELD_NUMBER,
@@ -41,7 +41,7 @@ public final class DataPlane {
             ConsumeResponse.parser(),
             ConsumeResponse.BATCH_FIELD_NUMBER,
             Batch.BATCHES_FIELD_NUMBER,
-            response -> List.of(response.getBatch()));
+            response -> response.hasBatch() ? List.of(response.getBatch()) : List.of());
 
     private final MethodDescriptor<Framed<AppendRequest>, AppendResponse> append;
     private final MethodDescriptor<Framed<ProduceRequest>, ProduceResponse> produce;

@@ -28,7 +28,14 @@ final class FramedDecoder<M extends MessageLite> {
 
     M decode() throws IOException {
         var rest = layout.isFlat() ? splitPart(input.position(), input.limit()) : splitParts();
-        return layout.parser().parseFrom(rest);
+        var message = layout.parser().parseFrom(rest);
+        // Protobuf merges or replaces the fields of a `oneof`. No receiver would release the payload of a lost part.
+        if (!layout.isFlat()
+                && layout.parts().apply(message).size() != payloads.size()
+                && payloads.stream().anyMatch(ByteBuffer::hasRemaining)) {
+            throw new IOException("a message repeats or replaces the field that has its payload");
+        }
+        return message;
     }
 
     private byte[] splitParts() throws IOException {

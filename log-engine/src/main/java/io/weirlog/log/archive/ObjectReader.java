@@ -48,7 +48,7 @@ public final class ObjectReader {
         int footerBytes = ByteBuffer.wrap(
                         store.read(key, Math.max(0, sizeBytes - ObjectFooter.TAIL_BYTES), Integer.BYTES))
                 .getInt();
-        if (footerBytes <= 0 || footerBytes > Math.min(sizeBytes, FOOTER_BYTES_MAX)) {
+        if (footerBytes > FOOTER_BYTES_MAX) {
             throw new DamagedObjectException(key, "the footer has a wrong length");
         }
         var object = readFooter(store, key, sizeBytes, footerBytes).describe(key);
@@ -60,6 +60,9 @@ public final class ObjectReader {
 
     private static ObjectFooter readFooter(ObjectStore store, String key, long sizeBytes, int footerBytes)
             throws IOException {
+        if (footerBytes <= 0 || footerBytes > sizeBytes) {
+            throw new DamagedObjectException(key, "the footer has a wrong length");
+        }
         var bytes = store.read(key, sizeBytes - footerBytes, footerBytes);
         try {
             return ObjectFooter.decode(bytes);

@@ -52,7 +52,8 @@ public interface ObjectStore extends AutoCloseable {
 
     /// Returns exactly `bytes` bytes, as [#getFully] does.
     default byte[] read(String key, long position, int bytes) throws IOException {
-        var sink = new ByteArrayOutputStream(bytes);
+        // A damaged manifest may claim any size, so memory grows only with the bytes that arrive.
+        var sink = new ByteArrayOutputStream(Math.min(bytes, 64 << 10));
         getFully(key, position, bytes, sink);
         return sink.toByteArray();
     }

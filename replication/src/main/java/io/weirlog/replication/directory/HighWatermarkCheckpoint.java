@@ -36,7 +36,8 @@ public final class HighWatermarkCheckpoint {
 
     private static final Logger LOG = LoggerFactory.getLogger(HighWatermarkCheckpoint.class);
     private static final String VERSION = "0";
-    private static final Pattern LINE = Pattern.compile("([0-9a-f-]{36}) (\\d{1,9}) (\\d{1,18})");
+    private static final Pattern LINE =
+            Pattern.compile("([0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}) (\\d{1,9}) (\\d{1,18})");
 
     private HighWatermarkCheckpoint() {}
 

@@ -32,6 +32,9 @@ final class CsvRecords {
     private static final String AS_TABLE = "--format table makes each row a JSON object";
     private static final String BELOW_A_TITLE = "if a title stands above the header, give --header-line";
 
+    /// The largest `max.message.bytes`.
+    private static final long JSON_BYTES_MAX = 64 << 20;
+
     private final RecordFlags flags;
     private final char separator;
     private final List<String> columns;
@@ -206,6 +209,9 @@ final class CsvRecords {
 
     private GivenRecord object(byte[] row, List<Field> fields) throws MalformedInput {
         MalformedInput.requireUtf8(row, RecordLines.TO_UTF_8);
+        if (escapedBytes(row) > JSON_BYTES_MAX) {
+            throw new MalformedInput("is too long as JSON", "each control character takes up to six bytes there");
+        }
         var object = new JsonObject();
         for (int i = 0; i < columns.size(); i++) {
             if (!columns.get(i).isEmpty()) {
@@ -219,6 +225,14 @@ final class CsvRecords {
                 List.of(),
                 Optional.empty(),
                 OptionalInt.empty());
+    }
+
+    private static long escapedBytes(byte[] row) {
+        long bytes = 0;
+        for (byte one : row) {
+            bytes += one >= 0 && one < ' ' ? 6 : 1;
+        }
+        return bytes;
     }
 
     private GivenRecord ofFields(byte[] row, List<Field> fields) throws MalformedInput {

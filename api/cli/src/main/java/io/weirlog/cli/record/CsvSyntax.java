@@ -2,6 +2,7 @@ package io.weirlog.cli.record;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.weirlog.cli.support.Quantities;
 import io.weirlog.server.text.MalformedInput;
 import io.weirlog.server.text.MalformedInput.Place;
 import java.io.ByteArrayOutputStream;
@@ -16,6 +17,9 @@ import org.jspecify.annotations.Nullable;
 final class CsvSyntax {
     /// The separators that are detected. Spreadsheets choose by their locale.
     static final String SEPARATORS = ",;\t|";
+
+    /// Bounds the memory of a row, because even an empty field is an object.
+    private static final int COLUMNS_MAX = 100_000;
 
     private static final String FORMULA_STARTS = "=+-@\t\r\n";
     private static final byte ESCAPE = '\'';
@@ -98,6 +102,9 @@ final class CsvSyntax {
             fields.add(new Field(quoted || field.size() > 0 ? field.toByteArray() : null, offset));
             if (at == end) {
                 return fields;
+            }
+            if (fields.size() == COLUMNS_MAX) {
+                throw new MalformedInput("has more than " + Quantities.count(COLUMNS_MAX, "column"), "");
             }
             if (row[at] != separator) {
                 throw new MalformedInput("has text after a closing quote", "").at(Place.of(row, at));

@@ -18,7 +18,7 @@ final class FollowMethod {
             FollowResponse.parser(),
             FollowResponse.BATCHES_FIELD_NUMBER,
             FollowBatches.BATCHES_FIELD_NUMBER,
-            response -> List.of(response.getBatches()));
+            response -> response.hasBatches() ? List.of(response.getBatches()) : List.of());
 
     /// The marshaller for transports that deliver each message in one buffer.
     static final FramedMarshaller<FollowResponse> RESPONSES = new FramedMarshaller<>(LAYOUT, BufferSource.HEAP);

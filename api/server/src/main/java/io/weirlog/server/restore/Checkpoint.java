@@ -1,17 +1,23 @@
 package io.weirlog.server.restore;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
+import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnknownFieldSet;
+import io.weirlog.common.TopicPartition;
 import io.weirlog.log.archive.DamagedObjectException;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.codec.MalformedRecordException;
 import io.weirlog.metadata.codec.SnapshotCodec;
+import io.weirlog.server.Uuids;
 import io.weirlog.storage.v1.CheckpointEnd;
 import io.weirlog.storage.v1.CheckpointLandmark;
+import io.weirlog.storage.v1.CheckpointReader;
 import io.weirlog.storage.v1.CheckpointRecord;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.zip.CRC32C;
@@ -86,6 +92,38 @@ record Checkpoint(CheckpointKey key, CheckpointRecord body, List<PackedReader> r
         if (in.getInt() != crc(bytes)) {
             throw new DamagedObjectException(key.text(), "its checksum is wrong");
         }
+        try {
+            var checkpoint = parse(key, in);
+            checkpoint.validate();
+            return checkpoint;
+        } catch (InvalidProtocolBufferException e) {
+            throw new DamagedObjectException(key.text(), "it is not valid protobuf: " + e.getMessage());
+        }
+    }
+
+    /// Readers are unpacked much later, when a restore can no longer fall back to an earlier checkpoint.
+    private void validate() throws IOException {
+        for (var reader : readers) {
+            for (var position : CheckpointReader.parseFrom(reader.bytes()).getPositionsList()) {
+                requirePartition(position.getTopicId(), position.getPartition());
+            }
+        }
+        for (var ends : List.of(body.getEnds().getLaggingList(), body.getEnds().getPendingList())) {
+            var seen = new HashSet<TopicPartition>();
+            for (var end : ends) {
+                if (!seen.add(requirePartition(end.getTopicId(), end.getPartition()))) {
+                    throw new DamagedObjectException(key.text(), "it has two ends for one partition");
+                }
+            }
+        }
+    }
+
+    private TopicPartition requirePartition(ByteString topicId, int number) throws DamagedObjectException {
+        return Uuids.partition(topicId, number)
+                .orElseThrow(() -> new DamagedObjectException(key.text(), "it names an invalid partition"));
+    }
+
+    private static Checkpoint parse(CheckpointKey key, ByteBuffer in) throws IOException {
         var fields = UnknownFieldSet.parseFrom(CodedInputStream.newInstance(in));
         return new Checkpoint(
                 key,

@@ -24,6 +24,8 @@ public record GivenRecord(
     /// another time. An exponent is refused because a spreadsheet has rounded such a number.
     private static final Pattern MILLIS = Pattern.compile("(0|[1-9]\\d{11,13})(?:\\.0+)?");
 
+    private static final int NUMBER_CHARS_MAX = 100;
+
     /// Reads a time with its zone, or milliseconds since 1970.
     public static Instant parseTime(String text) throws MalformedInput {
         var millis = MILLIS.matcher(text.strip());
@@ -39,6 +41,10 @@ public record GivenRecord(
     /// Also reads `1.0`, which programs without an integer type write.
     public static int parsePartition(String text) throws MalformedInput {
         try {
+            // The time to parse a decimal number grows with the square of its length.
+            if (text.strip().length() > NUMBER_CHARS_MAX) {
+                throw new NumberFormatException();
+            }
             return new BigDecimal(text.strip()).intValueExact();
         } catch (ArithmeticException | NumberFormatException malformed) {
             throw new MalformedInput(

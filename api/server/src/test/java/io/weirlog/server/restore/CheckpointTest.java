@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.ByteString;
 import io.grpc.Deadline;
 import io.grpc.inprocess.InProcessChannelBuilder;
 import io.weirlog.log.archive.DamagedObjectException;
@@ -37,13 +38,17 @@ class CheckpointTest {
     void hasFixedBytesAndNoticesEachFlippedBitAndCut() throws IOException {
         var body = CheckpointRecord.newBuilder().setUploadIntervalMillis(5);
         var group = CheckpointReader.newBuilder();
-        group.setName("g").addPositionsBuilder().setPartition(1).setOffset(9);
+        group.setName("g")
+                .addPositionsBuilder()
+                .setTopicId(ByteString.copyFrom(new byte[16]))
+                .setPartition(1)
+                .setOffset(9);
         var checkpoint = new Checkpoint(KEY, body.build(), List.of(PackedReader.of(group.build())));
         var bytes = checkpoint.encode();
         assertEquals("shop.1/checkpoints/0000000000000000007-000000000001000-000000ff", KEY.text());
         assertEquals(Optional.of(KEY), CheckpointKey.parse(KEY.text()));
         assertEquals(
-                "574c43500000000138f4ec8a100522090a0167220410011809",
+                "574c43500000000198439a761005221b0a016722160a100000000000000000000000000000000010011809",
                 HexFormat.of().formatHex(bytes));
         assertEquals(checkpoint, Checkpoint.decode(KEY, bytes));
         for (int bit = 0; bit < 8 * bytes.length; bit++) {
