@@ -376,3 +376,37 @@ groups:
           description: Their partition is offline, or refuses them.
           explain: weirlog explain cluster
           runbook: docs/metrics.md#weirlogdelayedjobsoverdue
+
+  # These stay silent where no canary runs: docs/canary.md.
+  - name: weirlog-canary
+    rules:
+      - alert: WeirlogCanaryAnomalies
+        expr: sum by (cluster, kind) (increase(weirlog_canary_anomalies_total[1h])) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: 'The canary has found {{ $labels.kind }} records within an hour'
+          description: Records of other topics may be affected too.
+          explain: weirlog explain cluster
+          runbook: docs/metrics.md#weirlogcanaryanomalies
+
+      - alert: WeirlogCanaryOutage
+        expr: max by (cluster) (weirlog_canary_gap_seconds) > 20
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: 'A check of the canary has not worked for {{ $value | humanizeDuration }}'
+          description: Other clients may be unable to write, read or commit too.
+          explain: weirlog explain cluster
+          runbook: docs/metrics.md#weirlogcanaryoutage
+
+      - alert: WeirlogCanaryAbsent
+        expr: >-
+          count by (cluster) (last_over_time(weirlog_canary_brokers_unchecked[2h]))
+          unless count by (cluster) (weirlog_canary_brokers_unchecked)
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: The canary has stopped reporting
+          description: Its other alerts cannot fire.
+          explain: weirlog explain cluster
+          runbook: docs/metrics.md#weirlogcanaryabsent

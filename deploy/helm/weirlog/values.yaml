@@ -317,6 +317,19 @@ metrics:
     labels: {grafana_dashboard: "1"}
     annotations: {}
 
+# A pod that keeps writing records and reading them back: see docs/canary.md. It runs on the machines of `hooks`.
+canary:
+  enabled: false
+  # With auth.enabled: a secret with the canary's own token under the key `token`.
+  existingSecret: ""
+  # With tls.clientAuth=required: a secret with tls.crt and tls.key of a client, never those of the nodes.
+  clientCertificateSecret: ""
+  # More options of `weirlog canary`, such as --interval=1s.
+  extraArgs: []
+  podAnnotations: {}
+  # Unless given: requests of 50m and 256Mi, and a limit of 512Mi.
+  resources: {}
+
 # `helm test` writes records and reads them back.
 tests:
   topic: helm-test

@@ -19,23 +19,7 @@ serviceAccountName: {{ . }}
 {{- end }}
 automountServiceAccountToken: {{ not (empty .serviceAccount) }}
 enableServiceLinks: false
-{{- with default $values.nodeSelector $hooks.nodeSelector }}
-nodeSelector: {{ toJson . }}
-{{- end }}
-{{- with default $values.tolerations $hooks.tolerations }}
-tolerations: {{ toJson . }}
-{{- end }}
-{{- with default (pick (default dict $values.affinity) "nodeAffinity") $hooks.affinity }}
-affinity: {{ toJson . }}
-{{- end }}
-{{- with $values.image.pullSecrets }}
-imagePullSecrets:
-  {{- range . }}
-  - name: {{ . }}
-  {{- end }}
-{{- end }}
-securityContext:
-  {{- include "weirlog.podSecurityContext" .root | nindent 2 }}
+{{ include "weirlog.clientPlacement" .root | trim }}
 containers:
   - name: {{ .name }}
     image: {{ include "weirlog.image" .root | quote }}
@@ -86,6 +70,29 @@ volumes:
   {{- if $tls }}
   {{- include "weirlog.tlsVolumes" (dict "root" .root "optional" .files) | nindent 2 }}
   {{- end }}
+{{- end -}}
+
+{{/* The machines, pull secrets and user of a client's pod. */}}
+{{- define "weirlog.clientPlacement" -}}
+{{- $values := .Values -}}
+{{- $hooks := default dict $values.hooks -}}
+{{- with default $values.nodeSelector $hooks.nodeSelector }}
+nodeSelector: {{ toJson . }}
+{{- end }}
+{{- with default $values.tolerations $hooks.tolerations }}
+tolerations: {{ toJson . }}
+{{- end }}
+{{- with default (pick (default dict $values.affinity) "nodeAffinity") $hooks.affinity }}
+affinity: {{ toJson . }}
+{{- end }}
+{{- with $values.image.pullSecrets }}
+imagePullSecrets:
+  {{- range . }}
+  - name: {{ . }}
+  {{- end }}
+{{- end }}
+securityContext:
+  {{- include "weirlog.podSecurityContext" . | nindent 2 }}
 {{- end -}}
 
 {{/* No node's: the Services must not lead to such a pod. */}}

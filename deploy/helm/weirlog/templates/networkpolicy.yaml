@@ -35,6 +35,11 @@ spec:
             matchLabels:
               app.kubernetes.io/name: {{ include "weirlog.name" $ }}-test
               app.kubernetes.io/instance: {{ $.Release.Name }}
+        {{- if (default dict $.Values.canary).enabled }}
+        - podSelector:
+            matchLabels:
+              {{- include "weirlog.canarySelector" $ | nindent 14 }}
+        {{- end }}
         {{- toYaml . | nindent 8 }}
       {{- end }}
     - ports:

@@ -570,3 +570,45 @@ tests:
       - expr: 'count(ALERTS{alertname="WeirlogDelayedJobsOverdue",alertstate="firing"})'
         eval_time: 26m
         exp_samples: [{labels: '{}', value: 1}]
+  # The canary finds a lost record.
+  - interval: 1m
+    input_series:
+      - {series: 'weirlog_canary_anomalies_total{kind="lost",instance="c1"}', values: '0x9 1x90'}
+    promql_expr_test:
+      - expr: 'count(ALERTS{alertname="WeirlogCanaryAnomalies",alertstate="firing"})'
+        eval_time: 9m
+        exp_samples: []
+      - expr: 'count(ALERTS{alertname="WeirlogCanaryAnomalies",alertstate="firing"})'
+        eval_time: 11m
+        exp_samples: [{labels: '{}', value: 1}]
+      - expr: 'count(ALERTS{alertname="WeirlogCanaryAnomalies",alertstate="firing"})'
+        eval_time: 75m
+        exp_samples: []
+  # A short outage passes, and a long one follows.
+  - interval: 1m
+    input_series:
+      - {series: 'weirlog_canary_gap_seconds{check="partition 0",instance="c1"}', values: '0x4 25 0x3 30+60x10'}
+    promql_expr_test:
+      - expr: 'count(ALERTS{alertname="WeirlogCanaryOutage",alertstate="firing"})'
+        eval_time: 5m
+        exp_samples: []
+      - expr: 'count(ALERTS{alertname="WeirlogCanaryOutage",alertstate="firing"})'
+        eval_time: 6m
+        exp_samples: []
+      - expr: 'count(ALERTS{alertname="WeirlogCanaryOutage",alertstate="firing"})'
+        eval_time: 12m
+        exp_samples: [{labels: '{}', value: 1}]
+  # The canary stops.
+  - interval: 1m
+    input_series:
+      - {series: 'weirlog_canary_brokers_unchecked{instance="c1"}', values: '0x9 stale'}
+    promql_expr_test:
+      - expr: 'count(ALERTS{alertname="WeirlogCanaryAbsent",alertstate="firing"})'
+        eval_time: 19m
+        exp_samples: []
+      - expr: 'count(ALERTS{alertname="WeirlogCanaryAbsent",alertstate="firing"})'
+        eval_time: 21m
+        exp_samples: [{labels: '{}', value: 1}]
+      - expr: 'count(ALERTS{alertname="WeirlogCanaryAbsent",alertstate="firing"})'
+        eval_time: 135m
+        exp_samples: []

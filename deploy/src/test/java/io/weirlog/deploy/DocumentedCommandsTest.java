@@ -73,6 +73,7 @@ class DocumentedCommandsTest {
             new Elsewhere(" --login ann", "asks at the terminal: AccessCommandsTest has the password in a file"),
             new Elsewhere("/etc/weirlog/", "writes to the machine's configuration"),
             new Elsewhere(" (create|produce|status) archived\\b", "needs a store: DevArchiveTest runs them"),
+            new Elsewhere(" canary --for ", "takes ten seconds: CanaryCommandTest has shorter runs"),
             new Elsewhere(" bench ", "takes a minute: BenchCommandsTest has shorter runs"),
             new Elsewhere(" health --production$", "fails on one node, as FirstPagesTest expects"),
             new Elsewhere(" --follow$", "never ends"));

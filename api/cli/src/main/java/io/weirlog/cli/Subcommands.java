@@ -4,6 +4,7 @@ import io.weirlog.cli.access.AccessCommands;
 import io.weirlog.cli.access.TlsCommand;
 import io.weirlog.cli.archive.ArchiveCommand;
 import io.weirlog.cli.bench.BenchCommand;
+import io.weirlog.cli.canary.CanaryCommand;
 import io.weirlog.cli.cluster.BrokerCommand;
 import io.weirlog.cli.cluster.ClusterCommand;
 import io.weirlog.cli.cluster.ConfigCommand;
@@ -67,6 +68,7 @@ final class Subcommands {
             new Entry("produce", ProduceCommand::new),
             new Entry("consume", ConsumeCommand::new),
             new Entry("migrate", MigrateCommand::new),
+            new Entry("canary", CanaryCommand::new),
             new Entry("bench", BenchCommand::new),
             new Entry("conformance", ConformanceCommand::new),
             COMPLETION);

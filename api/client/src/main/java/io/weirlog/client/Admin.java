@@ -212,6 +212,15 @@ public final class Admin {
         return Optional.of(answer.getClusterIdentity()).filter(identity -> !identity.isEmpty());
     }
 
+    /// Returns the brokers that get no new replicas, because they or all their data directories are cordoned.
+    public List<BrokerId> cordonedBrokers() {
+        var request = DescribeClusterRequest.getDefaultInstance();
+        return calls.call(ClusterServiceGrpc.getDescribeClusterMethod(), request, timeout).getBrokersList().stream()
+                .filter(broker -> broker.getCordoned())
+                .map(broker -> new BrokerId(broker.getBrokerId()))
+                .toList();
+    }
+
     /// Returns each node's roles and version, ordered by id. Takes two seconds if a node does not respond.
     public List<NodeDescription> describeNodes() {
         var request = DescribeClusterRequest.newBuilder().setWithVersions(true).build();

@@ -26,7 +26,8 @@ class EachAlertTest {
                         ClusterAlertsTest.class,
                         ReplicationAlertsTest.class,
                         NodeAlertsTest.class,
-                        DiskAlertsTest.class)
+                        DiskAlertsTest.class,
+                        CanaryAlertsTest.class)
                 .stream()
                 .flatMap(test -> Arrays.stream(test.getDeclaredMethods()))
                 .flatMap(method -> Stream.ofNullable(method.getAnnotation(Fires.class)))

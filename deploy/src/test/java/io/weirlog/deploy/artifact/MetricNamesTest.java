@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -44,6 +45,7 @@ class MetricNamesTest {
             Set.of("weirlog_data_directory_hours_to_full{cluster=\"\"} < 8760");
 
     private Run cluster;
+    private Run canary;
     private List<URI> endpoints = List.of();
 
     @BeforeAll
@@ -82,6 +84,10 @@ class MetricNamesTest {
                 .success();
         Command.run("quota", "set", "--topics", "events*", "--stored", "1GB", "-b", address)
                 .success();
+        canary = Run.weirlog("canary", "--metrics-port", "0", "-b", address);
+        var url = Documents.match("(http://\\S+)", canary.line(line -> line.contains("metrics are at ")));
+        endpoints =
+                Stream.concat(endpoints.stream(), Stream.of(URI.create(url))).toList();
         // So that there are refusals to count too.
         assertNotEquals(
                 0, Command.run("topic", "describe", "unknown", "-b", address).exitCode());
@@ -89,7 +95,9 @@ class MetricNamesTest {
 
     @AfterAll
     void stop() {
-        cluster.close();
+        try (var _ = cluster) {
+            canary.close();
+        }
     }
 
     @Test
@@ -118,7 +126,8 @@ class MetricNamesTest {
 
     @Test
     void thoseOfTheDocumentation() throws Exception {
-        var page = Documents.text(Repository.ROOT.resolve("docs/metrics.md"));
+        var page = Documents.text(Repository.ROOT.resolve("docs/metrics.md"))
+                + Documents.text(Repository.ROOT.resolve("docs/canary.md"));
         var names = Documents.matches("`((?:weirlog|process|jvm)_[a-z_]+)(?:\\{[a-z,]+})?`", page);
         assertTrue(names.size() > 30, names.toString());
         assertTold(new TreeSet<>(names));
@@ -131,7 +140,7 @@ class MetricNamesTest {
     void prometheusFindsValuesForThem(@TempDir Path folder) throws Exception {
         var targets = endpoints.stream().map(URI::getAuthority).toList();
         try (var prometheus = Prometheus.watch(folder, targets)) {
-            prometheus.awaitValue("count(up == 1) == " + NODES);
+            prometheus.awaitValue("count(up == 1) == " + targets.size());
             for (var expression : Expressions.ofAlerts()) {
                 prometheus.value(expression);
             }

@@ -3,9 +3,11 @@ package io.weirlog.cli.support;
 import io.weirlog.client.TlsOptions;
 import io.weirlog.client.WeirlogClient;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -59,10 +61,19 @@ public final class BootstrapOption {
 
     /// Returns a client for the cluster, without connecting yet.
     public WeirlogClient client() {
+        return client(UnaryOperator.identity());
+    }
+
+    /// Like [#client()]. The timeout also applies to later clients.
+    public WeirlogClient client(Duration requestTimeout) {
+        return client(builder -> builder.requestTimeout(requestTimeout));
+    }
+
+    private WeirlogClient client(UnaryOperator<WeirlogClient.Builder> adjusted) {
         try {
             var builder = configured.orElseGet(this::builder);
             configured = Optional.of(builder);
-            return builder.build();
+            return adjusted.apply(builder).build();
         } catch (IllegalArgumentException unusable) {
             throw wrong(String.valueOf(unusable.getMessage()), unusable);
         }

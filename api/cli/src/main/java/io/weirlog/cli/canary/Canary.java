@@ -1,0 +1,281 @@
+package io.weirlog.cli.canary;
+
+import io.grpc.Status;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.weirlog.cli.canary.Failure.Cause;
+import io.weirlog.cli.support.CommandFailed;
+import io.weirlog.client.BrokerDescription;
+import io.weirlog.client.LeaderDescription;
+import io.weirlog.client.Producer;
+import io.weirlog.client.ProducerOptions;
+import io.weirlog.client.TopicDescription;
+import io.weirlog.client.WeirlogClient;
+import io.weirlog.client.WeirlogException;
+import io.weirlog.common.BrokerId;
+import io.weirlog.server.config.Units;
+import io.weirlog.v1.ErrorReason;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/// Keeps a probe running for each partition and for the group, and names the cause of their outages. One thread uses
+/// it.
+final class Canary implements AutoCloseable {
+    private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+    private static final String GAP = "weirlog.canary.gap.seconds";
+
+    private final WeirlogClient client;
+    private final CanaryOptions options;
+    private final MeterRegistry registry;
+    private final Consumer<String> log;
+    private final CanaryTopic topics;
+    private final Findings findings;
+    private final List<PartitionProbe> probes = new CopyOnWriteArrayList<>();
+    private final GroupProbe group;
+    private final Availability metadata = new Availability("metadata", System.nanoTime());
+    /// The checks whose current outage has been reported.
+    private final Set<Availability> down = new HashSet<>();
+
+    private Producer producer;
+    private Optional<TopicDescription> topic = Optional.empty();
+    private volatile List<BrokerId> unchecked = List.of();
+    private long refreshNanos = System.nanoTime();
+    private boolean reachable;
+    private boolean growthFailed;
+
+    Canary(WeirlogClient client, CanaryOptions options, MeterRegistry registry, Consumer<String> log) {
+        this.client = client;
+        this.options = options;
+        this.registry = registry;
+        this.log = log;
+        topics = new CanaryTopic(client.admin(), options.topic());
+        findings = new Findings(registry, log);
+        producer = producer(client, options);
+        group = new GroupProbe(client.groups(), options, probes);
+        Gauge.builder("weirlog.canary.brokers.unchecked", () -> unchecked.size())
+                .register(registry);
+        measure(metadata);
+        measure(group.availability);
+        group.start();
+    }
+
+    private static Producer producer(WeirlogClient client, CanaryOptions options) {
+        return client.producer(ProducerOptions.builder()
+                .linger(Duration.ZERO)
+                .maxBlock(options.requestTimeout())
+                .deliveryTimeout(options.requestTimeout())
+                .build());
+    }
+
+    private void measure(Availability check) {
+        Gauge.builder(GAP, () -> check.gap(System.nanoTime()).toMillis() / 1000.0)
+                .tag("check", check.name())
+                .register(registry);
+    }
+
+    /// Runs until `isOver`, through all failures.
+    void watch(BooleanSupplier isOver) throws CommandFailed {
+        while (!isOver.getAsBoolean()) {
+            tick();
+        }
+    }
+
+    /// Runs until the first failure, or until `isOver` and a last round trip in each partition. The limit on outages
+    /// bounds that last wait.
+    ///
+    /// @param isOver takes the time since all partitions first worked, so a slow start does not shorten the run
+    void verify(Predicate<Duration> isOver, BooleanSupplier isCancelled) throws CommandFailed {
+        BooleanSupplier isCutShort = () -> findings.verdict().isPresent() || isCancelled.getAsBoolean();
+        watch(() -> isCutShort.getAsBoolean() || hasBegun());
+        long beganNanos = System.nanoTime();
+        while (!isCutShort.getAsBoolean() && !isFinished()) {
+            if (isOver.test(Duration.ofNanos(System.nanoTime() - beganNanos))) {
+                probes.forEach(PartitionProbe::finish);
+            }
+            tick();
+        }
+    }
+
+    private boolean hasBegun() {
+        return !probes.isEmpty()
+                && probes.stream().allMatch(probe -> probe.position().isPresent());
+    }
+
+    private boolean isFinished() {
+        return !probes.isEmpty() && probes.stream().allMatch(PartitionProbe::isFinished) && group.isWorking();
+    }
+
+    private void tick() throws CommandFailed {
+        LockSupport.parkNanos(TICK_NANOS);
+        if (Thread.currentThread().isInterrupted()) {
+            throw new CommandFailed("interrupted");
+        }
+        var begun = newOutages();
+        // An outage needs a fresh look-up, which tells a cluster that is gone from a partition that is down.
+        if (!begun.isEmpty() || System.nanoTime() - refreshNanos >= 0) {
+            refresh();
+            refreshNanos = System.nanoTime() + options.refresh().toNanos();
+        }
+        begun.stream().map(this::diagnose).distinct().forEach(failure -> findings.add(List.of(failure)));
+    }
+
+    private record Outage(Availability check, Optional<WeirlogException> error) {}
+
+    private List<Outage> newOutages() {
+        var checks = new ArrayList<Availability>();
+        probes.stream().filter(probe -> !probe.isFinished()).forEach(probe -> checks.add(probe.availability));
+        checks.add(metadata);
+        // The group has nothing to commit before the first read.
+        if (probes.stream().anyMatch(probe -> probe.position().isPresent())) {
+            checks.add(group.availability);
+        } else {
+            group.availability.succeeded(System.nanoTime());
+        }
+        var begun = new ArrayList<Outage>();
+        for (var check : checks) {
+            var error = check.error();
+            if (check.takeGap(System.nanoTime()).compareTo(options.outageMax()) > 0
+                    || error.filter(Canary::isDenial).isPresent()) {
+                if (down.add(check)) {
+                    begun.add(new Outage(check, error));
+                }
+            } else if (down.remove(check)) {
+                log.accept("available again: " + check.name());
+            }
+        }
+        return begun;
+    }
+
+    private static boolean isDenial(WeirlogException error) {
+        return error.code() == Status.Code.PERMISSION_DENIED || error.code() == Status.Code.UNAUTHENTICATED;
+    }
+
+    private Failure diagnose(Outage outage) {
+        var denial =
+                outage.error.filter(Canary::isDenial).or(() -> metadata.error().filter(Canary::isDenial));
+        if (denial.isPresent()) {
+            return new Failure(Cause.DENIED, denial.get().getMessage());
+        }
+        if (!reachable) {
+            return new Failure(Cause.UNREACHABLE, metadata.error().orElseThrow().getMessage());
+        }
+        var where = probes.stream()
+                .filter(probe -> probe.availability.equals(outage.check))
+                .map(probe ->
+                        leader(probe).map(broker -> " (broker " + broker + ")").orElse(" (no leader)"))
+                .collect(Collectors.joining());
+        return new Failure(
+                Cause.UNAVAILABLE,
+                outage.check.name() + where + " did not work for " + Units.showDuration(options.outageMax())
+                        + outage.error.map(error -> ": " + error.getMessage()).orElse(""));
+    }
+
+    private void refresh() throws CommandFailed {
+        reachable = false;
+        try {
+            var brokers = client.admin().describeCluster().brokers();
+            reachable = true;
+            var found = topics.open(brokers);
+            metadata.succeeded(System.nanoTime());
+            follow(grown(found, brokers));
+            var leaders =
+                    probes.stream().flatMap(probe -> leader(probe).stream()).collect(Collectors.toSet());
+            unchecked = brokers.stream()
+                    .map(BrokerDescription::id)
+                    .filter(id -> !leaders.contains(id))
+                    .toList();
+        } catch (WeirlogException e) {
+            if (topic.isEmpty() && metadata.error().isEmpty() && !isDenial(e)) {
+                log.accept("waiting for the cluster: " + e.getMessage());
+            }
+            metadata.failed(e);
+        } catch (CommandFailed foreign) {
+            dropProbes();
+            throw foreign;
+        }
+    }
+
+    private TopicDescription grown(TopicDescription found, List<BrokerDescription> brokers) {
+        try {
+            var grown = topics.grow(found, brokers);
+            growthFailed = false;
+            return grown;
+        } catch (WeirlogException e) {
+            if (!growthFailed) {
+                log.accept("no partition was added for a new broker: " + e.getMessage());
+            }
+            growthFailed = true;
+            return found;
+        }
+    }
+
+    private void follow(TopicDescription found) {
+        if (topic.isPresent() && !topic.get().id().equals(found.id())) {
+            findings.add(List.of(new Failure(Cause.LOST, "topic " + found.name() + " was deleted with its records")));
+            dropProbes();
+            producer = producer(client, options);
+        }
+        topic = Optional.of(found);
+        probes.forEach(PartitionProbe::topicConfirmed);
+        while (probes.size() < found.partitions().size()) {
+            var probe = new PartitionProbe(client, producer, options, probes.size(), findings, registry);
+            measure(probe.availability);
+            probes.add(probe);
+            probe.start();
+        }
+    }
+
+    private void dropProbes() {
+        for (var probe : probes) {
+            probe.stop();
+            down.remove(probe.availability);
+            registry.find(GAP).tag("check", probe.availability.name()).meters().forEach(registry::remove);
+        }
+        probes.clear();
+        producer.close(Duration.ZERO);
+    }
+
+    private Optional<BrokerId> leader(PartitionProbe probe) {
+        int number = probe.partition.partition();
+        // A lagging broker may not know the newest partitions.
+        return topic.filter(known -> number < known.partitions().size())
+                .flatMap(known -> known.partitions().get(number).leader())
+                .map(LeaderDescription::broker);
+    }
+
+    CanaryReport report() {
+        var rows = probes.stream().map(probe -> probe.row(leader(probe))).toList();
+        var failure = findings.verdict();
+        if (failure.isEmpty() && !hasBegun()) {
+            failure = Optional.of(new Failure(Cause.UNAVAILABLE, "stopped before each partition returned a record"));
+        }
+        return new CanaryReport(rows, unchecked, findings.anomalies(), failure);
+    }
+
+    @Override
+    public void close() {
+        group.stop();
+        try {
+            if (reachable) {
+                group.deleteOffsets();
+            }
+        } catch (WeirlogException e) {
+            if (e.reason() != ErrorReason.ERROR_REASON_UNKNOWN_GROUP) {
+                log.accept("the offsets of group " + options.topic() + " remain: " + e.getMessage());
+            }
+        } finally {
+            dropProbes();
+        }
+    }
+}

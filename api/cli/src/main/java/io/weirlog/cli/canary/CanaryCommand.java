@@ -1,0 +1,120 @@
+package io.weirlog.cli.canary;
+
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.prometheusmetrics.PrometheusConfig;
+import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import io.weirlog.cli.support.ClientCommand;
+import io.weirlog.cli.support.CommandFailed;
+import io.weirlog.cli.support.ErrorLines;
+import io.weirlog.cli.support.Interruption;
+import io.weirlog.server.config.Units;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.Option;
+
+@Command(
+        name = "canary",
+        description = {
+            "Check a cluster by writing records and reading them back.",
+            "Reports losses, duplicates, order, availability and latency, with a topic and a group of its own. Without --for it runs until stopped, and serves metrics."
+        })
+public final class CanaryCommand extends ClientCommand {
+    private static final int METRICS_PORT_DEFAULT = 7170;
+    private static final int PORT_MAX = 65_535;
+    /// At this rate the checker still remembers each record at the next pass.
+    private static final Duration INTERVAL_MIN = Duration.ofMillis(50);
+
+    private static final Duration OUTAGE_MAX = Duration.ofHours(1);
+    private static final int INTERVALS_PER_OUTAGE_MIN = 4;
+
+    @Option(
+            names = "--for",
+            paramLabel = "DURATION",
+            description = "End after this time with exit code 0, or at the first failure with 1.")
+    private Optional<Duration> duration = Optional.empty();
+
+    @Option(
+            names = "--topic",
+            paramLabel = "NAME",
+            description = "The name of the canary's topic and group; default weirlog-canary.")
+    private String topic = "weirlog-canary";
+
+    @Option(
+            names = "--interval",
+            paramLabel = "DURATION",
+            description = "The time between two records of a partition; default 200ms.")
+    private Duration interval = Duration.ofMillis(200);
+
+    @Option(
+            names = "--max-outage",
+            paramLabel = "DURATION",
+            description = "How long a partition or the group may be unavailable; default 20s.")
+    private Duration outageMax = Duration.ofSeconds(20);
+
+    @Option(names = "--metrics-host", paramLabel = "HOST", description = "The address for /metrics; default 127.0.0.1.")
+    private String metricsHost = "127.0.0.1";
+
+    @Option(
+            names = "--metrics-port",
+            paramLabel = "PORT",
+            description = "The port for /metrics, or 0 for a free one; default 7170, and none with --for.")
+    private Optional<Integer> metricsPort = Optional.empty();
+
+    @Override
+    public Integer call() throws CommandFailed {
+        var options = options();
+        var registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
+        if (duration.isPresent() && metricsPort.isEmpty()) {
+            return run(options, registry);
+        }
+        try (var port = new MetricsPort(metricsHost, metricsPort.orElse(METRICS_PORT_DEFAULT), registry)) {
+            log("metrics are at " + port.url());
+            return run(options, registry);
+        }
+    }
+
+    private CanaryOptions options() {
+        if (duration.isPresent() && !duration.get().isPositive()) {
+            throw usageError("--for must be positive");
+        }
+        if (interval.compareTo(INTERVAL_MIN) < 0) {
+            throw usageError("--interval must be at least " + Units.showDuration(INTERVAL_MIN));
+        }
+        if (outageMax.dividedBy(INTERVALS_PER_OUTAGE_MIN).compareTo(interval) < 0
+                || outageMax.compareTo(OUTAGE_MAX) > 0) {
+            throw usageError("--max-outage must be at least " + INTERVALS_PER_OUTAGE_MIN
+                    + " times --interval, and at most " + Units.showDuration(OUTAGE_MAX));
+        }
+        if (metricsPort.filter(port -> port < 0 || port > PORT_MAX).isPresent()) {
+            throw usageError("--metrics-port must be from 0 to " + PORT_MAX);
+        }
+        return new CanaryOptions(topic, interval, outageMax);
+    }
+
+    private int run(CanaryOptions options, MeterRegistry registry) throws CommandFailed {
+        try (var interruption = new Interruption(streams().out());
+                var client = bootstrap.client(options.requestTimeout());
+                var canary = new Canary(client, options, registry, this::log)) {
+            if (duration.isPresent()) {
+                canary.verify(elapsed -> elapsed.compareTo(duration.get()) >= 0, interruption::isRequested);
+            } else {
+                canary.watch(interruption::isRequested);
+            }
+            var report = canary.report();
+            print(report::text, report::json);
+            streams().out().flush();
+            if (report.failure().isPresent()) {
+                throw new CommandFailed(report.failure().get().line());
+            }
+            return ExitCode.OK;
+        }
+    }
+
+    private void log(String line) {
+        streams().err().println(Instant.now().truncatedTo(ChronoUnit.SECONDS) + " " + ErrorLines.oneLine(line));
+    }
+}

@@ -1,0 +1,34 @@
+package io.weirlog.cli.canary;
+
+import java.util.Locale;
+import java.util.Set;
+
+/// A reason why the canary fails.
+record Failure(Cause cause, String detail) {
+    enum Cause {
+        /// A record that was acknowledged or read is no longer at its offset.
+        LOST,
+        /// A record has two offsets.
+        DUPLICATED,
+        /// An acknowledged record follows one that was sent after it.
+        REORDERED,
+        /// A record was read although its write failed with `NOT_APPENDED`.
+        PHANTOM,
+        /// Brokers answer, but a check has not succeeded in time.
+        UNAVAILABLE,
+        /// No broker answers.
+        UNREACHABLE,
+        /// The login or a right is missing.
+        DENIED;
+
+        static final Set<Cause> ANOMALIES = Set.of(LOST, DUPLICATED, REORDERED, PHANTOM);
+
+        String label() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+
+    String line() {
+        return cause.label() + ": " + detail;
+    }
+}

@@ -1,0 +1,217 @@
+package io.weirlog.cli.canary;
+
+import io.micrometer.core.instrument.MeterRegistry;
+import io.weirlog.client.Acknowledgement;
+import io.weirlog.client.Consumer;
+import io.weirlog.client.ConsumerOptions;
+import io.weirlog.client.ConsumerRecord;
+import io.weirlog.client.OffsetOutOfRangeException;
+import io.weirlog.client.PartitionRef;
+import io.weirlog.client.Producer;
+import io.weirlog.client.ProducerRecord;
+import io.weirlog.client.SendCallback;
+import io.weirlog.client.StartAt;
+import io.weirlog.client.WeirlogClient;
+import io.weirlog.client.WeirlogException;
+import io.weirlog.common.BrokerId;
+import io.weirlog.v1.AppendOutcome;
+import io.weirlog.v1.ErrorReason;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+
+/// Writes and reads one partition, and passes the results to its checker. The lock guards the checker and the counts,
+/// which the producer's thread also uses. No call to the cluster holds it.
+final class PartitionProbe extends Probe {
+    private static final long PASS_NANOS = TimeUnit.SECONDS.toNanos(30);
+    private static final int BUFFER_BYTES = 256 << 10;
+
+    final PartitionRef partition;
+    private final WeirlogClient client;
+    private final Producer producer;
+    private final CanaryOptions options;
+    private final Findings findings;
+    private final PartitionChecker checker;
+    private final PartitionMeters meters;
+
+    /// The key tells this probe's records from those of other runs and partitions. The value is the record's number.
+    private final String key = UUID.randomUUID().toString();
+
+    private Optional<Consumer> reader = Optional.empty();
+    private long passBeganNanos;
+    private long dueNanos = System.nanoTime();
+    private OptionalLong position = OptionalLong.empty();
+    private OptionalLong firstReadNanos = OptionalLong.empty();
+    private OptionalLong finishNanos = OptionalLong.empty();
+    private boolean acknowledgedAfterFinish;
+    /// The topic may have been deleted. Writes pause, because a user's topic could take its name.
+    private volatile boolean doubted;
+
+    PartitionProbe(
+            WeirlogClient client,
+            Producer producer,
+            CanaryOptions options,
+            int number,
+            Findings findings,
+            MeterRegistry registry) {
+        super("partition " + number);
+        this.partition = new PartitionRef(options.topic(), number);
+        this.client = client;
+        this.producer = producer;
+        this.options = options;
+        this.findings = findings;
+        this.checker = new PartitionChecker(number);
+        this.meters = new PartitionMeters(registry, number);
+    }
+
+    @Override
+    void step() {
+        long nowNanos = System.nanoTime();
+        if (nowNanos - dueNanos >= 0) {
+            dueNanos = nowNanos + options.interval().toNanos();
+            nextNumber(nowNanos).ifPresent(number -> write(number, nowNanos));
+        }
+        try {
+            if (reader.isEmpty() || isPassOver(nowNanos)) {
+                release();
+                beginPass().ifPresent(this::openReader);
+            }
+            if (reader.isPresent()) {
+                reader.get()
+                        .poll(Duration.ofNanos(Math.max(0, dueNanos - System.nanoTime())))
+                        .forEach(this::onRead);
+                return;
+            }
+        } catch (WeirlogException e) {
+            onError(e);
+            release();
+        }
+        LockSupport.parkNanos(dueNanos - System.nanoTime());
+    }
+
+    @Override
+    void release() {
+        reader.ifPresent(Consumer::close);
+        reader = Optional.empty();
+    }
+
+    private void openReader(long offset) {
+        reader = Optional.of(client.consumer(ConsumerOptions.builder()
+                .partition(partition.topic(), partition.partition(), StartAt.offset(offset))
+                .bufferBytes(BUFFER_BYTES)
+                .build()));
+    }
+
+    private void write(long number, long sentNanos) {
+        var record = ProducerRecord.of(partition.topic(), key, Long.toString(number));
+        producer.send(record.toPartition(partition.partition()), new SendCallback() {
+            @Override
+            public void onAcknowledged(Acknowledgement acknowledgement) {
+                onWritten(number, sentNanos, acknowledgement.offset());
+            }
+
+            @Override
+            public void onFailed(WeirlogException failure) {
+                onWriteFailed(number, failure);
+            }
+        });
+    }
+
+    private synchronized OptionalLong nextNumber(long nowNanos) {
+        return doubted || acknowledgedAfterFinish || !checker.hasRoom()
+                ? OptionalLong.empty()
+                : OptionalLong.of(checker.send(nowNanos));
+    }
+
+    private synchronized boolean isPassOver(long nowNanos) {
+        return nowNanos - passBeganNanos > PASS_NANOS
+                || (finishNanos.isPresent() && !isAfter(passBeganNanos, finishNanos));
+    }
+
+    private synchronized OptionalLong beginPass() {
+        passBeganNanos = System.nanoTime();
+        return checker.beginPass(passBeganNanos - CanaryTopic.RETENTION.toNanos() / 2);
+    }
+
+    private synchronized void onWritten(long number, long sentNanos, OptionalLong offset) {
+        checker.acknowledged(number, offset);
+        acknowledgedAfterFinish |= isAfter(sentNanos, finishNanos);
+        meters.written(latency(sentNanos));
+        findings.add(checker.takeAnomalies());
+    }
+
+    private synchronized void onWriteFailed(long number, WeirlogException failure) {
+        checker.failed(number, !failure.outcome().equals(Optional.of(AppendOutcome.APPEND_OUTCOME_NOT_APPENDED)));
+        meters.failed();
+        onError(failure);
+    }
+
+    private synchronized void onRead(ConsumerRecord record) {
+        checker.read(record.offset(), number(record)).ifPresent(sentNanos -> {
+            long nowNanos = System.nanoTime();
+            meters.read(latency(sentNanos));
+            availability.succeeded(nowNanos);
+            position = OptionalLong.of(record.offset() + 1);
+            firstReadNanos = OptionalLong.of(firstReadNanos.orElse(nowNanos));
+        });
+        findings.add(checker.takeAnomalies());
+    }
+
+    private synchronized void onError(WeirlogException error) {
+        availability.failed(error);
+        if (error instanceof OffsetOutOfRangeException range) {
+            checker.logStartsAt(range.logStartOffset());
+        } else if (error.reason() == ErrorReason.ERROR_REASON_UNKNOWN_TOPIC
+                || error.reason() == ErrorReason.ERROR_REASON_TOPIC_ID_MISMATCH) {
+            doubted = true;
+        }
+        findings.add(checker.takeAnomalies());
+    }
+
+    private OptionalLong number(ConsumerRecord record) {
+        try {
+            return record.keyText().equals(Optional.of(key))
+                    ? OptionalLong.of(Long.parseLong(record.valueText().orElse("")))
+                    : OptionalLong.empty();
+        } catch (NumberFormatException damaged) {
+            return OptionalLong.empty();
+        }
+    }
+
+    /// Records from before the first round trip have no latency, because they measure the canary's own start.
+    private OptionalLong latency(long sentNanos) {
+        return isAfter(sentNanos, firstReadNanos)
+                ? OptionalLong.of(System.nanoTime() - sentNanos)
+                : OptionalLong.empty();
+    }
+
+    private static boolean isAfter(long nanos, OptionalLong eventNanos) {
+        return eventNanos.isPresent() && nanos - eventNanos.getAsLong() >= 0;
+    }
+
+    void topicConfirmed() {
+        doubted = false;
+    }
+
+    synchronized OptionalLong position() {
+        return position;
+    }
+
+    /// Asks for a last record and a last pass.
+    synchronized void finish() {
+        finishNanos = OptionalLong.of(finishNanos.orElseGet(System::nanoTime));
+    }
+
+    synchronized boolean isFinished() {
+        return acknowledgedAfterFinish && isAfter(passBeganNanos, finishNanos) && checker.isSettled();
+    }
+
+    synchronized CanaryReport.Row row(Optional<BrokerId> leader) {
+        // A finished probe has stopped writing, so the time since then is no gap.
+        return meters.row(
+                leader, availability.longestGap(isFinished() ? finishNanos.orElseThrow() : System.nanoTime()));
+    }
+}

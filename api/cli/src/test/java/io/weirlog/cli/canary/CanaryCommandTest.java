@@ -1,0 +1,143 @@
+package io.weirlog.cli.canary;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.gson.JsonParser;
+import io.weirlog.cli.Console;
+import io.weirlog.client.PartitionRef;
+import io.weirlog.server.fixture.NodeSetup;
+import io.weirlog.server.fixture.Shared;
+import io.weirlog.server.fixture.TestNode;
+import io.weirlog.testing.FreePorts;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+
+@Timeout(120)
+class CanaryCommandTest {
+    @RegisterExtension
+    static final Shared<TestNode> NODE = Shared.node();
+
+    private static final Duration OUTAGE_MAX = Duration.ofSeconds(20);
+
+    private static Console run(TestNode node, String line) {
+        return Console.run((line + " -b " + node.clientAddress()).split(" ", -1));
+    }
+
+    private static Console canary(String topic) {
+        return run(NODE.get(), "canary --for 200ms --interval 50ms --topic " + topic);
+    }
+
+    private static void assertPasses(Console console) {
+        assertEquals(0, console.code(), console::toString);
+        assertTrue(console.lines().getLast().matches("ok: [1-9].*, 0 lost, .*"), console::toString);
+        assertEquals("", console.err());
+    }
+
+    private static void assertFails(int code, String start, Console console) {
+        assertEquals(code, console.code(), console::toString);
+        assertTrue(console.err().lines().toList().getLast().startsWith("weirlog: " + start), console::toString);
+    }
+
+    @Test
+    void passesTwiceAtOnceAndAgain() {
+        var topic = NODE.name("twice");
+        var other = CompletableFuture.supplyAsync(() -> canary(topic), Thread::startVirtualThread);
+        assertPasses(canary(topic));
+        assertPasses(other.join());
+        var json = JsonParser.parseString(canary(topic + " -o json").out()).getAsJsonObject();
+        assertTrue(json.get("ok").getAsBoolean(), json::toString);
+        var partition = json.getAsJsonArray("partitions").get(0).getAsJsonObject();
+        assertEquals(partition.get("written"), partition.get("read"));
+        var group = run(NODE.get(), "group describe -o json " + topic);
+        assertFalse(group.out().contains("\"partition\""), group::toString);
+    }
+
+    @Test
+    void leavesTheTopicOfAUserAlone() {
+        var topic = NODE.name("orders");
+        NODE.get().create(topic, 1);
+        assertFails(1, "topic " + topic + " is not a canary's", canary(topic));
+        assertEquals(List.of(), NODE.get().values(topic, 0));
+    }
+
+    @Test
+    void findsOneRecordThatIsLostAfterItWasRead() throws Exception {
+        var topic = NODE.name("lost");
+        try (var canary = RunningCanary.verifying(topic, OUTAGE_MAX, NODE.get().clientAddress())) {
+            canary.awaitReads(1);
+            NODE.get().client().admin().deleteRecords(Map.of(new PartitionRef(topic, 0), 1L));
+            canary.assertFails("lost: the record at offset 0 of partition 0 is gone");
+            assertEquals(1, canary.end().anomalies().get(Failure.Cause.LOST));
+        }
+    }
+
+    @Test
+    void failsWithoutACluster() {
+        var line = "canary --for 1ms --interval 50ms --max-outage 300ms -b 127.0.0.1:" + FreePorts.next();
+        assertFails(1, "unreachable: ", Console.run(line.split(" ", -1)));
+    }
+
+    @Test
+    void aRunWithoutRecordsDoesNotPass() throws Exception {
+        try (var canary = RunningCanary.watching("none", Duration.ofSeconds(2), "127.0.0.1:" + FreePorts.next())) {
+            assertTrue(canary.end().failure().isPresent());
+        }
+    }
+
+    @Test
+    void refusesBadOptions() {
+        for (var option : List.of("--for=0s", "--interval=1ms", "--max-outage=200ms", "--metrics-port=70000")) {
+            assertFails(2, option.split("=", 2)[0] + " must be", run(NODE.get(), "canary " + option));
+        }
+        assertFails(
+                1,
+                "cannot serve metrics",
+                run(NODE.get(), "canary --metrics-port " + NODE.get().clientPort()));
+    }
+
+    @Test
+    @Tag("long")
+    void startsOverWhenItsTopicIsDeleted() throws Exception {
+        var topic = NODE.name("deleted");
+        try (var canary = RunningCanary.watching(topic, OUTAGE_MAX, NODE.get().clientAddress())) {
+            canary.awaitReads(1);
+            NODE.get().client().admin().deleteTopic(topic);
+            canary.awaitLine("lost: topic " + topic + " was deleted");
+            canary.awaitReads(1);
+            canary.assertFails("lost: ");
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void needsOnlyTheDocumentedRights(@TempDir Path folder) throws Exception {
+        try (var node = NodeSetup.secured(folder, "on")
+                .withVariable("WEIRLOG_AUTH_TOPIC_CONFIGS_STRICT", "true")
+                .start()) {
+            var asAdmin = " --token " + NodeSetup.ADMIN_TOKEN;
+            var canary = "canary --for 200ms --token "
+                    + run(node, "token create canary" + asAdmin).lines().getFirst();
+            assertFails(1, "denied: ", run(node, "canary --for 200ms"));
+            var grants = Files.readAllLines(Path.of("../../docs/canary.md")).stream()
+                    .filter(line -> line.startsWith("weirlog acl add "))
+                    .toList();
+            for (var grant : grants) {
+                assertFails(1, "denied: ", run(node, canary));
+                var granted = run(node, grant.substring("weirlog ".length()) + asAdmin);
+                assertEquals(0, granted.code(), granted::toString);
+            }
+            assertPasses(run(node, canary));
+        }
+    }
+}
