@@ -89,18 +89,17 @@ class BatchesFuzzTargetTest extends FuzzTarget {
                 RecordReader.readAll(RecordBatch.parse(rewriter.finish(batch)), 4 * BYTES_MAX));
     }
 
+    /// Released versions have stored such batches, with as many members as their stack allowed.
     @Test
-    void aLongRunOfEmptyGzipMembersIsRefused() throws MalformedBatchException {
-        var member = Compression.GZIP.compress(new byte[0], 0, 0);
-        var members = ByteBuffer.allocate(50_000 * member.remaining());
-        while (members.hasRemaining()) {
-            members.put(member.duplicate());
+    void gzipMayHaveLongRunsOfEmptyMembers() throws MalformedBatchException {
+        var empty = Compression.GZIP.compress(new byte[0], 0, 0);
+        var filled = Compression.GZIP.compress(new byte[] {7}, 0, 1);
+        var members = ByteBuffer.allocate(150_000 * filled.remaining());
+        for (int i = 1; i < 150_000; i++) {
+            members.put((i % 50_000 == 0 ? filled : empty).duplicate());
         }
-        assertThrows(MalformedBatchException.class, () -> Compression.GZIP.decompress(members.flip(), BYTES_MAX));
-        assertEquals(
-                0,
-                Compression.GZIP
-                        .decompress(members.slice(0, 3 * member.remaining()), BYTES_MAX)
-                        .remaining());
+        members.flip();
+        assertEquals(ByteBuffer.wrap(new byte[] {7, 7}), Compression.GZIP.decompress(members.duplicate(), 2));
+        assertThrows(MalformedBatchException.class, () -> Compression.GZIP.decompress(members, 1));
     }
 }

@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.zip.CRC32;
+import org.junit.jupiter.api.Test;
 
 /// An input is a journal's block without its padding and checksums. It is replayed on a disk in memory.
 class JournalsFuzzTargetTest extends FuzzTarget {
@@ -65,6 +66,17 @@ class JournalsFuzzTargetTest extends FuzzTarget {
         }
         assertEquals(0, disk.sizeBytes(segment(OUTSIDE)), "bytes written outside the data directory");
         return JournalBlocks.decode(block).isPresent();
+    }
+
+    @Test
+    void extremeNamesAndPositionsAreNoDamage() throws IOException {
+        var blocks = new JournalBlocks(BLOCK_BYTES);
+        for (var name : List.of("t".repeat(249) + "-99999", "...-0", "_-0")) {
+            var entry = new JournalBlocks.Entry(
+                    name, KEY, Long.MAX_VALUE, 0, Integer.MAX_VALUE - 1, ByteBuffer.allocate(1));
+            blocks.add(entry);
+            assertEquals(List.of(entry), JournalBlocks.decode(blocks.finish()).orElseThrow());
+        }
     }
 
     private static Path segment(Path log) {

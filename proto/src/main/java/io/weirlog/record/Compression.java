@@ -142,10 +142,9 @@ public enum Compression {
     }
 
     /// The JDK's stream calls itself once for each empty member, so a long run of them would overflow the stack.
+    /// This one returns from the nested call, and continues in a loop.
     private static final class ShallowGzip extends GZIPInputStream {
-        private static final int DEPTH_MAX = 100;
-
-        private int depth;
+        private boolean reading;
 
         ShallowGzip(InputStream packed) throws IOException {
             super(packed);
@@ -153,12 +152,19 @@ public enum Compression {
 
         @Override
         public int read(byte[] target, int offset, int length) throws IOException {
-            if (++depth > DEPTH_MAX) {
-                throw new IOException("too many empty members");
+            if (reading || length == 0) {
+                return 0;
             }
-            var count = super.read(target, offset, length);
-            depth--;
-            return count;
+            reading = true;
+            try {
+                var count = 0;
+                while (count == 0) {
+                    count = super.read(target, offset, length);
+                }
+                return count;
+            } finally {
+                reading = false;
+            }
         }
     }
 

@@ -230,7 +230,10 @@ final class CsvRecords {
     private static long escapedBytes(byte[] row) {
         long bytes = 0;
         for (byte one : row) {
-            bytes += one >= 0 && one < ' ' ? 6 : 1;
+            bytes += switch (one) {
+                case '\b', '\t', '\n', '\f', '\r' -> 2;
+                default -> one >= 0 && one < ' ' ? 6 : 1;
+            };
         }
         return bytes;
     }

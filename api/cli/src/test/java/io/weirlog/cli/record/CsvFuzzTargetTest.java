@@ -90,6 +90,11 @@ class CsvFuzzTargetTest extends FuzzTarget {
         assertRefused(TABLE, "a,b\n1," + "\0".repeat(11 << 20), "line 2 is too long as JSON");
     }
 
+    @Test
+    void aTabTakesOnlyTwoBytesAsJson() throws Exception {
+        read(TABLE, ("a,b\n1," + "\t".repeat(11 << 20)).getBytes(UTF_8));
+    }
+
     private static void assertRefused(int choice, String file, String start) {
         var message = String.valueOf(assertThrows(CommandFailed.class, () -> read(choice, file.getBytes(UTF_8)))
                 .getMessage());
