@@ -98,12 +98,16 @@ final class DecaySequels {
         var keepsAll =
                 request.getConfigsOrThrow(TopicConfigs.LOCAL_RETENTION_BYTES).equals(Aftermath.LIKE_RETENTION);
         if (keepsAll && !topic.isCompacted) {
+            // An archive may begin with markers or aborted records, which no reader is owed but a repair needs.
+            var archived = site.topic(topic.name);
             site.await(
                     "fill its disks",
                     () -> site.allLogs(
                             topic.name,
-                            (replica, log) -> log.logStartOffset().value()
-                                    <= topic.offsets(replica.id().partition()).getFirst()));
+                            (replica, log) -> !log.logStartOffset()
+                                    .isAfter(archived.archiveHead(replica.id().partition())
+                                            .orElseThrow()
+                                            .start())));
         }
         var victim = harm(scene, site.topic(topic.name), false).orElseThrow();
         site.disturb();
