@@ -25,6 +25,12 @@ record OpenSlot(Slot slot, Source source, long dueMillis, Recipients recipients)
         return slot.lease().orElseThrow();
     }
 
+    /// Continues the lease. The expiry of one that seemed undelivered has counted no crash, so none is taken back.
+    Slot resumed() {
+        var resumed = slot.resumed(lease());
+        return recipients.seemsUndelivered() ? resumed.withCrashes(slot.crashes()) : resumed;
+    }
+
     OpenSlot with(Slot changed, long newDueMillis) {
         return new OpenSlot(changed, source, newDueMillis, recipients);
     }

@@ -85,11 +85,7 @@ final class PendingReceipts {
             for (var whole : queue.settling().slotsOf(range)) {
                 if (!whole.slot().state().equals(pending)) {
                     var open = queue.slots().carve(whole, range.start().value(), range.end(), changes);
-                    queue.slots()
-                            .replace(
-                                    open,
-                                    open.with(open.slot().resumed(open.lease()).in(pending), changes.nowMillis()),
-                                    changes);
+                    queue.slots().replace(open, open.with(open.resumed().in(pending), changes.nowMillis()), changes);
                     changes.mayEndPart();
                 }
             }

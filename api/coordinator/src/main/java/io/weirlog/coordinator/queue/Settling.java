@@ -164,7 +164,7 @@ final class Settling {
     /// Applies a verdict to a whole slot whose lease is valid.
     void apply(OpenSlot open, Verdict verdict, Changes changes) {
         var lease = open.lease();
-        var slot = open.slot().resumed(lease);
+        var slot = open.resumed();
         if (verdict instanceof Verdict.Unreadable) {
             open.source().failedReads().failed(open, changes);
         } else if (!lease.ofMover() && !(verdict instanceof Verdict.GiveBack)) {
@@ -202,11 +202,10 @@ final class Settling {
             release(open, slot.settled(Slot.READY, attempts), EXHAUSTED, changes);
             return;
         }
-        var others = open.recipients().without(call.get());
-        if (others.seemsUndelivered() && !open.slot().isHeld()) {
-            release(open, slot.revoked(), EXPIRED, changes);
-        } else {
-            queue.slots().replace(open, open.with(others), changes);
+        var kept = open.with(open.recipients().without(call.get()));
+        queue.slots().replace(open, kept, changes);
+        if (kept.recipients().seemsUndelivered() && !open.slot().isHeld()) {
+            release(kept, slot.in(Slot.READY), EXPIRED, changes);
         }
     }
 
@@ -278,7 +277,7 @@ final class Settling {
             var slot = open.slot();
             if (open.slot().isHeld() && !open.lease().ofMover()) {
                 open.source().count(Totals.Kind.EXPIRED, open.count(), changes);
-                slot = open.recipients().seemsUndelivered() ? slot.revoked() : Attempts.crashed(slot, queue);
+                slot = open.recipients().seemsUndelivered() ? slot : Attempts.crashed(slot, queue);
             }
             release(open, slot.in(Slot.READY), EXPIRED, changes);
             changes.mayEndPart();

@@ -25,8 +25,7 @@ import java.util.UUID;
 ///
 /// @param number its key in the log. Numbers are reused, so the log has no more keys than the queue ever had slots.
 /// @param lease the lease whose receipts are valid; an expired one stays until the next replaces it
-/// @param lastLease the number of the latest lease, also after it was settled; 0 before the first, and after
-///     [#revoked]
+/// @param lastLease the number of the latest lease, also after it was settled; 0 before the first
 /// @param death present if the records are dying
 /// @param crashes the deliveries in a row that ended without a report; see [Attempts]
 public record Slot(
@@ -177,11 +176,6 @@ public record Slot(
     /// Ends the lease, which invalidates its receipts.
     Slot settled(State next, int countedAttempts) {
         return new Slot(number, span, next, countedAttempts, Optional.empty(), lastLease, death, crashes);
-    }
-
-    /// Ends a worker's lease without a crash. Its receipts become stale, because nobody has settled them (Q2).
-    Slot revoked() {
-        return new Slot(number, span, READY, attempts, Optional.empty(), 0, death, crashes);
     }
 
     Slot dying(Death of) {

@@ -215,19 +215,21 @@ final class JobModel {
         }
         if (verdict instanceof Verdict.GiveBack(var call) && call.isPresent()) {
             Long number = call.get().number();
-            job.seemsUndelivered |=
-                    !job.wasExtended && call.get().isAwaited() && job.calls.indexOf(number) == job.calls.size() - 1;
+            boolean seemsUndelivered = job.seemsUndelivered
+                    || (!job.wasExtended
+                            && call.get().isAwaited()
+                            && job.calls.indexOf(number) == job.calls.size() - 1);
             if (!(job.calls.remove(number) && job.calls.isEmpty() && job.knowsAllCalls)) {
-                if (job.seemsUndelivered && !job.isHeld()) {
+                if (seemsUndelivered && !job.isHeld()) {
                     resume(job);
-                    revoke(job);
                 }
+                job.seemsUndelivered = seemsUndelivered;
                 return;
             }
         }
+        resume(job);
         job.seemsUndelivered = false;
         job.wasExtended |= verdict instanceof Verdict.Extend;
-        resume(job);
         job.phase = Phase.READY;
         job.receiptCounts = verdict instanceof Verdict.Extend;
         switch (verdict) {
@@ -265,12 +267,7 @@ final class JobModel {
     /// Takes back the effects of an expiry when its worker reports after all.
     void resume(Job job) {
         job.dying = job.lease.ofMover();
-        job.crashes -= job.isHeld() || job.dying || job.crashes == 0 ? 0 : 1;
-    }
-
-    private static void revoke(Job job) {
-        job.leaseNumber = 0;
-        job.receiptCounts = false;
+        job.crashes -= job.isHeld() || job.dying || job.seemsUndelivered || job.crashes == 0 ? 0 : 1;
     }
 
     private void crash(Job job) {
@@ -332,9 +329,7 @@ final class JobModel {
             var job = jobs.get(i);
             if ((job.phase == Phase.LEASED || job.phase == Phase.WAITING) && job.dueMillis <= nowMillis) {
                 totals = totals.plus(Totals.Kind.EXPIRED, job.isWithWorker() ? 1 : 0);
-                if (job.isWithWorker() && job.seemsUndelivered) {
-                    revoke(job);
-                } else if (job.isWithWorker()) {
+                if (job.isWithWorker() && !job.seemsUndelivered) {
                     crash(job);
                 }
                 job.phase = Phase.READY;

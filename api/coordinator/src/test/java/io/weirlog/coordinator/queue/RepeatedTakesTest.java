@@ -150,11 +150,36 @@ class RepeatedTakesTest {
     }
 
     @Test
-    void aLateWorkerLearnsThatItsLeaseWasRevoked() {
+    void aLateWorkerFinishesAJobThatSeemedUndelivered() {
         var range = call(1);
         failToRead(2, call(2));
         bench.pass(30_000);
-        assertEquals(Outcome.STALE, bench.settle(range.settle(Verdict.DONE)));
+        assertEquals(Outcome.SETTLED, bench.settle(range.settle(Verdict.DONE)));
+        assertEquals(List.of(), bench.take(1));
+    }
+
+    @Test
+    void noAttemptCountsIfAHungReadFailsAfterTheExpiry() {
+        var range = call(1);
+        failToRead(2, call(2));
+        bench.pass(30_000);
+        failToRead(1, range);
+        assertEquals(1, bench.take(1).getFirst().attempt());
+    }
+
+    @Test
+    void lateCallsTakeBackNoEarlierCrash() {
+        bench.take(1);
+        bench.pass(30_000);
+        var range = call(1);
+        call(2);
+        bench.pass(30_000);
+        failToRead(2, range);
+        failToRead(2, range);
+        failToRead(1, range);
+        var next = bench.take(1).getFirst();
+        assertEquals(2, next.attempt());
+        assertTrue(next.suspect());
     }
 
     @Test
