@@ -13,6 +13,7 @@ import io.weirlog.metadata.image.BrokerImage;
 import io.weirlog.metadata.image.BrokerLists;
 import io.weirlog.metadata.image.History;
 import io.weirlog.metadata.image.HistoryPosition;
+import io.weirlog.metadata.image.PartitionImage;
 import io.weirlog.metadata.image.PartitionReview;
 import io.weirlog.metadata.image.Recovery;
 import java.util.ArrayList;
@@ -194,12 +195,23 @@ final class HistoryRules {
                 var uncompared = BrokerLists.those(partition.review().foreign(), state::isLive);
                 if (!uncompared.isEmpty()) {
                     return invalid("the logs of " + topic.name() + "-" + partition.partition() + " on the brokers "
-                            + uncompared + " are not compared yet: try again, or stop these brokers if that lasts");
+                            + uncompared + " are not compared yet" + remedy(state, partition));
                 }
             }
         }
         var absent = BrokerLists.those(now.excused(), broker -> !state.isLive(broker));
         return changed(state, new Recovery(false, now.cause(), List.of(), absent, now.adopted()));
+    }
+
+    private static String remedy(MetadataState state, PartitionImage partition) {
+        var absent = BrokerLists.those(
+                partition.replicas(),
+                replica -> partition.isHostedBy(replica)
+                        && !state.isLive(replica)
+                        && !state.history().recovery().excused().contains(replica));
+        return partition.review().isStopped() && !absent.isEmpty()
+                ? ". The comparison waits for the brokers " + absent + ": start them, or go on without them"
+                : ": try again, or stop these brokers if that lasts";
     }
 
     /// A broker is excused for one absence only: until it reports its logs or, after the recovery, is unfenced.

@@ -143,6 +143,22 @@ class HistoryRulesTest extends RecoveryScenario {
     }
 
     @Test
+    void anOperatorCanEndARecoveryWhoseComparisonWaitsForALostBroker() {
+        secondBrokerReturnsFromAnotherHistory();
+        report(3, false);
+        cluster.fence(1);
+        assertEquals("STOP 2 []", review());
+        assertEquals("waits", review(log(2, 5, 0, 30)));
+
+        var refusal = cluster.rejection(command(new HistoryRequest.End())).message();
+
+        assertTrue(refusal.endsWith("waits for the brokers [1]: start them, or go on without them"), refusal);
+        cluster.accepted(command(new HistoryRequest.Proceed()));
+        review(log(2, 5, 0, 30));
+        cluster.accepted(command(new HistoryRequest.End()));
+    }
+
+    @Test
     void aLateLogThatTheLeaderCoversStopsNothing() {
         secondBrokerReturnsFromAnotherHistory();
         assertEquals(Optional.of(new BrokerId(1)), cluster.partition().leader());
