@@ -28,7 +28,8 @@ final class RestoreCodec {
                 .setCheckpoint(encoded(origin.checkpoint()))
                 .setSourceName(origin.sourceName())
                 .setSource(ArchiveCodec.encoded(new TopicArchive(origin.source(), origin.heads(), Optional.empty())))
-                .setFinished(origin.finished());
+                .setFinished(origin.finished())
+                .setStaysClosed(origin.staysClosed());
         origin.folders().forEach(folder -> record.addFolders(Fields.bytes(folder.value())));
         return record.build();
     }
@@ -86,7 +87,8 @@ final class RestoreCodec {
                 record.getSourceName(),
                 source.heads(),
                 folders,
-                record.getFinished());
+                record.getFinished(),
+                record.getStaysClosed());
     }
 
     static RestoreLog log(List<ClusterRestoreRecord> records) throws MalformedRecordException {

@@ -14,6 +14,7 @@ import org.pcollections.TreePMap;
 /// @param heads the heads of the source. They have contents only while records remain to be copied
 /// @param folders the archive ids of the source and its ancestors, whose objects the topic may name
 /// @param finished whether the topic's records and its readers' offsets are restored
+/// @param staysClosed whether the source was an unfinished import, so that the restore does not open the topic
 public record TopicOrigin(
         String backup,
         CheckpointId checkpoint,
@@ -21,7 +22,8 @@ public record TopicOrigin(
         String sourceName,
         Map<Integer, ArchiveHead> heads,
         List<TopicId> folders,
-        boolean finished) {
+        boolean finished,
+        boolean staysClosed) {
     public TopicOrigin {
         heads = TreePMap.from(heads);
         folders = List.copyOf(folders);
@@ -34,11 +36,13 @@ public record TopicOrigin(
     }
 
     public TopicOrigin withEndsOf(Map<Integer, ArchiveHead> restored) {
-        return new TopicOrigin(backup, checkpoint, source, sourceName, ends(restored), folders, finished);
+        return new TopicOrigin(backup, checkpoint, source, sourceName, ends(restored), folders, finished, staysClosed);
     }
 
     public TopicOrigin asFinished() {
-        return finished ? this : new TopicOrigin(backup, checkpoint, source, sourceName, ends(heads), folders, true);
+        return finished
+                ? this
+                : new TopicOrigin(backup, checkpoint, source, sourceName, ends(heads), folders, true, staysClosed);
     }
 
     private static Map<Integer, ArchiveHead> ends(Map<Integer, ArchiveHead> heads) {

@@ -209,7 +209,7 @@ class ArchiveRulesTest {
     void aRecordedRestoreKeepsItsEndsAndLeavesADeletedTopicItsFolder() throws Exception {
         var source = new TopicId(new UUID(9, 9));
         var origin = Optional.of(
-                new TopicOrigin("old", new CheckpointId(1, 7, 0), source, "t", Map.of(), List.of(source), false));
+                new TopicOrigin("old", new CheckpointId(1, 7, 0), source, "t", Map.of(), List.of(source), false, true));
         Supplier<ArchiveRequest> restore = () -> new ArchiveRequest.RestoreTopic(
                 topic("t"), source, Map.of(0, head("old/m", 5, 99)), FIRST.next(), 0, origin);
         cluster.accepted(Commands.delete("t"));
@@ -219,6 +219,7 @@ class ArchiveRulesTest {
         assertEquals(source, cluster.topic().archive().id());
         assertEquals(
                 new Offset(5), cluster.topic().archive().origin().orElseThrow().end(0));
+        assertTrue(cluster.topic().archive().origin().orElseThrow().staysClosed());
         cluster.accepted(alter(Map.of("importing", "false")));
         var first = cluster.topic().id();
         cluster.accepted(Commands.delete("t"));

@@ -18,7 +18,6 @@ import io.weirlog.server.request.ProblemException;
 import io.weirlog.v1.RestoreRequest;
 import java.io.IOException;
 import java.time.Instant;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -265,13 +264,9 @@ record RestoreSource(
     }
 
     /// A restored topic has the partitions, configs and heads of its source, so it can stand in for it.
-    private TopicImage asSource(TopicImage restored, TopicOrigin origin) {
-        var configs = new HashMap<>(restored.configs());
-        var deleted = BackupTopics.findDeleted(image, origin.source().toString());
-        if (deleted.filter(RestoredTopics::isImporting).isEmpty()) {
-            configs.remove(TopicConfigs.IMPORTING);
-        }
-        return new TopicImage(origin.sourceName(), origin.source(), restored.partitions(), configs, restored.archive());
+    private static TopicImage asSource(TopicImage restored, TopicOrigin origin) {
+        return new TopicImage(
+                origin.sourceName(), origin.source(), restored.partitions(), restored.configs(), restored.archive());
     }
 
     /// A restored topic takes over the heads of the deleted one, so a repeated restore finds only the restored topic.

@@ -125,9 +125,11 @@ record TopicPlan(
         return TopicConfigs.effective(source.configs()).isCompacted();
     }
 
-    /// Returns whether the original was itself the target of an unfinished copy.
+    /// Returns whether the original was itself the target of an unfinished copy. The first call decides, because a
+    /// repetition may read a checkpoint in which that copy has finished or is deleted.
     boolean staysClosed() {
-        return !id.equals(source.id()) && RestoredTopics.isImporting(source) && !beginsAgain();
+        return origin().map(TopicOrigin::staysClosed)
+                .orElseGet(() -> !id.equals(source.id()) && RestoredTopics.isImporting(source) && !beginsAgain());
     }
 
     /// Returns whether the source is an undeleted topic whose restore has not finished. It has all records of its own
@@ -207,7 +209,8 @@ record TopicPlan(
                 source.name(),
                 isCopied() ? heads() : Map.of(),
                 heads().isEmpty() ? List.of() : folders,
-                false);
+                false,
+                staysClosed());
         return new ArchiveRequest.RestoreTopic(
                 topic,
                 continued.isEmpty() ? id : source.archive().id(),

@@ -49,7 +49,7 @@ class LetterRestoreTest {
         var brokers = List.of(new BrokerId(1));
         var partition = new PartitionImage(0, brokers, brokers, Optional.of(brokers.getFirst()), new LeaderEpoch(0), 0);
         var heads = Map.of(0, ArchiveHead.emptyAt(new Offset(END), Optional.empty(), 1));
-        var origin = new TopicOrigin("old", CheckpointId.NONE, source, name, heads, List.of(source), true);
+        var origin = new TopicOrigin("old", CheckpointId.NONE, source, name, heads, List.of(source), true, false);
         var archive = new TopicArchive(source, heads, Optional.of(origin));
         return new MetadataEvent.TopicCreated(
                 new TopicImage(name, RestoredTopics.newId(source), List.of(partition), Map.of(), archive));

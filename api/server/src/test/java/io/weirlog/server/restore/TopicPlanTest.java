@@ -4,13 +4,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.weirlog.common.ArchiveHead;
 import io.weirlog.common.LeaderEpoch;
-import io.weirlog.common.Offset;
 import io.weirlog.common.TopicId;
 import io.weirlog.log.store.ObjectStore;
 import io.weirlog.log.store.StoreLocation;
 import io.weirlog.metadata.MetadataImage;
+import io.weirlog.metadata.command.ArchiveRequest;
+import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.command.MetadataEvent;
 import io.weirlog.metadata.command.RestoreStep;
 import io.weirlog.metadata.core.MetadataState;
@@ -45,23 +45,22 @@ class TopicPlanTest {
 
     /// Plans a whole restore that has created a compacted topic from one checkpoint, and now reads another.
     private static TopicPlan repetition(ObjectStore store, TopicImage... inBackup) {
+        return repetition(store, RestoreRequest.getDefaultInstance(), Map.of(), inBackup);
+    }
+
+    private static TopicOrigin firstOrigin(RestoreSource from, TopicImage source) {
+        var empty = MetadataImage.of(MetadataState.EMPTY.evolve(new MetadataEvent.FeatureLevelFinalized(4)));
+        var creation = (MetadataCommand.AlterArchive)
+                TopicPlan.of(from, empty, source).preparation().orElseThrow();
+        return ((ArchiveRequest.RestoreTopic) creation.request()).origin().orElseThrow();
+    }
+
+    private static RestoreSource source(ObjectStore store, RestoreRequest request, TopicImage... inBackup) {
         var backup = MetadataState.EMPTY;
         for (var topic : inBackup) {
             backup = backup.evolve(new MetadataEvent.TopicCreated(topic));
         }
-        return repetition(store, RestoreRequest.getDefaultInstance(), backup);
-    }
-
-    private static TopicPlan repetition(ObjectStore store, RestoreRequest request, MetadataState backup) {
-        var created = topic(
-                RestoredTopics.newId(ORIGINAL),
-                Map.of(TopicConfigs.CLEANUP_POLICY, "compact", TopicConfigs.IMPORTING, "true"));
-        var origin = new TopicOrigin("old", GONE, ORIGINAL, "t", Map.of(), List.of(), false);
-        var cluster = MetadataImage.of(MetadataState.EMPTY
-                .evolve(new MetadataEvent.RestoreAdvanced(new RestoreStep.Begun("old", GONE)))
-                .evolve(new MetadataEvent.TopicCreated(
-                        created.withArchive(new TopicArchive(created.id(), Map.of(), Optional.of(origin))))));
-        var from = new RestoreSource(
+        return new RestoreSource(
                 request,
                 new BackupFolder(store, "old"),
                 false,
@@ -69,6 +68,20 @@ class TopicPlanTest {
                 Optional.empty(),
                 MetadataImage.of(backup),
                 Map.of());
+    }
+
+    private static TopicPlan repetition(
+            ObjectStore store, RestoreRequest request, Map<String, String> firstConfigs, TopicImage... inBackup) {
+        var created = topic(
+                RestoredTopics.newId(ORIGINAL),
+                Map.of(TopicConfigs.CLEANUP_POLICY, "compact", TopicConfigs.IMPORTING, "true"));
+        var first = firstOrigin(source(store, request), topic(ORIGINAL, firstConfigs));
+        var origin = new TopicOrigin("old", GONE, ORIGINAL, "t", Map.of(), List.of(), false, first.staysClosed());
+        var cluster = MetadataImage.of(MetadataState.EMPTY
+                .evolve(new MetadataEvent.RestoreAdvanced(new RestoreStep.Begun("old", GONE)))
+                .evolve(new MetadataEvent.TopicCreated(
+                        created.withArchive(new TopicArchive(created.id(), Map.of(), Optional.of(origin))))));
+        var from = source(store, request, inBackup);
         var sources = from.topics(cluster);
         assertEquals(List.of(ORIGINAL), sources.stream().map(TopicImage::id).toList());
         return TopicPlan.of(from, cluster, sources.getFirst());
@@ -94,22 +107,21 @@ class TopicPlanTest {
     void aRepetitionFindsItsTopicByTheIdOfItsSource(@TempDir Path folder) throws IOException {
         var request = RestoreRequest.newBuilder().setTopic(ORIGINAL.toString()).build();
         try (var store = new StoreLocation.Folder(folder).open()) {
-            var plan = repetition(store, request, MetadataState.EMPTY);
+            var plan = repetition(store, request, Map.of());
             assertEquals("t", plan.name());
             assertEquals(Optional.of(GONE), plan.origin().map(TopicOrigin::checkpoint));
         }
     }
 
     @Test
-    void aRepetitionOpensNoTopicWhoseSourceWasDeletedDuringItsImport(@TempDir Path folder) throws IOException {
-        var source = topic(ORIGINAL, Map.of(TopicConfigs.IMPORTING, "true"));
-        var archive = source.archive().with(0, ArchiveHead.emptyAt(Offset.ZERO, Optional.empty(), 1));
-        var backup = MetadataState.EMPTY
-                .evolve(new MetadataEvent.TopicCreated(source.withArchive(archive)))
-                .evolve(new MetadataEvent.TopicDeleted(ORIGINAL, "t"));
+    void theFirstCheckpointDecidesWhetherATopicStaysClosed(@TempDir Path folder) throws IOException {
+        var importing = Map.of(TopicConfigs.IMPORTING, "true");
+        var whole = RestoreRequest.getDefaultInstance();
         try (var store = new StoreLocation.Folder(folder).open()) {
-            assertTrue(repetition(store, RestoreRequest.getDefaultInstance(), backup)
+            assertTrue(repetition(store, whole, importing, topic(ORIGINAL, Map.of()))
                     .staysClosed());
+            assertTrue(repetition(store, whole, importing).staysClosed());
+            assertFalse(repetition(store, topic(ORIGINAL, importing)).staysClosed());
         }
     }
 
