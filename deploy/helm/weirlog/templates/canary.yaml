@@ -52,6 +52,10 @@ spec:
             - --bootstrap-server={{ include "weirlog.fullname" . }}:{{ .Values.listeners.client.port }}
             - --metrics-host=0.0.0.0
             - --metrics-port=7170
+            {{- /* The pod may reach the first broker before the others have joined, and the default would be 1 then. */}}
+            {{- if not (regexMatch "(^| )(-r|--replica)" (join " " $canary.extraArgs)) }}
+            - --replication-factor={{ min 3 .Values.replicas }}
+            {{- end }}
             {{- if $canary.existingSecret }}
             - --token-file=/etc/weirlog-auth/token
             {{- end }}

@@ -36,6 +36,17 @@ class ChartCanaryTest {
         assertTrue(admitted.contains(selector));
     }
 
+    @ParameterizedTest
+    @CsvSource({"replicas=5, 3", "canary.extraArgs[0]=--replication-factor=2, 2"})
+    void itsReplicasDoNotDependOnWhichPodStartsFirst(String value, int replicas) {
+        var container = Chart.container(Chart.render(ENABLED, value).get("Deployment", NAME));
+        assertEquals(
+                List.of("--replication-factor=" + replicas),
+                Documents.strings(container, "command").stream()
+                        .filter(word -> word.startsWith("--repl"))
+                        .toList());
+    }
+
     @Test
     void itGetsOnlyItsOwnCredentials() {
         var canary = Chart.render(

@@ -32,6 +32,8 @@ class ReleasedChartsTest {
             + " --set tls.enabled=true --set tls.existingSecret=tls";
     private static final String OWN_ADMIN = " --set auth.enabled=true --set auth.existingSecret=mine";
     private static final String CERTIFIED = " --set tls.clientAuth=required";
+    private static final String CANARY = "--set canary.enabled=true --set networkPolicy.enabled=true"
+            + " --set metrics.serviceMonitor.enabled=true --set tls.enabled=true --set tls.existingSecret=tls";
     private static final String ELSEWHERE = " --set metrics.serviceMonitor.namespace=monitoring";
 
     /// The manuals describe these combinations in prose.
@@ -81,6 +83,11 @@ class ReleasedChartsTest {
                     compare(before, Twice.render(reusing, released, command), name + ", with reused values");
                 }));
             }
+            tests.add(dynamicTest(release.version() + ": adding the canary to reused values", () -> {
+                var objects = Twice.render(reusing, released, CANARY).first();
+                objects.values().forEach(Manifests::check);
+                assertTrue(objects.keySet().stream().anyMatch(name -> name.startsWith("Deployment ")));
+            }));
         }
         return tests;
     }

@@ -43,14 +43,15 @@ final class Canary implements AutoCloseable {
     private final Findings findings;
     private final List<PartitionProbe> probes = new CopyOnWriteArrayList<>();
     private final GroupProbe group;
-    private final Availability metadata = new Availability("metadata", System.nanoTime());
+    private final Availability metadata;
+    private final RunningClock clock;
     /// The checks whose current outage has been reported.
     private final Set<Availability> down = new HashSet<>();
 
     private Producer producer;
     private Optional<TopicDescription> topic = Optional.empty();
     private volatile List<BrokerId> unchecked = List.of();
-    private long refreshNanos = System.nanoTime();
+    private long refreshNanos;
     private boolean reachable;
     private boolean growthFailed;
 
@@ -59,7 +60,9 @@ final class Canary implements AutoCloseable {
         this.options = options;
         this.registry = registry;
         this.log = log;
-        topics = new CanaryTopic(client.admin(), options.topic());
+        clock = options.clock();
+        metadata = new Availability("metadata", clock.nanos());
+        topics = new CanaryTopic(client.admin(), options, log);
         findings = new Findings(registry, log);
         producer = producer(client, options);
         group = new GroupProbe(client.groups(), options, probes);
@@ -79,7 +82,7 @@ final class Canary implements AutoCloseable {
     }
 
     private void measure(Availability check) {
-        Gauge.builder(GAP, () -> check.gap(System.nanoTime()).toMillis() / 1000.0)
+        Gauge.builder(GAP, () -> check.gap(clock.nanos()).toMillis() / 1000.0)
                 .tag("check", check.name())
                 .register(registry);
     }
@@ -98,9 +101,9 @@ final class Canary implements AutoCloseable {
     void verify(Predicate<Duration> isOver, BooleanSupplier isCancelled) throws CommandFailed {
         BooleanSupplier isCutShort = () -> findings.verdict().isPresent() || isCancelled.getAsBoolean();
         watch(() -> isCutShort.getAsBoolean() || hasBegun());
-        long beganNanos = System.nanoTime();
+        long beganNanos = clock.nanos();
         while (!isCutShort.getAsBoolean() && !isFinished()) {
-            if (isOver.test(Duration.ofNanos(System.nanoTime() - beganNanos))) {
+            if (isOver.test(Duration.ofNanos(clock.nanos() - beganNanos))) {
                 probes.forEach(PartitionProbe::finish);
             }
             tick();
@@ -123,9 +126,10 @@ final class Canary implements AutoCloseable {
         }
         var begun = newOutages();
         // An outage needs a fresh look-up, which tells a cluster that is gone from a partition that is down.
-        if (!begun.isEmpty() || System.nanoTime() - refreshNanos >= 0) {
+        // A look-up that has just failed is not repeated: it would delay the report by another timeout.
+        if ((!begun.isEmpty() && reachable) || clock.nanos() >= refreshNanos) {
             refresh();
-            refreshNanos = System.nanoTime() + options.refresh().toNanos();
+            refreshNanos = clock.nanos() + options.refresh().toNanos();
         }
         begun.stream().map(this::diagnose).distinct().forEach(failure -> findings.add(List.of(failure)));
     }
@@ -140,12 +144,12 @@ final class Canary implements AutoCloseable {
         if (probes.stream().anyMatch(probe -> probe.position().isPresent())) {
             checks.add(group.availability);
         } else {
-            group.availability.succeeded(System.nanoTime());
+            group.availability.succeeded(clock.nanos());
         }
         var begun = new ArrayList<Outage>();
         for (var check : checks) {
             var error = check.error();
-            if (check.takeGap(System.nanoTime()).compareTo(options.outageMax()) > 0
+            if (check.takeGap(clock.nanos()).compareTo(options.outageMax()) > 0
                     || error.filter(Canary::isDenial).isPresent()) {
                 if (down.add(check)) {
                     begun.add(new Outage(check, error));
@@ -187,7 +191,7 @@ final class Canary implements AutoCloseable {
             var brokers = client.admin().describeCluster().brokers();
             reachable = true;
             var found = topics.open(brokers);
-            metadata.succeeded(System.nanoTime());
+            metadata.succeeded(clock.nanos());
             follow(grown(found, brokers));
             var leaders =
                     probes.stream().flatMap(probe -> leader(probe).stream()).collect(Collectors.toSet());
@@ -200,9 +204,6 @@ final class Canary implements AutoCloseable {
                 log.accept("waiting for the cluster: " + e.getMessage());
             }
             metadata.failed(e);
-        } catch (CommandFailed foreign) {
-            dropProbes();
-            throw foreign;
         }
     }
 
@@ -227,13 +228,13 @@ final class Canary implements AutoCloseable {
             producer = producer(client, options);
         }
         topic = Optional.of(found);
-        probes.forEach(PartitionProbe::topicConfirmed);
         while (probes.size() < found.partitions().size()) {
             var probe = new PartitionProbe(client, producer, options, probes.size(), findings, registry);
             measure(probe.availability);
             probes.add(probe);
             probe.start();
         }
+        probes.forEach(probe -> probe.setRetention(CanaryTopic.retention(found)));
     }
 
     private void dropProbes() {

@@ -10,6 +10,7 @@ import io.weirlog.cli.support.Interruption;
 import io.weirlog.server.config.Units;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 import picocli.CommandLine.Command;
@@ -40,8 +41,14 @@ public final class CanaryCommand extends ClientCommand {
     @Option(
             names = "--topic",
             paramLabel = "NAME",
-            description = "The name of the canary's topic and group; default weirlog-canary.")
-    private String topic = "weirlog-canary";
+            description = "The name of the canary's topic and group, which must contain the default: weirlog-canary.")
+    private String topic = CanaryTopic.NAME;
+
+    @Option(
+            names = {"-r", "--replication-factor"},
+            paramLabel = "N",
+            description = "The replicas of a new topic, which then waits for so many brokers; default the cluster's.")
+    private Optional<Integer> replicas = Optional.empty();
 
     @Option(
             names = "--interval",
@@ -66,18 +73,25 @@ public final class CanaryCommand extends ClientCommand {
 
     @Override
     public Integer call() throws CommandFailed {
-        var options = options();
+        validate();
         var registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
         if (duration.isPresent() && metricsPort.isEmpty()) {
-            return run(options, registry);
+            return run(registry);
         }
         try (var port = new MetricsPort(metricsHost, metricsPort.orElse(METRICS_PORT_DEFAULT), registry)) {
             log("metrics are at " + port.url());
-            return run(options, registry);
+            return run(registry);
         }
     }
 
-    private CanaryOptions options() {
+    private void validate() {
+        if (!topic.contains(CanaryTopic.NAME)) {
+            throw usageError("--topic must be a name that contains " + CanaryTopic.NAME + ", such as "
+                    + CanaryTopic.NAME + "-2, so that the canary writes to no other topic");
+        }
+        if (replicas.filter(count -> count < 1).isPresent()) {
+            throw usageError("--replication-factor must be at least 1");
+        }
         if (duration.isPresent() && !duration.get().isPositive()) {
             throw usageError("--for must be positive");
         }
@@ -92,11 +106,13 @@ public final class CanaryCommand extends ClientCommand {
         if (metricsPort.filter(port -> port < 0 || port > PORT_MAX).isPresent()) {
             throw usageError("--metrics-port must be from 0 to " + PORT_MAX);
         }
-        return new CanaryOptions(topic, interval, outageMax);
     }
 
-    private int run(CanaryOptions options, MeterRegistry registry) throws CommandFailed {
-        try (var interruption = new Interruption(streams().out());
+    private int run(MeterRegistry registry) throws CommandFailed {
+        var clock = new RunningClock(System::nanoTime, InstantSource.system());
+        var options = new CanaryOptions(topic, interval, outageMax, replicas, clock);
+        try (clock;
+                var interruption = new Interruption(streams().out());
                 var client = bootstrap.client(options.requestTimeout());
                 var canary = new Canary(client, options, registry, this::log)) {
             if (duration.isPresent()) {

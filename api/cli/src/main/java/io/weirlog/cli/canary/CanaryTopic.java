@@ -12,28 +12,40 @@ import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
-/// Creates the canary's topic, tells it from those of users, and gives each broker a partition to lead.
+/// Creates the canary's topic, checks its configs, and gives each broker a partition to lead.
 final class CanaryTopic {
-    /// About six hours. The odd value marks the topic as a canary's, atomically with its creation.
-    static final Duration RETENTION = Duration.ofMillis(21_622_627);
+    /// The default name. Any other name contains it, so a mistyped option cannot put records into a user's topic.
+    static final String NAME = "weirlog-canary";
+
+    static final Duration RETENTION = Duration.ofHours(6);
+
+    /// Both minimums leave ample room for the records that the checkers of several canaries remember.
+    private static final long RETENTION_MILLIS_MIN = 600_000;
+
+    private static final long RETENTION_BYTES_MIN = 16 << 20;
 
     /// Growth ends here, in case an operator or the balancer keeps moving leaders off a broker.
     private static final int PARTITIONS_PER_BROKER_MAX = 3;
 
-    private static final TopicConfig MARK = new TopicConfig("retention.ms", Long.toString(RETENTION.toMillis()), true);
-
     private final Admin admin;
     private final String name;
+    private final Optional<Integer> replicas;
+    private final Consumer<String> log;
+    private boolean warned;
 
-    CanaryTopic(Admin admin, String name) {
+    CanaryTopic(Admin admin, CanaryOptions options, Consumer<String> log) {
         this.admin = admin;
-        this.name = name;
+        this.name = options.topic();
+        this.replicas = options.replicas();
+        this.log = log;
     }
 
-    /// @throws CommandFailed if the topic is not a canary's, or its name is invalid
+    /// @throws CommandFailed if the topic's name is invalid, or its configs let it delete recent records
     TopicDescription open(List<BrokerDescription> brokers) throws CommandFailed {
         TopicDescription topic;
         try {
@@ -45,14 +57,49 @@ final class CanaryTopic {
             throw e;
         }
         if (topic.configs().isEmpty()) {
-            throw new CommandFailed(
-                    "the canary needs DESCRIBE_CONFIGS on topic " + name + " to recognise it as its own");
+            throw new CommandFailed("the canary needs DESCRIBE_CONFIGS on topic " + name + " to know its retention");
         }
-        if (!topic.configs().contains(MARK)) {
-            throw new CommandFailed("topic " + name + " is not a canary's, which has " + MARK.key() + "=" + MARK.value()
-                    + ": choose another name with --topic");
+        for (var config : topic.configs()) {
+            var needed = unmetNeed(config);
+            if (needed.isPresent()) {
+                throw new CommandFailed("topic " + name + " has " + config.key() + "=" + config.value()
+                        + ", whose deletions would look like losses: " + needed.get());
+            }
+        }
+        if (!warned
+                && brokers.size() > 1
+                && topic.partitions().getFirst().replicas().size() == 1) {
+            warned = true;
+            log.accept(
+                    "topic " + name + " has one replica, so a broker's restart is an outage: run weirlog topic alter "
+                            + name + " -r " + Math.min(3, brokers.size()));
         }
         return topic;
+    }
+
+    private static Optional<String> unmetNeed(TopicConfig config) {
+        var value = config.value();
+        return switch (config.key()) {
+            case "cleanup.policy" -> Optional.of("set it to delete").filter(_ -> value.contains("compact"));
+            case "retention.queue" -> Optional.of("remove it").filter(_ -> !value.isEmpty());
+            case "retention.ms" -> unmetMinimum(Long.parseLong(value), RETENTION_MILLIS_MIN);
+            case "retention.bytes" -> unmetMinimum(Long.parseLong(value), RETENTION_BYTES_MIN);
+            default -> Optional.empty();
+        };
+    }
+
+    private static Optional<String> unmetMinimum(long limit, long min) {
+        return limit >= 0 && limit < min ? Optional.of("set it to at least " + min) : Optional.empty();
+    }
+
+    /// Returns a time for which the topic certainly keeps a record.
+    static Duration retention(TopicDescription topic) {
+        return topic.configs().stream()
+                .filter(config -> config.key().equals("retention.ms"))
+                .map(config -> Duration.ofMillis(Long.parseLong(config.value())))
+                .filter(Duration::isPositive)
+                .findFirst()
+                .orElse(RETENTION);
     }
 
     private TopicDescription describeOrCreate(List<BrokerDescription> brokers) {
@@ -65,14 +112,15 @@ final class CanaryTopic {
         }
         try {
             // The cluster's defaults and the canary's clock must not make records expire early.
-            var created = admin.createTopic(NewTopic.named(name)
+            var wanted = NewTopic.named(name)
                     .withPartitions(Math.max(1, brokers.size()))
-                    .withConfig(MARK.key(), MARK.value())
+                    .withConfig("retention.ms", Long.toString(RETENTION.toMillis()))
                     .withConfig("retention.bytes", "-1")
                     .withConfig("cleanup.policy", "delete")
                     .withConfig("message.timestamp.type", "LogAppendTime")
-                    .withConfig("segment.ms", Long.toString(Duration.ofHours(1).toMillis())));
-            return requireTwoCopies(created);
+                    .withConfig("segment.ms", Long.toString(Duration.ofHours(1).toMillis()));
+            return requireTwoCopies(admin.createTopic(
+                    replicas.map(wanted::withReplicationFactor).orElse(wanted)));
         } catch (WeirlogException e) {
             if (e.reason() != ErrorReason.ERROR_REASON_TOPIC_EXISTS) {
                 throw e;

@@ -18,7 +18,7 @@ final class GroupProbe extends Probe {
 
     /// @param partitions a live, thread-safe list
     GroupProbe(Groups groups, CanaryOptions options, List<PartitionProbe> partitions) {
-        super("group");
+        super("group", options.clock());
         this.groups = groups;
         this.options = options;
         this.partitions = partitions;
@@ -42,7 +42,7 @@ final class GroupProbe extends Probe {
             if (refused.size() == positions.size()) {
                 throw refused.values().iterator().next();
             }
-            availability.succeeded(System.nanoTime());
+            availability.succeeded(clock.nanos());
             committed = true;
         } catch (WeirlogException e) {
             availability.failed(e);

@@ -28,6 +28,7 @@ final class PartitionChecker {
     private static final class Entry {
         final long number;
         final long sentNanos;
+        final long sentMillis;
         Write write = Write.PENDING;
         OptionalLong offset = OptionalLong.empty();
         /// Records from this number on were sent after this one was confirmed.
@@ -38,9 +39,10 @@ final class PartitionChecker {
         /// Each record counts as at most one anomaly, however many passes meet it.
         boolean reported;
 
-        Entry(long number, long sentNanos) {
+        Entry(long number, long sentNanos, long sentMillis) {
             this.number = number;
             this.sentNanos = sentNanos;
+            this.sentMillis = sentMillis;
         }
     }
 
@@ -64,8 +66,8 @@ final class PartitionChecker {
     }
 
     /// Returns the number of a new record.
-    long send(long nowNanos) {
-        unconfirmed.put(nextNumber, new Entry(nextNumber, nowNanos));
+    long send(long nowNanos, long wallMillis) {
+        unconfirmed.put(nextNumber, new Entry(nextNumber, nowNanos, wallMillis));
         if (unconfirmed.size() > REMEMBERED_MAX) {
             unconfirmed.pollFirstEntry();
         }
@@ -88,13 +90,15 @@ final class PartitionChecker {
         });
     }
 
-    /// Returns the offset to read from, or empty while no record is confirmed.
-    ///
-    /// @param expiredNanos records that were sent before this time are forgotten, because retention may delete them
-    OptionalLong beginPass(long expiredNanos) {
-        while (!confirmed.isEmpty() && confirmed.firstEntry().getValue().sentNanos - expiredNanos < 0) {
+    /// Forgets the records that were sent before this time, because retention may delete them.
+    void expire(long wallMillis) {
+        while (!confirmed.isEmpty() && confirmed.firstEntry().getValue().sentMillis < wallMillis) {
             forget(confirmed.firstEntry().getValue());
         }
+    }
+
+    /// Returns the offset to read from, or empty while no record is confirmed.
+    OptionalLong beginPass() {
         if (byOffset.isEmpty()) {
             return OptionalLong.empty();
         }

@@ -15,7 +15,6 @@ import io.weirlog.client.WeirlogClient;
 import io.weirlog.client.WeirlogException;
 import io.weirlog.common.BrokerId;
 import io.weirlog.v1.AppendOutcome;
-import io.weirlog.v1.ErrorReason;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -42,13 +41,12 @@ final class PartitionProbe extends Probe {
 
     private Optional<Consumer> reader = Optional.empty();
     private long passBeganNanos;
-    private long dueNanos = System.nanoTime();
+    private long dueNanos = clock.nanos();
     private OptionalLong position = OptionalLong.empty();
     private OptionalLong firstReadNanos = OptionalLong.empty();
     private OptionalLong finishNanos = OptionalLong.empty();
     private boolean acknowledgedAfterFinish;
-    /// The topic may have been deleted. Writes pause, because a user's topic could take its name.
-    private volatile boolean doubted;
+    private volatile Duration retention = CanaryTopic.RETENTION;
 
     PartitionProbe(
             WeirlogClient client,
@@ -57,7 +55,7 @@ final class PartitionProbe extends Probe {
             int number,
             Findings findings,
             MeterRegistry registry) {
-        super("partition " + number);
+        super("partition " + number, options.clock());
         this.partition = new PartitionRef(options.topic(), number);
         this.client = client;
         this.producer = producer;
@@ -69,7 +67,7 @@ final class PartitionProbe extends Probe {
 
     @Override
     void step() {
-        long nowNanos = System.nanoTime();
+        long nowNanos = clock.nanos();
         if (nowNanos - dueNanos >= 0) {
             dueNanos = nowNanos + options.interval().toNanos();
             nextNumber(nowNanos).ifPresent(number -> write(number, nowNanos));
@@ -81,7 +79,7 @@ final class PartitionProbe extends Probe {
             }
             if (reader.isPresent()) {
                 reader.get()
-                        .poll(Duration.ofNanos(Math.max(0, dueNanos - System.nanoTime())))
+                        .poll(Duration.ofNanos(Math.max(0, dueNanos - clock.nanos())))
                         .forEach(this::onRead);
                 return;
             }
@@ -89,7 +87,7 @@ final class PartitionProbe extends Probe {
             onError(e);
             release();
         }
-        LockSupport.parkNanos(dueNanos - System.nanoTime());
+        LockSupport.parkNanos(dueNanos - clock.nanos());
     }
 
     @Override
@@ -121,9 +119,9 @@ final class PartitionProbe extends Probe {
     }
 
     private synchronized OptionalLong nextNumber(long nowNanos) {
-        return doubted || acknowledgedAfterFinish || !checker.hasRoom()
+        return acknowledgedAfterFinish || !checker.hasRoom()
                 ? OptionalLong.empty()
-                : OptionalLong.of(checker.send(nowNanos));
+                : OptionalLong.of(checker.send(nowNanos, clock.wallMillis()));
     }
 
     private synchronized boolean isPassOver(long nowNanos) {
@@ -132,8 +130,14 @@ final class PartitionProbe extends Probe {
     }
 
     private synchronized OptionalLong beginPass() {
-        passBeganNanos = System.nanoTime();
-        return checker.beginPass(passBeganNanos - CanaryTopic.RETENTION.toNanos() / 2);
+        passBeganNanos = clock.nanos();
+        expire();
+        return checker.beginPass();
+    }
+
+    /// Precedes each judgement of a read, because the process may have paused for hours within a pass.
+    private void expire() {
+        checker.expire(clock.wallMillis() - retention.toMillis() / 2);
     }
 
     private synchronized void onWritten(long number, long sentNanos, OptionalLong offset) {
@@ -150,8 +154,9 @@ final class PartitionProbe extends Probe {
     }
 
     private synchronized void onRead(ConsumerRecord record) {
+        expire();
         checker.read(record.offset(), number(record)).ifPresent(sentNanos -> {
-            long nowNanos = System.nanoTime();
+            long nowNanos = clock.nanos();
             meters.read(latency(sentNanos));
             availability.succeeded(nowNanos);
             position = OptionalLong.of(record.offset() + 1);
@@ -163,10 +168,8 @@ final class PartitionProbe extends Probe {
     private synchronized void onError(WeirlogException error) {
         availability.failed(error);
         if (error instanceof OffsetOutOfRangeException range) {
+            expire();
             checker.logStartsAt(range.logStartOffset());
-        } else if (error.reason() == ErrorReason.ERROR_REASON_UNKNOWN_TOPIC
-                || error.reason() == ErrorReason.ERROR_REASON_TOPIC_ID_MISMATCH) {
-            doubted = true;
         }
         findings.add(checker.takeAnomalies());
     }
@@ -183,17 +186,15 @@ final class PartitionProbe extends Probe {
 
     /// Records from before the first round trip have no latency, because they measure the canary's own start.
     private OptionalLong latency(long sentNanos) {
-        return isAfter(sentNanos, firstReadNanos)
-                ? OptionalLong.of(System.nanoTime() - sentNanos)
-                : OptionalLong.empty();
+        return isAfter(sentNanos, firstReadNanos) ? OptionalLong.of(clock.nanos() - sentNanos) : OptionalLong.empty();
     }
 
     private static boolean isAfter(long nanos, OptionalLong eventNanos) {
         return eventNanos.isPresent() && nanos - eventNanos.getAsLong() >= 0;
     }
 
-    void topicConfirmed() {
-        doubted = false;
+    void setRetention(Duration retention) {
+        this.retention = retention;
     }
 
     synchronized OptionalLong position() {
@@ -202,7 +203,7 @@ final class PartitionProbe extends Probe {
 
     /// Asks for a last record and a last pass.
     synchronized void finish() {
-        finishNanos = OptionalLong.of(finishNanos.orElseGet(System::nanoTime));
+        finishNanos = OptionalLong.of(finishNanos.orElseGet(clock::nanos));
     }
 
     synchronized boolean isFinished() {
@@ -211,7 +212,6 @@ final class PartitionProbe extends Probe {
 
     synchronized CanaryReport.Row row(Optional<BrokerId> leader) {
         // A finished probe has stopped writing, so the time since then is no gap.
-        return meters.row(
-                leader, availability.longestGap(isFinished() ? finishNanos.orElseThrow() : System.nanoTime()));
+        return meters.row(leader, availability.longestGap(isFinished() ? finishNanos.orElseThrow() : clock.nanos()));
     }
 }

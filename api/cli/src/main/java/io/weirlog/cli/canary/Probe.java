@@ -6,12 +6,14 @@ import java.time.Duration;
 abstract class Probe {
     private static final Duration STOP_MAX = Duration.ofSeconds(5);
 
+    final RunningClock clock;
     final Availability availability;
     private final Thread thread = Thread.ofVirtual().name("weirlog-canary").unstarted(this::run);
     private volatile boolean stopped;
 
-    Probe(String name) {
-        availability = new Availability(name, System.nanoTime());
+    Probe(String name, RunningClock clock) {
+        this.clock = clock;
+        availability = new Availability(name, clock.nanos());
     }
 
     /// Does the next piece of work, and waits a bounded time for more.

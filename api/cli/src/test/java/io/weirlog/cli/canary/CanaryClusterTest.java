@@ -68,6 +68,7 @@ class CanaryClusterTest {
                 canary.awaitReads(1);
                 cluster.start(2);
                 canary.awaitReads(2);
+                canary.awaitLine("topic " + TOPIC + " has one replica");
                 assertEquals(
                         List.of(new BrokerId(2)), partitions(cluster).get(1).replicas());
                 succeed(cluster, "cluster rebalance --remove 2 --yes");
@@ -86,6 +87,20 @@ class CanaryClusterTest {
             }
             assertFalse(succeed(cluster, "canary --for 1ms").contains("unchecked"));
             assertEquals(2, partitions(cluster).size(), "a cordoned broker gets no partition");
+        }
+    }
+
+    @Test
+    void createsNoTopicBeforeTheBrokersOfItsReplicasHaveJoined() throws Exception {
+        try (var cluster = new TestCluster(folder, 2, 1)) {
+            cluster.start(1);
+            var line = "canary --for 1ms -r 2 --max-outage 3s -b "
+                    + cluster.node(1).clientAddress();
+            var early = Console.run(line.split(" ", -1));
+            assertTrue(early.err().contains("waiting for the cluster"), early::toString);
+            cluster.start(2);
+            succeed(cluster, "canary --for 1ms -r 2");
+            assertEquals(2, partitions(cluster).getFirst().replicas().size());
         }
     }
 

@@ -16,6 +16,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -51,7 +53,7 @@ class CanaryCommandTest {
 
     @Test
     void passesTwiceAtOnceAndAgain() {
-        var topic = NODE.name("twice");
+        var topic = NODE.name("weirlog-canary-twice");
         var other = CompletableFuture.supplyAsync(() -> canary(topic), Thread::startVirtualThread);
         assertPasses(canary(topic));
         assertPasses(other.join());
@@ -67,19 +69,44 @@ class CanaryCommandTest {
     void leavesTheTopicOfAUserAlone() {
         var topic = NODE.name("orders");
         NODE.get().create(topic, 1);
-        assertFails(1, "topic " + topic + " is not a canary's", canary(topic));
+        assertFails(2, "--topic must be", canary(topic));
         assertEquals(List.of(), NODE.get().values(topic, 0));
     }
 
     @Test
     void findsOneRecordThatIsLostAfterItWasRead() throws Exception {
-        var topic = NODE.name("lost");
+        var topic = NODE.name("weirlog-canary-lost");
         try (var canary = RunningCanary.verifying(topic, OUTAGE_MAX, NODE.get().clientAddress())) {
             canary.awaitReads(1);
             NODE.get().client().admin().deleteRecords(Map.of(new PartitionRef(topic, 0), 1L));
             canary.assertFails("lost: the record at offset 0 of partition 0 is gone");
             assertEquals(1, canary.end().anomalies().get(Failure.Cause.LOST));
         }
+    }
+
+    @Test
+    void itsOwnPauseIsNoOutageAndAnOperatorsRetentionNoLoss() throws Exception {
+        var topic = NODE.name("weirlog-canary-paused");
+        var admin = NODE.get().client().admin();
+        NODE.get().create(topic, 1);
+        admin.alterTopic(topic, Map.of("retention.ms", "600000", "retention.bytes", "1000000000"), Set.of());
+        try (var canary = RunningCanary.verifying(topic, OUTAGE_MAX, NODE.get().clientAddress())) {
+            canary.awaitReads(1);
+            canary.pause(Duration.ofMinutes(11));
+            admin.deleteRecords(Map.of(new PartitionRef(topic, 0), 1L));
+            assertEquals(Optional.empty(), canary.end().failure());
+        }
+    }
+
+    @Test
+    void refusesConfigsThatDeleteRecentRecords() {
+        Map.of("retention.ms", "1000", "retention.bytes", "0", "cleanup.policy", "compact")
+                .forEach((key, value) -> {
+                    var topic = NODE.name("weirlog-canary-" + key);
+                    NODE.get().create(topic, 1);
+                    NODE.get().client().admin().alterTopic(topic, Map.of(key, value), Set.of());
+                    assertFails(1, "topic " + topic + " has " + key, canary(topic));
+                });
     }
 
     @Test
@@ -97,7 +124,8 @@ class CanaryCommandTest {
 
     @Test
     void refusesBadOptions() {
-        for (var option : List.of("--for=0s", "--interval=1ms", "--max-outage=200ms", "--metrics-port=70000")) {
+        for (var option : List.of(
+                "--for=0s", "--replication-factor=0", "--interval=1ms", "--max-outage=200ms", "--metrics-port=70000")) {
             assertFails(2, option.split("=", 2)[0] + " must be", run(NODE.get(), "canary " + option));
         }
         assertFails(
@@ -109,7 +137,7 @@ class CanaryCommandTest {
     @Test
     @Tag("long")
     void startsOverWhenItsTopicIsDeleted() throws Exception {
-        var topic = NODE.name("deleted");
+        var topic = NODE.name("weirlog-canary-deleted");
         try (var canary = RunningCanary.watching(topic, OUTAGE_MAX, NODE.get().clientAddress())) {
             canary.awaitReads(1);
             NODE.get().client().admin().deleteTopic(topic);

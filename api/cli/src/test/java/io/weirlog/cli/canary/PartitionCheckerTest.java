@@ -23,13 +23,13 @@ class PartitionCheckerTest {
             long number = Long.parseLong("0" + parts[0]);
             long offset = Long.parseLong("0" + parts[1]);
             switch (event.charAt(0)) {
-                case 's' -> checker.send(0);
+                case 's' -> checker.send(0, 0);
                 case 'a' -> checker.acknowledged(number, OptionalLong.of(offset));
                 case 'r' -> checker.read(offset, OptionalLong.of(number));
                 case 'x' -> checker.read(offset, OptionalLong.empty());
                 case 'u' -> checker.failed(number, true);
                 case 'n' -> checker.failed(number, false);
-                case 'p' -> checker.beginPass(0);
+                case 'p' -> checker.beginPass();
                 case 'd' -> checker.logStartsAt(offset);
                 default -> throw new AssertionError(event);
             }
@@ -96,14 +96,15 @@ class PartitionCheckerTest {
         for (int i = 0; i < 5_000 && checker.hasRoom(); i++) {
             play("s a" + i + "@" + i);
         }
-        assertEquals(OptionalLong.of(0), checker.beginPass(0));
+        assertEquals(OptionalLong.of(0), checker.beginPass());
     }
 
     @Test
     void retentionIsNoLoss() {
         play("s a0@0 p r0@0");
-        assertEquals(OptionalLong.empty(), checker.beginPass(1));
+        checker.expire(1);
         play("d@1");
+        assertEquals(OptionalLong.empty(), checker.beginPass());
         assertEquals("", anomalies());
     }
 }

@@ -7,7 +7,9 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.weirlog.client.WeirlogClient;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
@@ -19,11 +21,15 @@ final class RunningCanary implements AutoCloseable {
     private final List<String> log = new CopyOnWriteArrayList<>();
     private final FutureTask<CanaryReport> run;
     private volatile boolean over;
+    private volatile Duration paused = Duration.ZERO;
 
     private RunningCanary(boolean verifies, String topic, Duration outageMax, String... addresses) {
-        var options = new CanaryOptions(topic, Duration.ofMillis(50), outageMax);
+        var clock = new RunningClock(
+                () -> System.nanoTime() + paused.toNanos(), () -> Instant.now().plus(paused));
+        var options = new CanaryOptions(topic, Duration.ofMillis(50), outageMax, Optional.empty(), clock);
         run = new FutureTask<>(() -> {
-            try (var client = WeirlogClient.builder()
+            try (clock;
+                    var client = WeirlogClient.builder()
                             .bootstrap(addresses)
                             .requestTimeout(options.requestTimeout())
                             .build();
@@ -59,6 +65,11 @@ final class RunningCanary implements AutoCloseable {
     private double read(int partition) {
         return registry.counter("weirlog.canary.records", "partition", Integer.toString(partition), "result", "read")
                 .count();
+    }
+
+    /// Advances the clocks as one pause of the process would.
+    void pause(Duration length) {
+        paused = length;
     }
 
     void awaitLine(String start) {
