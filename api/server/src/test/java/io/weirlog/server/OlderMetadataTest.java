@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.weirlog.client.PartitionRef;
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.metadata.MetadataImage;
@@ -25,6 +26,8 @@ import io.weirlog.v1.Replicas;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.Arrays;
 import java.util.List;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.AfterEach;
@@ -128,6 +131,38 @@ class OlderMetadataTest {
         cluster.stop(2);
         awaitValues("both", "0", "1");
         assertTrue(Files.size(log(1, "both-0.stray/00000000000000000000.log")) > 0);
+    }
+
+    @Test
+    void aRepairTakesNoRecordsOfAnotherHistory() throws Exception {
+        cluster.start(2);
+        create("both", 1, 2);
+        cluster.node(1).write("both", 0, 0, 1);
+        cluster.stop(2);
+        copyAndRestart("node-1");
+        cluster.start(2);
+        awaitInSync("both");
+        cluster.node(1).write("both", 0, 1, 2);
+        cluster.stop(2);
+        putBack("node-1");
+        cluster.start(1);
+        cluster.node(1).write("both", 0, 7, 8);
+        cluster.start(2);
+        await(() -> RecoveryStatus.of(image()).conflicts().equals(List.of(id("both"))));
+        var segment = log(1, "both-0/00000000000000000000.log");
+        var bytes = Files.readAllBytes(segment);
+        bytes[bytes.length - 1] ^= 1;
+        Files.write(segment, bytes, StandardOpenOption.WRITE);
+        var admin = cluster.node(1).client().admin();
+
+        var _ = admin.scrub("both", List.of(0)).poll();
+
+        await(() -> !Arrays.equals(bytes, Files.readAllBytes(segment))
+                || !admin.skipLostRecords(new PartitionRef("both", 0), 1, 1).isEmpty());
+        await(() -> !Arrays.equals(bytes, Files.readAllBytes(segment)));
+        propose(new HistoryRequest.Choose(id("both"), new BrokerId(1)));
+        awaitInSync("both");
+        assertEquals(List.of("0"), cluster.node(1).values("both", 0));
     }
 
     @Test

@@ -31,11 +31,18 @@ public record PartitionAssignment(
     /// @param eligible replicas outside the in-sync set that still have all acknowledged records (R11)
     /// @param unclean `unclean.leader.election.enable`
     /// @param cleanSince no election after the beginning of this epoch was unclean; empty if that is not recorded
-    public record Elections(Set<BrokerId> eligible, boolean unclean, Optional<LeaderEpoch> cleanSince) {
+    /// @param foreign replicas whose logs come from a lost metadata history, until a recovery has judged them
+    public record Elections(
+            Set<BrokerId> eligible, boolean unclean, Optional<LeaderEpoch> cleanSince, Set<BrokerId> foreign) {
         public static final Elections IN_SYNC_ONLY = new Elections(Set.of(), false, Optional.empty());
 
         public Elections {
             eligible = Set.copyOf(eligible);
+            foreign = Set.copyOf(foreign);
+        }
+
+        public Elections(Set<BrokerId> eligible, boolean unclean, Optional<LeaderEpoch> cleanSince) {
+            this(eligible, unclean, cleanSince, Set.of());
         }
     }
 

@@ -134,6 +134,12 @@ final class RepairRound {
                 .sorted(Comparator.comparing(assignment::isLedBy))
                 .toList();
         this.sources = new RepairSources(others, options.attempt());
+        // Two metadata histories may have other records in the same epoch, so the repair waits for their comparison.
+        // A closed log cannot wait, because the comparison waits for it.
+        var foreign = assignment.elections().foreign();
+        others.stream()
+                .filter(replica -> options.isOpen() && foreign.contains(replica) != foreign.contains(services.self()))
+                .forEach(replica -> sources.answered(replica, new RepairAnswer.Unavailable()));
     }
 
     void start() {

@@ -229,7 +229,8 @@ public final class BrokerMetadataPublisher implements MetadataListener {
                 new PartitionAssignment.Elections(
                         Set.copyOf(partition.eligibleLeaderReplicas()),
                         topicSettings.uncleanElection(),
-                        partition.cleanSince()),
+                        partition.cleanSince(),
+                        Set.copyOf(partition.review().foreign())),
                 image.isRecovering() || partition.review().isPending()
                         ? settings.held(topic, image.pausesWrites())
                         : topicSettings.logConfig(),
