@@ -36,6 +36,7 @@ import java.util.OptionalLong;
 /// @param uploadsImport whether an importing log is tiered already, so that its local retention applies
 /// @param held whether a recovery of the cluster suspends retention and compaction
 /// @param paused whether the leader refuses appends while a recovery adopts newer archive heads
+/// @param mayBeTiered whether a recovery has found the topic without the configs that say if it is tiered
 /// @param localRetention present if the topic is tiered. It then replaces the other retention, which applies to the
 ///     archive
 public record LogConfig(
@@ -65,6 +66,7 @@ public record LogConfig(
         boolean uploadsImport,
         boolean held,
         boolean paused,
+        boolean mayBeTiered,
         Optional<LocalRetention> localRetention) {
     private static final LogConfig DEFAULTS = new Builder().build();
 
@@ -144,6 +146,7 @@ public record LogConfig(
         private boolean uploadsImport;
         private boolean held;
         private boolean paused;
+        private boolean mayBeTiered;
         private Optional<LocalRetention> localRetention = Optional.empty();
 
         private Builder() {}
@@ -273,6 +276,11 @@ public record LogConfig(
             return this;
         }
 
+        public Builder mayBeTiered(boolean value) {
+            mayBeTiered = value;
+            return this;
+        }
+
         public Builder held(boolean value) {
             held = value;
             return this;
@@ -311,6 +319,7 @@ public record LogConfig(
                     uploadsImport,
                     held,
                     paused,
+                    mayBeTiered,
                     localRetention);
         }
     }

@@ -14,6 +14,11 @@ public final class LogTier {
     public static final String NEWER_HEAD_AWAITED =
             "earlier records were archived under metadata that are lost: run `weirlog archive resume --newer-heads`";
 
+    /// Explains [#awaitsNewerHead] for a log that [may be tiered][LogConfig#mayBeTiered].
+    public static final String CONFIG_AWAITED =
+            "a recovery has found this topic, and its earlier records may be archived:"
+                    + " set its remote.storage.enable to true or false, as it was";
+
     private final LogContext context;
     private final LogState state;
     private volatile Optional<ArchiveHead> head = Optional.empty();
@@ -81,10 +86,12 @@ public final class LogTier {
     }
 
     /// Whether a cluster recovery is open and the log starts after the archive's end. The records in between were then
-    /// archived under metadata that has been lost, and an operator can still adopt that newer head.
+    /// archived under metadata that has been lost, and an operator can still adopt that newer head. The same may
+    /// be true of a topic whose configs are lost.
     public boolean awaitsNewerHead() {
-        return context.config().held()
-                && isEnabled()
+        var config = context.config();
+        return config.held()
+                && (isEnabled() || config.mayBeTiered())
                 && state.view().logStartOffset()
                         > head.map(known -> known.end().value()).orElse(0L);
     }

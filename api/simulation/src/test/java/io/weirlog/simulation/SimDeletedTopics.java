@@ -157,6 +157,7 @@ final class SimDeletedTopics implements Activity {
         var folder = new TopicPartition(topic.archive().id(), 0);
         var unread = new TreeMap<>(cluster.archive.orElseThrow().oracle.truth(folder).records);
         while (!unread.isEmpty()
+                && !isArchiveGivenUp()
                 && topic().filter(now -> now.id().equals(topic.id()) && !isLost(now))
                         .isPresent()) {
             var request = FetchRequest.newBuilder();
@@ -165,9 +166,19 @@ final class SimDeletedTopics implements Activity {
                     .setTopicId(Uuids.bytes(topic.id()))
                     .setOffset(unread.firstKey());
             operator.call(ConsumerServiceGrpc.getFetchMethod(), request.build())
+                    .filter(_ -> !isArchiveGivenUp())
                     .ifPresent(response -> compare(response.getPartitions(0), unread));
             operator.pause(50_000);
         }
+    }
+
+    /// Whether a recovery has found the topic, and its operator has ended it without switching the archive on again.
+    private boolean isArchiveGivenUp() {
+        var image = MetadataImage.of(cluster.metadata.latest());
+        return image.history().hasHadRecovery()
+                && !image.isRecovering()
+                && topic().filter(now -> !TopicConfigs.effective(now.configs()).isArchived())
+                        .isPresent();
     }
 
     private void compare(FetchedPartition fetched, NavigableMap<Long, LogContent.Entry> unread) {

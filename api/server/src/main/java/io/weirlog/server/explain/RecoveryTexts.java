@@ -32,7 +32,8 @@ public final class RecoveryTexts {
 
     /// The advice for a [reason][RecoveryFinding#resumeReason] to resume the archive.
     public static String resume(String reason) {
-        return reason + ": run `weirlog archive resume --newer-heads` once the partitions have leaders.";
+        return reason + ": run `weirlog archive resume --newer-heads` once the partitions have leaders, and each"
+                + " found topic has its remote.storage.enable again, true or false.";
     }
 
     private static String remedy(RecoveryFinding finding) {

@@ -232,7 +232,7 @@ public final class BrokerMetadataPublisher implements MetadataListener {
                         partition.cleanSince(),
                         Set.copyOf(partition.review().foreign())),
                 image.isRecovering() || partition.review().isPending()
-                        ? settings.held(topic, image.pausesWrites())
+                        ? settings.held(topic, image)
                         : topicSettings.logConfig(),
                 // A compacted topic gets no archive head, because its archive is only a backup.
                 topicSettings.logConfig().localRetention().isPresent()

@@ -220,7 +220,8 @@ record TieredLog(TopicPartition id, LeaderEpoch epoch, PartitionLog local, Optio
     /// Fails while a newer head is awaited, because "out of range" would make readers skip archived records (A7).
     private void requireNewestHead() throws ArchiveReadException {
         if (local.tier().awaitsNewerHead()) {
-            throw new ArchiveReadException(LogTier.NEWER_HEAD_AWAITED, null);
+            throw new ArchiveReadException(
+                    local.config().mayBeTiered() ? LogTier.CONFIG_AWAITED : LogTier.NEWER_HEAD_AWAITED, null);
         }
     }
 

@@ -4,6 +4,7 @@ import io.weirlog.common.TopicId;
 import io.weirlog.log.CompactionConfig;
 import io.weirlog.log.LocalRetention;
 import io.weirlog.log.LogConfig;
+import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.core.EffectiveConfigs;
 import io.weirlog.metadata.core.LenientConfigs;
 import io.weirlog.metadata.core.TopicConfigs;
@@ -11,6 +12,7 @@ import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.record.Codec;
 import io.weirlog.record.Compression;
 import io.weirlog.record.TimestampType;
+import io.weirlog.server.InternalTopics;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -71,12 +73,21 @@ public final class TopicSettings {
     }
 
     /// The topic's log config while a recovery suspends retention and compaction.
-    LogConfig held(TopicImage topic, boolean pausesWrites) {
+    LogConfig held(TopicImage topic, MetadataImage image) {
         var configs = TopicConfigs.effective(topic.configs());
         return logConfig(topic, configs)
                 .held(true)
-                .paused(pausesWrites && configs.isTiered())
+                .paused(image.pausesWrites() && configs.isTiered())
+                .mayBeTiered(!configs.isCompacted() && hasLostArchiveConfig(topic, image))
                 .build();
+    }
+
+    private static boolean hasLostArchiveConfig(TopicImage topic, MetadataImage image) {
+        return image.isRecovering()
+                && image.archivePrefix().isPresent()
+                && !InternalTopics.isReserved(topic.name())
+                && !topic.configs().containsKey(TopicConfigs.REMOTE_STORAGE_ENABLE)
+                && image.history().recovery().adopted().topics().contains(topic.id());
     }
 
     private LogConfig.Builder logConfig(TopicImage topic, EffectiveConfigs configs) {

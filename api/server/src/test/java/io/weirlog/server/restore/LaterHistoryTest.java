@@ -19,6 +19,7 @@ import io.weirlog.metadata.image.Recovery;
 import io.weirlog.metadata.inspect.SoleVoter;
 import io.weirlog.server.fixture.HistoryProposal;
 import io.weirlog.server.fixture.TestNode;
+import io.weirlog.v1.FetchRequest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,6 +34,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// A cluster shares its folder with a later history of itself.
 @Tag("long")
@@ -214,6 +217,10 @@ class LaterHistoryTest extends RivalScene {
     private void archiveBeyondCopiedMetadata() throws Exception {
         archiveTen("x");
         copy("old/metadata", "metadata");
+        archiveUpToThirty();
+    }
+
+    private void archiveUpToThirty() throws Exception {
         try (var old = start("old", A_DAY)) {
             scene.archive(old, "x", 20);
             await(() -> Stream.of(Objects.requireNonNull(
@@ -284,6 +291,43 @@ class LaterHistoryTest extends RivalScene {
             awaitAccepted(() -> node.client().recoveries().end());
             assertEquals(30, records(node.client(), "x").size());
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void readersOfAFoundTopicWaitUntilTheOperatorSaysWhetherItIsArchived(boolean isArchived) throws Exception {
+        archiveTen("earlier");
+        copy("old/metadata", "metadata");
+        archiveTen("x");
+        archiveUpToThirty();
+        putBackMetadata();
+        SoleVoter.make(folder.resolve("old"), false);
+        try (var node = start("old", A_DAY)) {
+            await(() -> refusalAtZero(node).contains("remote.storage.enable")
+                    || refusalAtZero(node).contains("OUT_OF_RANGE"));
+            assertFalse(refusalAtZero(node).contains("OUT_OF_RANGE"), "a reader would skip archived records");
+            assertEndWaitsForResume(node, "may have records");
+
+            node.client()
+                    .admin()
+                    .alterTopic("x", Map.of("remote.storage.enable", Boolean.toString(isArchived)), Set.of());
+            if (!isArchived) {
+                await(() -> refusalAtZero(node).contains("OUT_OF_RANGE"));
+            }
+            awaitAccepted(() -> node.client().backups().resume(true, TIMEOUT));
+            awaitAccepted(() -> node.client().recoveries().end());
+            assertEquals(isArchived ? 30 : 0, records(node.client(), "x").size());
+        }
+    }
+
+    private static String refusalAtZero(TestNode node) {
+        var request = FetchRequest.newBuilder();
+        request.addPartitionsBuilder().setTopic("x").setOffset(0);
+        return node.consumer()
+                .fetch(request.build())
+                .getPartitions(0)
+                .getProblem()
+                .toString();
     }
 
     private void putBackMetadata() throws IOException {
