@@ -148,9 +148,10 @@ public final class JournalReplay {
                 new RecoveryPoints(storage, directory).keepUpTo(noted);
                 file.write(offset);
             }
-            // A process that was killed may have written the offset without a sync.
+            // A process that was killed may have written the offset, or created a lost file, without a sync.
             if (offset > 0 && syncs) {
                 file.open().syncData();
+                storage.syncDirectory(directory);
             }
         } catch (IOException e) {
             // The records are safe, and a bad file must fail only its own log.

@@ -116,9 +116,14 @@ class JournalTest {
         return CrashRun.open(replayed(), CONFIG).logEndOffset().value();
     }
 
-    @Test
-    void theSyncedOffsetOfAReplaySurvivesASecondPowerFailure() throws IOException {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theSyncedOffsetOfAReplaySurvivesASecondPowerFailure(boolean fileIsLost) throws IOException {
         journal(3);
+        if (fileIsLost) {
+            disk.delete(log.directory().resolve(LogFileNames.SYNCED_OFFSET));
+            disk.syncDirectory(log.directory());
+        }
 
         long synced = SyncedOffsetFile.read(replayed(), log.directory()).orElse(0L);
 
