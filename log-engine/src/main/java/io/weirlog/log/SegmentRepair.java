@@ -130,7 +130,7 @@ public final class SegmentRepair implements AutoCloseable {
             throw overtaken();
         }
         try {
-            return new SegmentRewrite(context, view, index, target.hasTail(view, index), patch);
+            return new SegmentRewrite(context, view, index, target, patch);
         } catch (IOException | RuntimeException | InternalError e) {
             segment.release();
             throw e;
@@ -161,7 +161,7 @@ public final class SegmentRepair implements AutoCloseable {
             // both replicas have dropped the same deletes.
             target.deletes().noteUpTo(new Offset(deletesEnd - 1));
         }
-        if (!ready.install(target)) {
+        if (!ready.install()) {
             throw overtaken();
         }
         if (lacksDeletes) {

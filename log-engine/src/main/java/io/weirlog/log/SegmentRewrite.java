@@ -7,6 +7,7 @@ import io.weirlog.record.BatchFormat;
 import io.weirlog.record.RecordBatch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +19,7 @@ final class SegmentRewrite implements AutoCloseable {
     private final LogView view;
     private final Segment old;
     private final OffsetRange offsets;
+    private final RepairTarget target;
     private final RepairPatch patch;
     private final SalvageCursor own;
     private final boolean hasGaps;
@@ -40,15 +42,17 @@ final class SegmentRewrite implements AutoCloseable {
     private boolean installed;
 
     /// @param index the index of a segment that the caller has retained; [#close] releases it
-    SegmentRewrite(LogContext context, LogView view, int index, boolean hasTail, RepairPatch patch) throws IOException {
+    SegmentRewrite(LogContext context, LogView view, int index, RepairTarget target, RepairPatch patch)
+            throws IOException {
         this.context = context;
         this.view = view;
         this.old = view.segment(index);
         this.offsets = OffsetRange.of(old.baseOffset(), view.endOffset(index));
+        this.target = target;
+        this.hasTail = target.hasTail(view, index);
         this.patch = patch;
         this.own = new SalvageCursor(context, view, index, hasTail);
         this.hasGaps = context.offsetsMayHaveGaps();
-        this.hasTail = hasTail;
         this.oldBytes = view.endPosition(index);
         this.nextOffset = old.baseOffset();
         this.written = new CleanedSegment(
@@ -188,13 +192,25 @@ final class SegmentRewrite implements AutoCloseable {
             nextOffset = Math.max(nextOffset, offsets.to().value() - 1);
         }
         fillTo(offsets.to().value());
-        written.add(old.transactions().endingFrom(0));
+        written.add(aborted());
         written.finish(nextOffset);
         finished = true;
     }
 
+    /// Only the repaired batches can rebuild a damaged index, so a closed log leaves that to its next opening.
+    private List<AbortedTransaction> aborted() throws IOException {
+        try {
+            return old.transactions().endingFrom(0);
+        } catch (DamagedLogException e) {
+            if (target.isRecovered()) {
+                throw e;
+            }
+            return List.of(TransactionIndex.INVALID_ENTRY);
+        }
+    }
+
     /// See [RepairTarget#replace].
-    boolean install(RepairTarget target) throws IOException {
+    boolean install() throws IOException {
         // After a failed swap the next opening needs the files, to finish it.
         installed = true;
         installed = target.replace(old, offsets.to().value(), written);

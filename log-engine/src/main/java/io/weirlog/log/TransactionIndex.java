@@ -29,6 +29,9 @@ public final class TransactionIndex {
     public static final int ENTRY_BYTES = 34;
     private static final short VERSION = 0;
 
+    /// [#decode] refuses this entry, so an opening rebuilds its file. A missing file would mean "no aborts" (P3).
+    static final AbortedTransaction INVALID_ENTRY = new AbortedTransaction(0, 0, 0, 0);
+
     private final Storage storage;
     private final Path file;
 

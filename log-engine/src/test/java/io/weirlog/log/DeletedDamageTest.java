@@ -28,8 +28,12 @@ import org.junit.jupiter.api.Test;
 
 /// Damage in records that this log or another replica has deleted (L3).
 class DeletedDamageTest {
-    /// A transaction at offset 0 has its marker in the next segment, before two batches of two records.
     private static PartitionLog withTransaction(FaultyStorage disk) throws IOException {
+        return withTransaction(disk, TransactionMarker.Outcome.COMMIT);
+    }
+
+    /// A transaction at offset 0 has its marker in the next segment, before two batches of two records.
+    static PartitionLog withTransaction(FaultyStorage disk, TransactionMarker.Outcome outcome) throws IOException {
         var log = CrashRun.open(disk, CONFIG);
         log.beginEpoch(TestLogs.EPOCH);
         var builder = new RecordBatchBuilder(Compression.NONE, 128);
@@ -38,14 +42,14 @@ class DeletedDamageTest {
         builder.append(TestLogs.NOW, null, new byte[1], List.of());
         log.append(List.of(builder.build()), TestLogs.EPOCH, TestLogs.NOW);
         log.roll();
-        var marker = new TransactionMarker(7, (short) 1, TransactionMarker.Outcome.COMMIT, 1);
+        var marker = new TransactionMarker(7, (short) 1, outcome, 1);
         assertEquals(Optional.empty(), Markers.append(log, marker, TestLogs.EPOCH, TestLogs.NOW));
         log.append(List.of(TestLogs.batch(2, 0), TestLogs.batch(2, 0)), TestLogs.EPOCH, TestLogs.NOW);
         log.sync();
         return log;
     }
 
-    private static void damageMarker(FaultyStorage disk) throws IOException {
+    static void damageMarker(FaultyStorage disk) throws IOException {
         disk.flipBit(LogFileNames.segmentFile(CrashRun.DIRECTORY, 1, LogFileNames.LOG), BatchFormat.CRC_AT * Byte.SIZE);
     }
 
