@@ -115,6 +115,13 @@ final class TestController implements IsrController {
         publish();
     }
 
+    /// Records how a recovery regards the replicas' logs.
+    synchronized void review(Set<BrokerId> foreign, Set<BrokerId> discarded) {
+        elections = new PartitionAssignment.Elections(Set.of(), false, Optional.empty(), foreign, discarded);
+        current = assignment(current.leader(), current.metadata());
+        publish();
+    }
+
     /// Commits a head.
     synchronized void archive(long start, long end, int lastEpoch) {
         var contents = Optional.of(new ArchiveHead.Contents("manifest", 1, 0, new Offset(end), 1, 0))

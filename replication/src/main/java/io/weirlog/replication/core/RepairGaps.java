@@ -27,6 +27,10 @@ public final class RepairGaps {
         return !gaps(from, answer).isEmpty();
     }
 
+    public static boolean hasTransactions(Offset from, RepairAnswer.Batches answer) {
+        return batches(from, answer).stream().anyMatch(RecordBatch::isTransactional);
+    }
+
     /// Returns the batches to take instead of the first answer; empty if no other replica can add to it. They end where
     /// another replica may have more, and the next request continues there.
     public static Optional<Choice> better(Offset from, Choice first, SequencedMap<BrokerId, RepairAnswer> others) {

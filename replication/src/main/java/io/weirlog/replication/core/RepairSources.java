@@ -20,6 +20,8 @@ public final class RepairSources {
     /// The replicas that were unavailable for a comparison. Each further one would wait for them again.
     private final List<BrokerId> silent = new ArrayList<>();
 
+    private final List<BrokerId> lastResorts = new ArrayList<>();
+
     private long lackingEnd = Long.MAX_VALUE;
 
     /// Rotates the replicas, so that each attempt asks a different one first. In a compacted log the first supplier
@@ -29,15 +31,23 @@ public final class RepairSources {
         Collections.rotate(this.replicas, -attempt);
     }
 
+    /// Asks this replica only for offsets that no other one supplies.
+    public void askLast(BrokerId replica) {
+        lastResorts.add(replica);
+    }
+
     /// Returns the replica to ask next; empty if none is left that may have the wanted offset.
     public Optional<BrokerId> next() {
-        return replicas.stream().filter(replica -> !lacking.contains(replica)).findFirst();
+        return replicas.stream()
+                .filter(replica -> !lacking.contains(replica))
+                .min(Comparator.comparing(lastResorts::contains));
     }
 
     /// Returns the replicas whose answers are [compared][RepairGaps] with that of a supplier.
     public List<BrokerId> besides(BrokerId supplier) {
         return replicas.stream()
                 .filter(replica -> !replica.equals(supplier) && !silent.contains(replica))
+                .filter(replica -> !lastResorts.contains(replica))
                 .toList();
     }
 

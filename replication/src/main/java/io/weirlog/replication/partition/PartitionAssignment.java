@@ -32,17 +32,23 @@ public record PartitionAssignment(
     /// @param unclean `unclean.leader.election.enable`
     /// @param cleanSince no election after the beginning of this epoch was unclean; empty if that is not recorded
     /// @param foreign replicas whose logs come from a lost metadata history, until a recovery has judged them
+    /// @param discarded replicas whose logs a recovery has rejected, until their brokers have set them aside
     public record Elections(
-            Set<BrokerId> eligible, boolean unclean, Optional<LeaderEpoch> cleanSince, Set<BrokerId> foreign) {
+            Set<BrokerId> eligible,
+            boolean unclean,
+            Optional<LeaderEpoch> cleanSince,
+            Set<BrokerId> foreign,
+            Set<BrokerId> discarded) {
         public static final Elections IN_SYNC_ONLY = new Elections(Set.of(), false, Optional.empty());
 
         public Elections {
             eligible = Set.copyOf(eligible);
             foreign = Set.copyOf(foreign);
+            discarded = Set.copyOf(discarded);
         }
 
         public Elections(Set<BrokerId> eligible, boolean unclean, Optional<LeaderEpoch> cleanSince) {
-            this(eligible, unclean, cleanSince, Set.of());
+            this(eligible, unclean, cleanSince, Set.of(), Set.of());
         }
     }
 

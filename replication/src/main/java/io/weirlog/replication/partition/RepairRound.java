@@ -137,9 +137,14 @@ final class RepairRound {
         // Two metadata histories may have other records in the same epoch, so the repair waits for their comparison.
         // A closed log cannot wait, because the comparison waits for it.
         var foreign = assignment.elections().foreign();
-        others.stream()
-                .filter(replica -> options.isOpen() && foreign.contains(replica) != foreign.contains(services.self()))
-                .forEach(replica -> sources.answered(replica, new RepairAnswer.Unavailable()));
+        for (var replica : others) {
+            var isOtherHistory = foreign.contains(replica) != foreign.contains(services.self());
+            if (assignment.elections().discarded().contains(replica) || (isOtherHistory && options.isOpen())) {
+                sources.answered(replica, new RepairAnswer.Unavailable());
+            } else if (isOtherHistory) {
+                sources.askLast(replica);
+            }
+        }
     }
 
     void start() {
@@ -198,14 +203,22 @@ final class RepairRound {
     private void received(BrokerId source, RepairRequest wanted, RepairAnswer answer) throws IOException {
         if (answer instanceof RepairAnswer.Batches batches
                 && segment().suits(batches)
-                && RepairGaps.hasGaps(wanted.range().from(), batches)) {
+                && (RepairGaps.hasGaps(wanted.range().from(), batches) || mayAddTransactions(wanted, batches))) {
             compare(wanted, new RepairGaps.Choice(source, batches), new LinkedHashMap<>());
         } else {
             takeOrAskAgain(source, wanted, answer);
         }
     }
 
-    /// Asks the other replicas for the records that the first answer lacks.
+    /// Whether the answer may have aborted records that this log never had, and that its index does not list (P3).
+    private boolean mayAddTransactions(RepairRequest wanted, RepairAnswer.Batches answer) throws IOException {
+        return !wanted.mayBeCleaned()
+                && answer.next().equals(wanted.range().to())
+                && RepairGaps.hasTransactions(wanted.range().from(), answer)
+                && !segment().fillsExactly(answer);
+    }
+
+    /// Asks the other replicas for the records that the first answer lacks, or for the gaps that this log had.
     private void compare(RepairRequest wanted, RepairGaps.Choice first, SequencedMap<BrokerId, RepairAnswer> others)
             throws IOException {
         for (var other : sources.besides(first.source())) {
@@ -218,6 +231,16 @@ final class RepairRound {
                             compare(wanted, first, others);
                         }));
                 return;
+            }
+        }
+        if (mayAddTransactions(wanted, first.batches())) {
+            for (var other : others.entrySet()) {
+                if (other.getValue() instanceof RepairAnswer.Batches batches
+                        && batches.bytes().hasRemaining()
+                        && segment().fillsExactly(batches)) {
+                    take(other.getKey(), batches);
+                    return;
+                }
             }
         }
         var better = RepairGaps.better(wanted.range().from(), first, others).orElse(null);

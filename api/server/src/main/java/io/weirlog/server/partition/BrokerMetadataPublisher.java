@@ -230,7 +230,8 @@ public final class BrokerMetadataPublisher implements MetadataListener {
                         Set.copyOf(partition.eligibleLeaderReplicas()),
                         topicSettings.uncleanElection(),
                         partition.cleanSince(),
-                        Set.copyOf(partition.review().foreign())),
+                        Set.copyOf(partition.review().foreign()),
+                        Set.copyOf(partition.review().discarded())),
                 image.isRecovering() || partition.review().isPending()
                         ? settings.held(topic, image)
                         : topicSettings.logConfig(),

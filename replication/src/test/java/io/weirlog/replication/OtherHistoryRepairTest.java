@@ -1,0 +1,66 @@
+package io.weirlog.replication;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.weirlog.common.BrokerId;
+import java.nio.file.Files;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/// Repairs of broker 3 while broker 2, which it would ask first, has a log of another metadata history.
+@Tag("long")
+class OtherHistoryRepairTest extends DamagedReplicas {
+    private final Set<BrokerId> asked = ConcurrentHashMap.newKeySet();
+
+    private void recordRequests() {
+        var connected = transport(THREE).repairs;
+        transport(THREE).repairs = (replica, request) -> {
+            asked.add(replica);
+            return connected.apply(replica, request);
+        };
+    }
+
+    private void repairClosedLog(Set<BrokerId> foreign) throws Exception {
+        write();
+        stop(THREE);
+        Files.delete(file(THREE, ACTIVE).resolveSibling("clean-shutdown"));
+        flip(THREE, ACTIVE, 0, batchBytes - 5);
+        controller().review(foreign, Set.of());
+        start(THREE);
+        recordRequests();
+        controller().restartWith(List.of(ONE));
+        awaitRepaired(THREE, 1);
+    }
+
+    @Test
+    void aDiscardedLogSuppliesNothingBeforeItsBrokerHasSetItAside() throws Exception {
+        write();
+        withoutController.add(TWO);
+        controller().review(Set.of(), Set.of(TWO));
+        appended(ONE);
+        recordRequests();
+        flip(THREE, OLD, 0, batchBytes - 5);
+
+        report(THREE, OLD);
+
+        awaitRepaired(THREE, 1);
+        assertEquals(Set.of(ONE), asked);
+    }
+
+    @Test
+    void aClosedLogPrefersItsOwnHistory() throws Exception {
+        repairClosedLog(Set.of(TWO));
+
+        assertEquals(Set.of(ONE), asked);
+    }
+
+    @Test
+    void aClosedLogThatIsAloneInItsHistoryDoesNotWaitForEver() throws Exception {
+        repairClosedLog(Set.of(THREE));
+
+        assertEquals(Set.of(TWO), asked);
+    }
+}
