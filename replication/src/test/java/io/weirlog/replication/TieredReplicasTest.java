@@ -33,6 +33,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
@@ -436,6 +437,34 @@ class TieredReplicasTest extends ThreeBrokers {
             controller().restartWith(List.of(ONE, TWO));
             leading(ONE);
             assertInstanceOf(AppendResult.Repeated.class, append(ONE, 0).get());
+        } finally {
+            threads.shutdownNow();
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void aLogOfALostHistoryIsNotRepairedFromTheCurrentArchive() throws Exception {
+        write(ALL_BYTES);
+        controller().archive(0, 6, 0);
+        controller().review(Set.of(THREE), Set.of());
+        var repairs = broker(THREE).repairs();
+        var stats = broker(THREE).replicationStats();
+        var threads = Executors.newSingleThreadScheduledExecutor();
+        try (var cache = cacheOf(storeWithSegment(ONE, 0, 6), threads)) {
+            broker(THREE).readArchiveThrough(cache);
+            damageFirstBatch(THREE, 0);
+
+            repairs.damaged(ID, OffsetRange.of(0, 6));
+
+            await(() -> !repairs.damage(ID).lost().isEmpty() || stats.repairedSegments() > 0 || localStart(THREE) > 0);
+            // The owner thread has finished the round when it takes this append.
+            append(ONE, END).get();
+            assertEquals(0, stats.repairedSegments());
+            assertEquals(0, localStart(THREE));
+
+            controller().review(Set.of(), Set.of());
+            await(() -> stats.repairedSegments() == 1);
         } finally {
             threads.shutdownNow();
         }

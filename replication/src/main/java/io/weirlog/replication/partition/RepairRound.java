@@ -280,7 +280,7 @@ final class RepairRound {
     /// @param lacking the front of `wanted` that no replica has
     private void fetchArchived(OffsetRange lacking, RepairRequest wanted) throws IOException {
         var archive = ArchiveSource.of(assignment, services)
-                .filter(source -> source.offsets().overlaps(lacking));
+                .filter(source -> trustsArchive() && source.offsets().overlaps(lacking));
         archive.ifPresent(_ -> unrepairedEnd = Optional.of(position));
         try {
             if (archive.isEmpty()) {
@@ -307,6 +307,11 @@ final class RepairRound {
             giveUp(lacking);
         }
         onDisk(this::fetch);
+    }
+
+    /// The archive's head belongs to the current history, so an open log of a lost one waits for its comparison.
+    private boolean trustsArchive() {
+        return !options.isOpen() || !assignment.elections().foreign().contains(services.self());
     }
 
     /// Whether the segment is archived and the log open, so that deleting it loses neither records nor producer state.
@@ -382,7 +387,8 @@ final class RepairRound {
             // Either the batch is not committed, and no follower gets past it, or this log's epochs are wrong.
             blocked = Optional.of(range);
         }
-        if (!range.to().isAfter(otherLogStart) || !range.to().isAfter(assignment.archivedEnd())) {
+        if (!range.to().isAfter(otherLogStart)
+                || (trustsArchive() && !range.to().isAfter(assignment.archivedEnd()))) {
             deletedEnd = Optional.of(range.to());
         }
         if (leaderRefusal.isEmpty()) {
