@@ -25,6 +25,7 @@ import io.weirlog.v1.PartitionMove;
 import io.weirlog.v1.Replicas;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
@@ -157,12 +158,20 @@ class OlderMetadataTest {
 
         var _ = admin.scrub("both", List.of(0)).poll();
 
-        await(() -> !Arrays.equals(bytes, Files.readAllBytes(segment))
+        await(() -> isReplaced(segment, bytes)
                 || !admin.skipLostRecords(new PartitionRef("both", 0), 1, 1).isEmpty());
-        await(() -> !Arrays.equals(bytes, Files.readAllBytes(segment)));
+        await(() -> isReplaced(segment, bytes));
         propose(new HistoryRequest.Choose(id("both"), new BrokerId(1)));
         awaitInSync("both");
         assertEquals(List.of("0"), cluster.node(1).values("both", 0));
+    }
+
+    private static boolean isReplaced(Path segment, byte[] former) throws IOException {
+        try {
+            return !Arrays.equals(former, Files.readAllBytes(segment));
+        } catch (NoSuchFileException e) {
+            return false; // A swap removes the old segment before it renames the new one.
+        }
     }
 
     @Test
