@@ -8,6 +8,7 @@ import io.weirlog.log.EpochEnd;
 import io.weirlog.log.LogSlice;
 import io.weirlog.log.TimestampAndOffset;
 import io.weirlog.log.archive.Loss;
+import io.weirlog.log.archive.Manifest;
 import io.weirlog.log.archive.ObjectFooter.Block;
 import io.weirlog.log.archive.ObjectReader;
 import io.weirlog.log.cache.IndexCache.OpenObject;
@@ -78,9 +79,14 @@ public final class ArchivedLog implements BackfillSource {
 
     @Override
     public EpochEnd epochOf(Offset offset, Offset upTo) throws IOException {
-        // This call downloads the epochs.
-        var first = endOffsetForEpoch(new LeaderEpoch(0), upTo);
-        return endOffsetForEpoch(cachedEpochAt(offset).orElse(first.epoch()), upTo);
+        var known = epochs(upTo);
+        // A rebuilt manifest lacks the epochs of a leading gap. Their stand-in must end where the known ones begin
+        // (A5).
+        var knownStart =
+                known.epochs().isEmpty() ? upTo : known.epochs().getFirst().start();
+        return known.epochAt(offset)
+                .flatMap(known::endOf)
+                .orElseGet(() -> new EpochEnd(new LeaderEpoch(0), knownStart));
     }
 
     @Override
@@ -178,16 +184,17 @@ public final class ArchivedLog implements BackfillSource {
 
     /// Returns the latest epoch up to `asked`, with its end offset. An end at or after `upTo` is only a lower bound.
     public EpochEnd endOffsetForEpoch(LeaderEpoch asked, Offset upTo) throws IOException {
-        var known = indexes.epochs(name, upTo);
-        if (known.isEmpty()) {
-            throw downloads
-                    .start(name + " epochs", () -> indexes.root(name, manifestKey))
-                    .obstacle();
-        }
-        return known.get()
+        return epochs(upTo)
                 .endOf(asked)
                 .filter(found -> found.endOffset().isAfter(head.start()))
                 .orElseGet(() -> new EpochEnd(asked, head.start()));
+    }
+
+    private Manifest epochs(Offset upTo) throws IOException {
+        return indexes.epochs(name, upTo)
+                .orElseThrow(() -> downloads
+                        .start(name + " epochs", () -> indexes.root(name, manifestKey))
+                        .obstacle());
     }
 
     /// Finds the first record that is not earlier than the time. The search reaches at least to `upTo`.

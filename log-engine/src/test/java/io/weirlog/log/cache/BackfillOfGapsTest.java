@@ -13,6 +13,9 @@ import io.weirlog.log.LogConfig;
 import io.weirlog.log.OffsetRange;
 import io.weirlog.log.PartitionIdentity;
 import io.weirlog.log.PartitionLog;
+import io.weirlog.log.archive.ArchivedObject;
+import io.weirlog.log.archive.Manifest;
+import io.weirlog.log.archive.ManifestCodec;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -21,6 +24,25 @@ import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
 class BackfillOfGapsTest {
+    /// A log that gave the whole gap the stand-in would contradict its head, and never upload again.
+    @Test
+    void theUnknownEpochOfALeadingGapEndsWhereTheKnownOneBegins() throws Exception {
+        var archive = new CachedArchive(1);
+        var end = new Offset(archive.end);
+        var gap = new Manifest.Entry(ArchivedObject.gap(new OffsetRange(Offset.ZERO, end)), 0);
+        var last = new Manifest.EpochStart(new LeaderEpoch(2), end.plus(-1));
+        archive.store.objects().put("m", ManifestCodec.encode(Manifest.EMPTY.plus(gap, List.of(last))));
+
+        try (var cache = archive.cache(1 << 20, 1 << 20, 0)) {
+            var source = archive.log(cache, 0);
+
+            assertEquals(
+                    last.start(),
+                    archive.awaited(() -> source.epochOf(Offset.ZERO, end)).endOffset());
+            assertEquals(last.epoch(), source.epochOf(last.start(), end).epoch());
+        }
+    }
+
     @Test
     void aLogWithoutGapsTakesAnArchiveWithGaps() throws Exception {
         var archive = new CachedArchive(1);
