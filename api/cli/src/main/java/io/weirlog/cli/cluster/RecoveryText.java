@@ -69,7 +69,12 @@ record RecoveryText(RecoveryDescription recovery) {
                     command("weirlog explain partition", first.topic() + " " + first.partition(), ""));
         }
         if (recovery.resumeReason().isPresent()) {
-            return new Step("Take the archived records of the lost history", "weirlog archive resume --newer-heads");
+            // The command leaves the folder, and takes only the heads of the topics that are archived by then.
+            return new Step(
+                    recovery.found().topics().isEmpty()
+                            ? "Take the archived records of the lost history"
+                            : "Set remote.storage.enable on each found topic to true or false, as it was. Then",
+                    "weirlog archive resume --newer-heads");
         }
         return new Step("Repeat the lost changes, above all of retention and access. Then", "weirlog recovery end");
     }

@@ -45,6 +45,13 @@ class RecoveryCommandTest {
     }
 
     @Test
+    void foundTopicsGetTheirConfigBeforeTheArchiveIsResumed() throws IOException {
+        var status = openedAt(1).setResumeReason("Records may be unlisted").addFoundTopics("orders");
+        var step = run("recovery status", status).lines().getLast();
+        assertTrue(step.matches(".*remote.storage.enable.*archive resume --newer-heads"), step);
+    }
+
+    @Test
     void theNextStepTakesNoTopicForAnOption() throws IOException {
         assertEquals(List.of("--all-0"), parametersOfNextStep(StopReason.STOP_REASON_CONFLICT));
         assertEquals(List.of("--all", "0"), parametersOfNextStep(StopReason.STOP_REASON_NO_LOG));
