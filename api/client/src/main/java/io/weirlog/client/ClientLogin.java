@@ -49,7 +49,7 @@ record ClientLogin(Supplier<ClientInterceptor> perChannel) {
         if (user.isEmpty() || password.length == 0) {
             throw new IllegalArgumentException("a login needs a user and a password");
         }
-        var own = password.clone();
+        var own = new ScramPassword(password.clone());
         var mechanism = new AtomicReference<>(PasswordMechanism.PASSWORD_MECHANISM_SCRAM_SHA_256);
         return new ClientLogin(() -> new PasswordLogin(user, own, mechanism));
     }

@@ -38,7 +38,7 @@ final class LoginExchange implements ClientResponseObserver<LoginRequest, LoginR
         }
     }
 
-    LoginExchange(PasswordMechanism mechanism, String user, char[] password) {
+    LoginExchange(PasswordMechanism mechanism, String user, ScramPassword password) {
         this.mechanism = mechanism;
         this.scram = new ScramExchange(ScramKeys.of(mechanism), user, password);
     }

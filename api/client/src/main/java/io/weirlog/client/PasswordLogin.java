@@ -24,13 +24,13 @@ import java.util.concurrent.atomic.AtomicReference;
 /// Calls wait until the login completes. Thread-safe.
 final class PasswordLogin implements ClientInterceptor {
     private final String user;
-    private final char[] password;
+    private final ScramPassword password;
     private final AtomicReference<PasswordMechanism> mechanism;
     private Optional<CompletableFuture<LoginExchange.Session>> session = Optional.empty();
 
     /// @param mechanism the mechanism that last succeeded; users created with Kafka's tools may have only one of the
     ///     two
-    PasswordLogin(String user, char[] password, AtomicReference<PasswordMechanism> mechanism) {
+    PasswordLogin(String user, ScramPassword password, AtomicReference<PasswordMechanism> mechanism) {
         this.user = user;
         this.password = password;
         this.mechanism = mechanism;

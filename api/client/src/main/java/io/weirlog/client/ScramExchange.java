@@ -19,12 +19,12 @@ final class ScramExchange {
     private static final int ITERATIONS_MAX = 1_000_000;
 
     private final ScramKeys keys;
-    private final char[] password;
+    private final ScramPassword password;
     private final String first;
     private final String nonce;
     private byte[] signature = new byte[0];
 
-    ScramExchange(ScramKeys keys, String user, char[] password) {
+    ScramExchange(ScramKeys keys, String user, ScramPassword password) {
         var random = new byte[NONCE_BYTES];
         RANDOM.nextBytes(random);
         this.keys = keys;
@@ -47,7 +47,7 @@ final class ScramExchange {
         if (!theirs.startsWith(nonce) || iterations < ITERATIONS_MIN || iterations > ITERATIONS_MAX) {
             throw new IllegalArgumentException("the broker's SCRAM challenge is invalid");
         }
-        var salted = keys.salted(password, Base64.getDecoder().decode(attributes.getOrDefault("s", "")), iterations);
+        var salted = password.salted(keys, Base64.getDecoder().decode(attributes.getOrDefault("s", "")), iterations);
         var withoutProof = "c=biws,r=" + theirs;
         var exchange = first + "," + server + "," + withoutProof;
         signature = keys.hmac(keys.serverKey(salted), exchange);
