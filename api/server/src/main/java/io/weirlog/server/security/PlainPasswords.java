@@ -23,7 +23,14 @@ final class PlainPasswords {
     private final LruCache<Attempt, UserCredentials> failures = new LruCache<>(REMEMBERED_MAX);
 
     private final byte[] secret = new byte[32];
-    private final LoginLimiter work = new LoginLimiter("password");
+    private final LoginLimiter work;
+    private final Derivation derivation;
+
+    /// The costly step of a check.
+    @FunctionalInterface
+    interface Derivation {
+        byte[] salted(ScramKeys keys, char[] password, byte[] salt, int iterations);
+    }
 
     /// A verified password, hashed with this process's secret. It is valid while the user has this credential.
     private record Proof(ScramCredential credential, SecretBytes hash) {}
@@ -31,7 +38,13 @@ final class PlainPasswords {
     private record Attempt(String user, SecretBytes hash) {}
 
     PlainPasswords(KnownPasswords passwords) {
+        this(passwords, new LoginLimiter("password"), ScramKeys::salted);
+    }
+
+    PlainPasswords(KnownPasswords passwords, LoginLimiter work, Derivation derivation) {
         this.passwords = passwords;
+        this.work = work;
+        this.derivation = derivation;
         new SecureRandom().nextBytes(secret);
     }
 
@@ -56,9 +69,8 @@ final class PlainPasswords {
         var credentials = passwords.user(user);
         var login = remembered(user, password);
         if (login.isEmpty()) {
-            login = work.run(() -> passwords.mechanisms(user).stream()
-                    .flatMap(one -> verified(user, password, one).stream())
-                    .findFirst());
+            // Another login may verify this password while this one waits for its permit.
+            login = work.run(() -> remembered(user, password).or(() -> verified(user, password)));
         }
         if (login.isPresent()) {
             return login.get();
@@ -79,11 +91,18 @@ final class PlainPasswords {
         return new Attempt(user, SecretBytes.of(quickHash(keys, password)));
     }
 
+    private Optional<Login> verified(String user, char[] password) {
+        return passwords.mechanisms(user).stream()
+                .flatMap(one -> verified(user, password, one).stream())
+                .findFirst();
+    }
+
     private Optional<Login> verified(String user, char[] password, ScramMechanism mechanism) {
         var keys = new ScramKeys(mechanism.keyBytes());
         var known = passwords.find(user, mechanism);
         var credential = known.credential();
-        var stored = keys.storedKey(keys.salted(password, credential.salt().toByteArray(), credential.iterations()));
+        var salted = derivation.salted(keys, password, credential.salt().toByteArray(), credential.iterations());
+        var stored = keys.storedKey(salted);
         if (!credential.storedKey().isEqualTo(stored) || !known.real()) {
             return Optional.empty();
         }
