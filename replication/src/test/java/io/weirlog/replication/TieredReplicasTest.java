@@ -12,6 +12,7 @@ import io.weirlog.log.LocalRetention;
 import io.weirlog.log.LogConfig;
 import io.weirlog.log.LogSlice;
 import io.weirlog.log.OffsetRange;
+import io.weirlog.log.RepairAnswer;
 import io.weirlog.log.archive.Manifest;
 import io.weirlog.log.archive.ManifestCodec;
 import io.weirlog.log.archive.ObjectWriter;
@@ -468,6 +469,34 @@ class TieredReplicasTest extends ThreeBrokers {
         } finally {
             threads.shutdownNow();
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    @Tag("long")
+    void aClosedLogOfALostHistoryKeepsWhatOnlyTheCurrentOneHasArchived(boolean othersHaveDeleted) throws Exception {
+        write(ALL_BYTES);
+        controller().archive(0, 14, 0);
+        stop(THREE);
+        Files.delete(file(THREE, 12).resolveSibling("clean-shutdown"));
+        damageFirstBatch(THREE, 12);
+        controller().review(Set.of(THREE), Set.of());
+        start(THREE);
+        var requests = new AtomicInteger();
+        RepairAnswer answer =
+                othersHaveDeleted ? new RepairAnswer.Deleted(new Offset(14)) : new RepairAnswer.Unavailable();
+        transport(THREE).repairs = (_, _) -> {
+            requests.incrementAndGet();
+            return answer;
+        };
+
+        controller().restartWith(List.of(ONE));
+
+        // Each round asks both replicas.
+        await(() -> requests.get() > 6 || localStart(THREE) > 0);
+        assertInstanceOf(PartitionView.Failed.class, view(THREE));
+        assertEquals(List.of(OffsetRange.of(12, 14)), broker(THREE).repairs().skipLost(ID, OffsetRange.of(0, END)));
+        await(() -> localStart(THREE) == 0);
     }
 
     @Test

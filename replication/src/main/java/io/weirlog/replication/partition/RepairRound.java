@@ -136,15 +136,19 @@ final class RepairRound {
         this.sources = new RepairSources(others, options.attempt());
         // Two metadata histories may have other records in the same epoch, so the repair waits for their comparison.
         // A closed log cannot wait, because the comparison waits for it.
-        var foreign = assignment.elections().foreign();
         for (var replica : others) {
-            var isOtherHistory = foreign.contains(replica) != foreign.contains(services.self());
+            var isOtherHistory = isOtherHistory(replica);
             if (assignment.elections().discarded().contains(replica) || (isOtherHistory && options.isOpen())) {
                 sources.answered(replica, new RepairAnswer.Unavailable());
             } else if (isOtherHistory) {
                 sources.askLast(replica);
             }
         }
+    }
+
+    private boolean isOtherHistory(BrokerId replica) {
+        var foreign = assignment.elections().foreign();
+        return foreign.contains(replica) != foreign.contains(services.self());
     }
 
     void start() {
@@ -280,7 +284,7 @@ final class RepairRound {
     /// @param lacking the front of `wanted` that no replica has
     private void fetchArchived(OffsetRange lacking, RepairRequest wanted) throws IOException {
         var archive = ArchiveSource.of(assignment, services)
-                .filter(source -> trustsArchive() && source.offsets().overlaps(lacking));
+                .filter(source -> (trustsArchive() || !options.isOpen()) && source.offsets().overlaps(lacking));
         archive.ifPresent(_ -> unrepairedEnd = Optional.of(position));
         try {
             if (archive.isEmpty()) {
@@ -309,9 +313,10 @@ final class RepairRound {
         onDisk(this::fetch);
     }
 
-    /// The archive's head belongs to the current history, so an open log of a lost one waits for its comparison.
+    /// The archive's head belongs to the current history, so it justifies no deletion or truncation in a log of a
+    /// lost one.
     private boolean trustsArchive() {
-        return !options.isOpen() || !assignment.elections().foreign().contains(services.self());
+        return !assignment.elections().foreign().contains(services.self());
     }
 
     /// Whether the segment is archived and the log open, so that deleting it loses neither records nor producer state.
@@ -332,7 +337,7 @@ final class RepairRound {
     }
 
     private void takeArchived(RepairAnswer answer, OffsetRange lacking) throws IOException {
-        if (answer instanceof RepairAnswer.Absent && options.mayLoseTail() && lost.isEmpty()) {
+        if (answer instanceof RepairAnswer.Absent && trustsArchive() && options.mayLoseTail() && lost.isEmpty()) {
             // The leader's log continues the archive (A5), so the leader would give the same answer.
             leaderAnswer = answer;
             isContradicted = true;
@@ -354,6 +359,7 @@ final class RepairRound {
         isContradicted |= contradicts && assignment.isComplete(source);
         if (answer instanceof RepairAnswer.Deleted(var start)
                 && assignment.sharesHistoryWith(source)
+                && !isOtherHistory(source)
                 && start.isAfter(otherLogStart)) {
             otherLogStart = start;
         }
