@@ -93,9 +93,9 @@ public final class BrokerMetadataPublisher implements MetadataListener {
                                     assign(image, topic, changed.partition().partition()));
                 case MetadataEvent.ArchiveHeadChanged(var id, var _) ->
                     image.topic(id.topicId()).ifPresent(topic -> assign(image, topic, id.partition()));
-                case MetadataEvent.ArchivePrefixesChanged _,
-                        MetadataEvent.ArchivesForgotten _,
-                        MetadataEvent.RestoreAdvanced _ -> LOG.debug("the archive's folders changed");
+                case MetadataEvent.ArchivePrefixesChanged _ -> prefixesChanged(image);
+                case MetadataEvent.ArchivesForgotten _, MetadataEvent.RestoreAdvanced _ ->
+                    LOG.debug("the archive's folders changed");
                 case MetadataEvent.RebalanceChanged(var rebalance) ->
                     LOG.debug("the rebalance is {}", rebalance.state());
                 case MetadataEvent.ProducerIdsAllocated(var next) ->
@@ -118,6 +118,13 @@ public final class BrokerMetadataPublisher implements MetadataListener {
             }
         }
         applied(image.index());
+    }
+
+    /// A topic that a recovery has found may be tiered only once the cluster has an archive.
+    private void prefixesChanged(MetadataImage image) {
+        if (image.isRecovering()) {
+            image.topics().forEach(topic -> assign(image, topic));
+        }
     }
 
     private void applyCordon(MetadataImage image) {

@@ -177,6 +177,34 @@ class BrokerSnapshotTest {
         }
     }
 
+    /// A recovery has found the topic, and lists these ones.
+    private static MetadataState found(Map<String, String> configs, List<TopicId> listed) {
+        var topic = new TopicImage("orders", TOPIC, List.of(ledBy(SELF, MOVED, 0)), configs);
+        var adopted = new Recovery.Adopted(listed, List.of(), listed.size());
+        var recovery = new Recovery(true, Recovery.NONE.cause(), List.of(), List.of(), adopted);
+        return MetadataState.EMPTY
+                .evolve(new MetadataEvent.FeatureLevelFinalized(4))
+                .evolve(new MetadataEvent.TopicCreated(topic))
+                .evolve(new MetadataEvent.HistoryChanged(
+                        History.NONE.with(new History.Era(1, 0), 0).with(recovery)));
+    }
+
+    @Test
+    void aTopicThatWasFoundBeforeTheArchiveHadAFolderMayBeTiered() throws Exception {
+        try (var partitions = open()) {
+            var broker = new BrokerMetadataPublisher(SELF, partitions, new TopicSettings(Duration.ofDays(1)));
+            var state = found(Map.of(), List.of(TOPIC));
+            broker.onSnapshot(MetadataImage.of(state));
+            assertTrue(partitions.assignments().awaitOpen(List.of(MOVED), 20_000));
+            var log = partitions.hosted().soundLog(MOVED).orElseThrow();
+            assertFalse(log.config().mayBeTiered());
+
+            var claimed = new MetadataEvent.ArchivePrefixesChanged("folder", List.of());
+            broker.onEvents(MetadataImage.of(state.evolve(claimed)), List.of(claimed));
+            await(() -> log.config().mayBeTiered());
+        }
+    }
+
     @Test
     void aDeletedTopicStaysAsAStrayUntilTheRecoveryEnds() throws Exception {
         try (var partitions = open()) {
