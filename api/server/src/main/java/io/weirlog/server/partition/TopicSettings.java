@@ -8,6 +8,7 @@ import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.core.EffectiveConfigs;
 import io.weirlog.metadata.core.LenientConfigs;
 import io.weirlog.metadata.core.TopicConfigs;
+import io.weirlog.metadata.image.Recovery;
 import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.record.Codec;
 import io.weirlog.record.Compression;
@@ -87,7 +88,13 @@ public final class TopicSettings {
                 && image.archivePrefix().isPresent()
                 && !InternalTopics.isReserved(topic.name())
                 && !topic.configs().containsKey(TopicConfigs.REMOTE_STORAGE_ENABLE)
-                && image.history().recovery().adopted().topics().contains(topic.id());
+                && mayBeFound(topic, image.history().recovery().adopted());
+    }
+
+    /// Each found topic is marked as once compacted, so that mark stands in for a list that is full.
+    private static boolean mayBeFound(TopicImage topic, Recovery.Adopted adopted) {
+        return adopted.topics().contains(topic.id())
+                || (adopted.mayOmitTopics() && topic.configs().containsKey(TopicConfigs.ONCE_COMPACTED));
     }
 
     private LogConfig.Builder logConfig(TopicImage topic, EffectiveConfigs configs) {

@@ -35,6 +35,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.UUID;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -203,6 +204,26 @@ class BrokerSnapshotTest {
             broker.onEvents(MetadataImage.of(state.evolve(claimed)), List.of(claimed));
             await(() -> log.config().mayBeTiered());
         }
+    }
+
+    private static boolean mayBeTiered(Map<String, String> configs, int othersListed) {
+        var listed = IntStream.range(0, othersListed)
+                .mapToObj(i -> new TopicId(new UUID(2, i)))
+                .toList();
+        var image = MetadataImage.of(
+                found(configs, listed).evolve(new MetadataEvent.ArchivePrefixesChanged("folder", List.of())));
+        return new TopicSettings(Duration.ofDays(1))
+                .held(image.topic(TOPIC).orElseThrow(), image)
+                .mayBeTiered();
+    }
+
+    @Test
+    void aFoundTopicBeyondTheListedOnesMayBeTiered() {
+        var adopted = Map.of("retention.ms", "-1", "once.compacted", "true");
+
+        assertTrue(mayBeTiered(adopted, 1_000));
+        assertFalse(mayBeTiered(adopted, 999));
+        assertFalse(mayBeTiered(Map.of(), 1_000));
     }
 
     @Test
