@@ -3,10 +3,12 @@ package io.weirlog.replication;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.weirlog.common.BrokerId;
+import io.weirlog.log.RepairAnswer;
 import java.nio.file.Files;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -14,12 +16,15 @@ import org.junit.jupiter.api.Test;
 @Tag("long")
 class OtherHistoryRepairTest extends DamagedReplicas {
     private final Set<BrokerId> asked = ConcurrentHashMap.newKeySet();
+    private final AtomicInteger failuresOfOne = new AtomicInteger();
 
     private void recordRequests() {
         var connected = transport(THREE).repairs;
         transport(THREE).repairs = (replica, request) -> {
             asked.add(replica);
-            return connected.apply(replica, request);
+            return replica.equals(ONE) && failuresOfOne.getAndDecrement() > 0
+                    ? new RepairAnswer.Unavailable()
+                    : connected.apply(replica, request);
         };
     }
 
@@ -55,6 +60,24 @@ class OtherHistoryRepairTest extends DamagedReplicas {
         repairClosedLog(Set.of(TWO));
 
         assertEquals(Set.of(ONE), asked);
+    }
+
+    @Test
+    void aClosedLogWaitsForAReplicaOfItsHistory() throws Exception {
+        failuresOfOne.set(2);
+
+        repairClosedLog(Set.of(TWO));
+
+        assertEquals(Set.of(ONE), asked);
+    }
+
+    @Test
+    void aClosedLogDoesNotWaitForEverForAReplicaOfItsHistory() throws Exception {
+        failuresOfOne.set(Integer.MAX_VALUE);
+
+        repairClosedLog(Set.of(TWO));
+
+        assertEquals(Set.of(ONE, TWO), asked);
     }
 
     @Test

@@ -501,6 +501,35 @@ class TieredReplicasTest extends ThreeBrokers {
 
     @Test
     @Tag("long")
+    void aClosedLogPrefersItsArchiveToAnotherHistory() throws Exception {
+        write(ALL_BYTES);
+        controller().archive(0, 14, 0);
+        ALL.forEach(this::stop);
+        var store = storeWithSegment(ONE, 12, 14);
+        Files.delete(file(ONE, 12).resolveSibling("clean-shutdown"));
+        damageFirstBatch(ONE, 12);
+        controller().review(Set.of(TWO, THREE), Set.of());
+        start(ONE);
+        var hasAsked = new AtomicBoolean();
+        transport(ONE).repairs = (_, _) -> {
+            hasAsked.set(true);
+            return new RepairAnswer.Unavailable();
+        };
+        var threads = Executors.newSingleThreadScheduledExecutor();
+        try (var cache = cacheOf(store, threads)) {
+            broker(ONE).readArchiveThrough(cache);
+
+            controller().restartWith(List.of(ONE));
+
+            assertEquals(Offset.ZERO, leading(ONE).log().logStartOffset());
+            assertFalse(hasAsked.get());
+        } finally {
+            threads.shutdownNow();
+        }
+    }
+
+    @Test
+    @Tag("long")
     void aReplicaWithoutRoomForARepairDeletesTheArchivedSegment() throws Exception {
         write(ALL_BYTES);
         controller().archive(0, 6, 0);

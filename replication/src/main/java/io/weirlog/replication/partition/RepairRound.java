@@ -46,6 +46,9 @@ final class RepairRound {
     /// This many rounds wait for a failing store. Later rounds give up the archived offsets and their producer state.
     private static final int ARCHIVE_ATTEMPTS_MAX = 6;
 
+    /// This many rounds of a closed log ask only the replicas and the archive of its own metadata history.
+    private static final int OWN_HISTORY_ATTEMPTS_MAX = 6;
+
     private final PartitionContext host;
     private final HostServices services;
     private final LogRepair log;
@@ -53,6 +56,7 @@ final class RepairRound {
     private final PartitionAssignment assignment;
     private final ArrayDeque<OffsetRange> suspects;
     private final RepairSources sources;
+    private final boolean asksOtherHistory;
     private final List<OffsetRange> lost = new ArrayList<>();
 
     private @Nullable LogVerification verification;
@@ -135,10 +139,13 @@ final class RepairRound {
                 .toList();
         this.sources = new RepairSources(others, options.attempt());
         // Two metadata histories may have other records in the same epoch, so the repair waits for their comparison.
-        // A closed log cannot wait, because the comparison waits for it.
+        // A closed log cannot wait for long, because the comparison waits for it.
+        var hasOwnSource = others.stream().anyMatch(replica -> !isOtherHistory(replica))
+                || (trustsArchive() && assignment.archive().isPresent());
+        this.asksOtherHistory = !options.isOpen() && (!hasOwnSource || options.attempt() >= OWN_HISTORY_ATTEMPTS_MAX);
         for (var replica : others) {
             var isOtherHistory = isOtherHistory(replica);
-            if (assignment.elections().discarded().contains(replica) || (isOtherHistory && options.isOpen())) {
+            if (assignment.elections().discarded().contains(replica) || (isOtherHistory && !asksOtherHistory)) {
                 sources.answered(replica, new RepairAnswer.Unavailable());
             } else if (isOtherHistory) {
                 sources.askLast(replica);
@@ -284,7 +291,8 @@ final class RepairRound {
     /// @param lacking the front of `wanted` that no replica has
     private void fetchArchived(OffsetRange lacking, RepairRequest wanted) throws IOException {
         var archive = ArchiveSource.of(assignment, services)
-                .filter(source -> (trustsArchive() || !options.isOpen()) && source.offsets().overlaps(lacking));
+                .filter(source -> (trustsArchive() || asksOtherHistory)
+                        && source.offsets().overlaps(lacking));
         archive.ifPresent(_ -> unrepairedEnd = Optional.of(position));
         try {
             if (archive.isEmpty()) {
