@@ -23,11 +23,9 @@ final class PartitionTruth {
     int uncleanElections;
     boolean uncleanTakenOver = true;
     long deletedUpTo;
-    /// Of the last leader whose end nobody saw: its log failed, or its broker let the partition go. In the same
-    /// event its watermark may have risen, and then only its followers tell.
-    int silencedEpoch = -1;
-    /// The number of the last node whose life ended while it led.
-    int diedLeading;
+    /// The highest watermark with which a leader lost its log or its life. It may have risen in that very event.
+    /// The oracle then reads the records from the first replica that shows them as committed.
+    long finalWatermark;
 
     /// From now on two histories may write the partition, and only [RecoveryOracle] judges their leaders.
     void fork() {

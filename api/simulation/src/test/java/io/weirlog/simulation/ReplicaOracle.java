@@ -9,6 +9,8 @@ import io.weirlog.common.TopicPartition;
 import io.weirlog.log.PartitionLog;
 import io.weirlog.metadata.core.MetadataState;
 import io.weirlog.metadata.image.PartitionImage;
+import io.weirlog.replication.HostPort;
+import io.weirlog.replication.partition.PartitionHost;
 import io.weirlog.replication.partition.PartitionView;
 import io.weirlog.simulation.LogContent.Entry;
 import java.util.Collections;
@@ -19,6 +21,7 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// Learns from the watermarks of leaders what is committed, and checks the logs and watermarks of all replicas
 /// against it.
@@ -37,6 +40,9 @@ final class ReplicaOracle {
     /// What was found when a copy was looked at last.
     private static final class Seen {
         PartitionView view = new PartitionView.Opening();
+        /// The source of that view. It keeps its watermark after its broker has let it go.
+        @Nullable
+        PartitionHost host;
         /// Up to where its log has been compared, and how long the log was then: one that was cut is compared anew.
         long compared;
         long end;
@@ -83,13 +89,19 @@ final class ReplicaOracle {
     private void letGo(Copy copy) {
         var before = seen.remove(copy);
         if (before != null) {
-            noteSilence(copy, before.view);
+            noteFinalWatermark(copy, before.host, before.view);
         }
     }
 
-    private void noteSilence(Copy copy, PartitionView former) {
-        if (former instanceof PartitionView.Leading leading) {
-            truth(copy.id()).silencedEpoch = leading.epoch().value();
+    /// A leader can commit in the event in which it closes its log or dies, and may even have begun to lead in it.
+    /// No view shows that watermark, but followers and the leader's next life may get it.
+    private void noteFinalWatermark(Copy copy, @Nullable PartitionHost host, PartitionView former) {
+        if (host != null
+                && (former instanceof PartitionView.Leading
+                        || host.assignment().isLedBy(copy.life().id()))) {
+            var truth = truth(copy.id());
+            truth.finalWatermark =
+                    Math.max(truth.finalWatermark, host.highWatermark().value());
         }
     }
 
@@ -100,7 +112,9 @@ final class ReplicaOracle {
             return;
         }
         var former = before.view;
+        var formerHost = before.host;
         before.view = view;
+        before.host = HostPort.find(copy.life().partitions(), copy.id()).orElseThrow();
         switch (view) {
             case PartitionView.Leading leading -> {
                 noteEnd(before, leading.log());
@@ -123,7 +137,7 @@ final class ReplicaOracle {
             }
             case PartitionView.Failed(var message) -> {
                 cluster.world.count("partition out of service");
-                noteSilence(copy, former);
+                noteFinalWatermark(copy, formerHost, former);
                 check(
                         !copy.life().isAlive()
                                 || !(message.startsWith("contradicts itself") || message.startsWith("failed: ")),
@@ -131,8 +145,7 @@ final class ReplicaOracle {
                         copy,
                         message);
             }
-            // A leader can commit, and close its log for a move to another disk, in one event.
-            case PartitionView.Opening _, PartitionView.Closed _ -> noteSilence(copy, former);
+            case PartitionView.Opening _, PartitionView.Closed _ -> noteFinalWatermark(copy, formerHost, former);
         }
     }
 
@@ -145,12 +158,7 @@ final class ReplicaOracle {
     }
 
     void gone(SimLife life) {
-        for (var id : cluster.partitionIds()) {
-            var last = seen.remove(new Copy(life, id));
-            if (last != null && last.view instanceof PartitionView.Leading) {
-                truth(id).diedLeading = life.number();
-            }
-        }
+        cluster.partitionIds().forEach(id -> letGo(new Copy(life, id)));
     }
 
     void uncleanElection(TopicPartition id, LeaderEpoch epoch) {
@@ -386,13 +394,8 @@ final class ReplicaOracle {
         if (truth.uncleanEpoch >= 0) {
             return;
         }
-        // A leader can commit, delete and crash in one event. The start of its log is its next life's watermark.
-        var deletedUnseen = truth.diedLeading == copy.life().number()
-                && former instanceof PartitionView.Opening
-                && end.equals(view.log().logStartOffset());
-        if (deletedUnseen
-                || truth.silencedEpoch == view.epoch().value()
-                || (end.value() > truth.committed.size() && hasLedMeanwhile(copy, former, view))) {
+        if (end.value() > truth.committed.size()
+                && (end.value() <= truth.finalWatermark || hasLedMeanwhile(copy, former, view))) {
             commit(copy, view.log(), truth, end.value());
         }
         check(end.value() <= truth.committed.size(), "R7: %s follows to watermark %s, nobody announced it", copy, end);
