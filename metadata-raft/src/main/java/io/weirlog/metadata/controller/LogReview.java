@@ -5,6 +5,7 @@ import io.weirlog.common.TopicPartition;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.command.HistoryRequest.Step;
 import io.weirlog.metadata.command.HistoryRequest.Verdict;
+import io.weirlog.metadata.core.TopicConfigs;
 import io.weirlog.metadata.image.BrokerLists;
 import io.weirlog.metadata.image.PartitionImage;
 import io.weirlog.metadata.image.PartitionReview;
@@ -112,7 +113,7 @@ public final class LogReview {
         if (leader == null || foreign == null) {
             return Optional.empty();
         }
-        return holds(leader, foreign)
+        return continues(leader, foreign)
                 ? verdictOf(
                         Step.ADMIT,
                         foreign.broker(),
@@ -133,7 +134,7 @@ public final class LogReview {
         }
         var own = best(false).or(() -> best(true)).orElseThrow();
         var foreign = best(true).orElse(own);
-        var winner = own.end().endOffset() > 0 && holds(own, foreign) ? own : foreign;
+        var winner = own.end().endOffset() > 0 && continues(own, foreign) ? own : foreign;
         var rival = mayDisplace(winner, own)
                 ? answers()
                         .filter(log -> differ(winner, log) || wasLeftBehind(log, winner))
@@ -160,6 +161,36 @@ public final class LogReview {
                         .thenComparingLong(LogEnd::startOffset))
                 .toList();
         return LogEnd.ranked(ends).stream().findFirst().map(end -> logs.get(end.broker()));
+    }
+
+    private boolean continues(Log own, Log foreign) {
+        return holds(own, foreign) && !mayHideFork(foreign.end(), own);
+    }
+
+    /// Whether an emptied log may have had other records than `own`. Any longer log [holds][#holds] it, because it has
+    /// no batch left to compare.
+    private boolean mayHideFork(LogEnd foreign, Log own) {
+        long end = foreign.endOffset();
+        if (foreign.startOffset() < end || own.end().startOffset() >= end) {
+            return false;
+        }
+        var epochs = own.end().epochs();
+        boolean isOverwritten = !foreign.epochs().isEmpty()
+                && IntStream.range(0, epochs.size())
+                        .anyMatch(i -> epochs.get(i).epoch() > foreign.lastEpoch() && own.startOf(i) < end);
+        // Equal epochs are a proof only after `force-single`, which lets them jump before any client writes.
+        boolean isProven =
+                image.history().recovery().cause().forced() && own.end().commonEnd(foreign) == end;
+        return isOverwritten || (!isProven && isArchivedByLostHistory(end));
+    }
+
+    /// Whether a log that begins at `start` has left records in the archive that the current head does not name.
+    private boolean isArchivedByLostHistory(long start) {
+        var topic = image.topic(id.topicId()).orElseThrow();
+        long archivedEnd = topic.archiveHead(id.partition())
+                .map(head -> head.end().value())
+                .orElse(0L);
+        return start > archivedEnd && TopicConfigs.effective(topic.configs()).isTiered();
     }
 
     private static boolean holds(Log one, Log other) {
