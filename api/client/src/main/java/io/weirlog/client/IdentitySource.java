@@ -8,7 +8,7 @@ interface IdentitySource {
     /// Returns an identity newer than the partition's `known` one, or empty if none is available.
     Optional<ProducerIdentity> after(Optional<ProducerIdentity> known, long nowNanos);
 
-    /// Returns the non-retriable error that prevents a new identity, if any. Batches that need one fail with it.
+    /// Returns the lasting error that prevents a new identity, if any. Batches that need one fail with it.
     Optional<Problem> refusal();
 
     /// Records the responding cluster's id. A cluster recreated at the same addresses reuses producer ids, so batches

@@ -2,9 +2,12 @@ package io.weirlog.client;
 
 import com.google.protobuf.ByteString;
 import io.grpc.Status;
+import io.weirlog.v1.AdminServiceGrpc;
 import io.weirlog.v1.ClusterServiceGrpc;
 import io.weirlog.v1.DescribeClusterRequest;
 import io.weirlog.v1.DescribeClusterResponse;
+import io.weirlog.v1.DescribeTopicRequest;
+import io.weirlog.v1.DescribeTopicResponse;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.Leader;
 import io.weirlog.v1.Problem;
@@ -27,6 +30,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Entries may be stale, and callers refresh them when a broker indicates that. A response older than metadata that
 /// this client has already seen is ignored, because its broker is lagging.
+///
+/// Metadata leaves out a forbidden topic just like one that does not exist. `DescribeTopic` tells the two apart: it
+/// refuses a caller without the right, whether the topic exists or not.
 final class MetadataCache {
     /// The refresh timeout, after which the next refresh uses another broker.
     private static final Duration REFRESH_MAX = Duration.ofSeconds(2);
@@ -61,8 +67,8 @@ final class MetadataCache {
 
     /// Returns the cached topic, or fetches it within `timeout`. A zero timeout still starts a background lookup.
     ///
-    /// @throws WeirlogException `UNKNOWN_TOPIC` if the topic does not exist, or another reason if no broker
-    ///     responds in time
+    /// @throws WeirlogException `UNKNOWN_TOPIC` if the topic does not exist, `NOT_ALLOWED` if it is forbidden, or
+    ///     another reason if no broker responds in time
     TopicMetadata topic(String topic, Duration timeout) throws InterruptedException {
         var known = current(topic);
         return known != null ? known : fresh(topic, timeout);
@@ -112,7 +118,11 @@ final class MetadataCache {
             try {
                 var answer = calls.lookUp(ClusterServiceGrpc.getDescribeClusterMethod(), request(topic), remaining);
                 if (take(answer, List.of(topic))) {
-                    return Optional.ofNullable(topics.get(topic)).orElseThrow(() -> unknown(topic));
+                    var found = topics.get(topic);
+                    if (found != null) {
+                        return found;
+                    }
+                    requireVisible(topic, Duration.ofNanos(Math.max(1, deadlineNanos - System.nanoTime())));
                 }
                 failure = unknown(topic);
             } catch (WeirlogException e) {
@@ -132,13 +142,42 @@ final class MetadataCache {
         }
     }
 
-    /// Refreshes these topics in the background, and evicts those that no longer exist. `done` runs on a network
-    /// thread when the request has succeeded or failed.
+    /// Throws the reason why the metadata left out a topic. Returns if the topic has appeared since.
+    private void requireVisible(String topic, Duration timeout) {
+        try {
+            calls.lookUp(AdminServiceGrpc.getDescribeTopicMethod(), describe(topic), timeout);
+        } catch (WeirlogException e) {
+            throw isRefusal(e.problem()) || RetryPolicy.isConnectionLoss(e.problem()) ? e : unknown(topic);
+        }
+    }
+
+    /// Asks in the background why the metadata left out a topic. `done` runs on a network thread.
+    void askWhyMissing(String topic, UnaryCalls.Done<DescribeTopicResponse> done) {
+        calls.ask(AdminServiceGrpc.getDescribeTopicMethod(), describe(topic), refreshTimeout(), done);
+    }
+
+    /// Returns whether the caller lacks a right or a valid login.
+    static boolean isRefusal(Problem problem) {
+        return problem.getCode() == Status.Code.PERMISSION_DENIED.value()
+                || problem.getCode() == Status.Code.UNAUTHENTICATED.value();
+    }
+
+    private static DescribeTopicRequest describe(String topic) {
+        return DescribeTopicRequest.newBuilder()
+                .setName(topic)
+                .setMaxPartitions(0)
+                .build();
+    }
+
+    private Duration refreshTimeout() {
+        return Collections.min(List.of(REFRESH_MAX, calls.connections().config().requestTimeout()));
+    }
+
+    /// Refreshes these topics in the background, and evicts those that are deleted or forbidden. `done` runs on a
+    /// network thread when the request has succeeded or failed.
     void refresh(Collection<String> names, Runnable done) {
         var request = DescribeClusterRequest.newBuilder().addAllTopics(names).build();
-        var timeout = Collections.min(
-                List.of(REFRESH_MAX, calls.connections().config().requestTimeout()));
-        calls.ask(ClusterServiceGrpc.getDescribeClusterMethod(), request, timeout, new UnaryCalls.Done<>() {
+        calls.ask(ClusterServiceGrpc.getDescribeClusterMethod(), request, refreshTimeout(), new UnaryCalls.Done<>() {
             @Override
             public void answered(DescribeClusterResponse answer) {
                 try {

@@ -1,6 +1,9 @@
 package io.weirlog.client;
 
+import io.weirlog.v1.DescribeTopicResponse;
+import io.weirlog.v1.Problem;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -18,6 +21,10 @@ final class MetadataRefresh {
     private final long ageNanosMax;
 
     private final Set<String> wanted = new LinkedHashSet<>();
+    /// The missing topics for which a broker is being asked the reason.
+    private final Set<String> questioned = new HashSet<>();
+
+    private long questionAgainNanos = System.nanoTime();
     private long lookedNanos = System.nanoTime();
     private long askedNanos = System.nanoTime() - PAUSE_NANOS;
     private boolean asking;
@@ -33,6 +40,40 @@ final class MetadataRefresh {
         if (wanted.size() < TOPICS_MAX) {
             wanted.add(topic);
         }
+    }
+
+    /// Asks why a topic has left the metadata. The caller repeats this until the topic is back or `onReason` has run.
+    ///
+    /// @param onReason receives the broker's final error, on the sender thread
+    void askWhyMissing(String topic, long nowNanos, Consumer<Problem> onReason) {
+        if (nowNanos - questionAgainNanos < 0 || !questioned.add(topic)) {
+            return;
+        }
+        metadata.askWhyMissing(topic, new UnaryCalls.Done<>() {
+            @Override
+            public void answered(DescribeTopicResponse answer) {
+                mailbox.accept(() -> undecided(topic));
+            }
+
+            @Override
+            public void failed(Problem problem) {
+                var mayPass = RetryPolicy.DEFAULT.isRetriable(problem) || UnaryCalls.isSilence(problem);
+                mailbox.accept(() -> {
+                    if (mayPass && !UnaryCalls.isAnswer(problem)) {
+                        undecided(topic);
+                    } else {
+                        questioned.remove(topic);
+                        onReason.accept(problem);
+                    }
+                });
+            }
+        });
+    }
+
+    private void undecided(String topic) {
+        questioned.remove(topic);
+        questionAgainNanos = System.nanoTime() + PAUSE_NANOS;
+        want(topic);
     }
 
     void askIfDue(long nowNanos) {

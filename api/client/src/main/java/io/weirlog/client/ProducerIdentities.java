@@ -18,6 +18,7 @@ final class ProducerIdentities implements IdentitySource {
     private final UnaryCalls calls;
     private final Consumer<Runnable> mailbox;
     private final Consumer<Problem> onFailure;
+    private final Consumer<Problem> onRefusal;
     private Optional<ProducerIdentity> newest = Optional.empty();
     private String clusterId = "";
     /// Counts changes of the cluster id, so that responses from an earlier cluster are ignored.
@@ -26,11 +27,13 @@ final class ProducerIdentities implements IdentitySource {
     private boolean asking;
     private int attempts;
     private long askAgainNanos = System.nanoTime();
-    private Optional<Problem> refusal = Optional.empty();
 
     /// @param mailbox runs tasks on the sender's thread
     /// @param onFailure receives the problem of each failed request
-    ProducerIdentities(UnaryCalls calls, Consumer<Runnable> mailbox, Consumer<Problem> onFailure) {
+    /// @param onRefusal also receives each non-retriable problem
+    ProducerIdentities(
+            UnaryCalls calls, Consumer<Runnable> mailbox, Consumer<Problem> onFailure, Consumer<Problem> onRefusal) {
+        this.onRefusal = onRefusal;
         this.onFailure = onFailure;
         this.calls = calls;
         this.mailbox = mailbox;
@@ -69,10 +72,10 @@ final class ProducerIdentities implements IdentitySource {
                 .isPresent();
     }
 
-    /// Returns the last request's error if it was non-retriable. Requests continue regardless.
+    /// No refusal lasts, because the user may get the right before the next request.
     @Override
     public Optional<Problem> refusal() {
-        return refusal;
+        return Optional.empty();
     }
 
     private void ask() {
@@ -108,7 +111,6 @@ final class ProducerIdentities implements IdentitySource {
     private void begin(InitProducerResponse answer) {
         asking = false;
         attempts = 0;
-        refusal = Optional.empty();
         newest = Optional.of(new ProducerIdentity(answer.getProducerId(), (short) answer.getProducerEpoch()));
     }
 
@@ -119,9 +121,9 @@ final class ProducerIdentities implements IdentitySource {
         var jitter = ThreadLocalRandom.current().nextDouble();
         var decision = RetryPolicy.DEFAULT.repeatable(problem, attempts, Long.MAX_VALUE, jitter);
         // A timeout is not a refusal, so it must not fail the waiting batches.
-        refusal = decision instanceof RetryPolicy.Fail && !UnaryCalls.isSilence(problem)
-                ? Optional.of(problem)
-                : Optional.empty();
+        if (decision instanceof RetryPolicy.Fail && !UnaryCalls.isSilence(problem)) {
+            onRefusal.accept(problem);
+        }
         askAgainNanos =
                 System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(RetryPolicy.DEFAULT.delayMillis(attempts, jitter));
     }

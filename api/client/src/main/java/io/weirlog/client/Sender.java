@@ -64,7 +64,8 @@ final class Sender implements Runnable, ProduceStream.Listener {
         this.routes = new ProduceRoutes(options, metadata, connections, this, this::post);
         this.retries = new BatchRetries(options, accumulator, metadata, refresh, routes, completions);
         this.identities = options.transactionalId().isEmpty()
-                ? new ProducerIdentities(new UnaryCalls(connections), this::post, completions::attemptFailed)
+                ? new ProducerIdentities(
+                        new UnaryCalls(connections), this::post, completions::attemptFailed, this::failUnidentified)
                 : transaction;
         this.thread = new Thread(this, "weirlog-producer");
         this.thread.setDaemon(true);
@@ -181,14 +182,19 @@ final class Sender implements Runnable, ProduceStream.Listener {
 
     /// Sends a lane's ready batches. Returns how many nanoseconds the sender may sleep before checking the lane again.
     private long serve(PartitionLane lane, long nowNanos) {
-        var topic = metadata.cached(lane.partition().topic());
-        if (topic.isEmpty() || lane.partition().partition() >= topic.get().partitionCount()) {
-            failWaiting(lane, MetadataCache.unknown(lane.partition()).problem());
-            return IDLE_NANOS;
-        }
         if (halted.isPresent()) {
             failWaiting(lane, halted.get());
             return CHECK_NANOS;
+        }
+        var name = lane.partition().topic();
+        var topic = metadata.cached(name);
+        if (topic.isEmpty()) {
+            refresh.askWhyMissing(name, nowNanos, problem -> failMissing(name, problem));
+            return CHECK_NANOS;
+        }
+        if (lane.partition().partition() >= topic.get().partitionCount()) {
+            failWaiting(lane, MetadataCache.unknown(lane.partition()).problem());
+            return IDLE_NANOS;
         }
         while (true) {
             if (lane.window().needsProducer() && !begin(lane, nowNanos)) {
@@ -209,6 +215,19 @@ final class Sender implements Runnable, ProduceStream.Listener {
                 return CHECK_NANOS;
             }
             send(lane, batch.get(), again.isPresent(), route.get(), nowNanos);
+        }
+    }
+
+    /// Fails the waiting batches of a deleted or forbidden topic, unless it is back.
+    private void failMissing(String topic, Problem problem) {
+        for (var lane : active) {
+            if (lane.partition().topic().equals(topic) && metadata.cached(topic).isEmpty()) {
+                failWaiting(
+                        lane,
+                        MetadataCache.isRefusal(problem)
+                                ? problem
+                                : MetadataCache.unknown(lane.partition()).problem());
+            }
         }
     }
 
@@ -264,6 +283,15 @@ final class Sender implements Runnable, ProduceStream.Listener {
             identities.refusal().ifPresent(problem -> failWaiting(lane, problem));
         }
         return next.isPresent();
+    }
+
+    /// Fails the batches that wait for a refused producer id. Later ones wait for the next request, which may succeed.
+    private void failUnidentified(Problem problem) {
+        for (var lane : active) {
+            if (lane.window().needsProducer()) {
+                failWaiting(lane, problem);
+            }
+        }
     }
 
     private boolean isHurried() {
