@@ -14,4 +14,10 @@ public interface ArchiveGuard {
     ///
     /// @param confirmed runs on any thread when more is confirmed, unless a later call has replaced it
     Offset confirmedEnd(TopicPartition id, OffsetRange wanted, Runnable confirmed);
+
+    /// Whether the broker has yet to try its store after its start. A missing confirmation then says nothing about the
+    /// store. Thread-safe.
+    default boolean isStarting() {
+        return false;
+    }
 }

@@ -28,19 +28,24 @@ final class DiscardCheck {
 
     private final HostServices services;
     private final long waitMillisMax;
+
+    /// Whether the wait counts only once the broker has tried its store. Otherwise a restart alone would use it up.
+    private final boolean awaitsFirstTry;
+
     private OptionalLong deadlineMillis = OptionalLong.empty();
 
-    private DiscardCheck(HostServices services, long waitMillisMax) {
+    private DiscardCheck(HostServices services, long waitMillisMax, boolean awaitsFirstTry) {
         this.services = services;
         this.waitMillisMax = waitMillisMax;
+        this.awaitsFirstTry = awaitsFirstTry;
     }
 
     static DiscardCheck ofLeader(HostServices services) {
-        return new DiscardCheck(services, LEADER_WAIT_MILLIS_MAX);
+        return new DiscardCheck(services, LEADER_WAIT_MILLIS_MAX, false);
     }
 
     static DiscardCheck ofFollower(HostServices services) {
-        return new DiscardCheck(services, Long.MAX_VALUE);
+        return new DiscardCheck(services, Long.MAX_VALUE, true);
     }
 
     /// @param start where the log is to begin anew
@@ -54,6 +59,9 @@ final class DiscardCheck {
                     "{} restarts at {} once the store confirms its records, or they are copied aside",
                     log.directory(),
                     start);
+        }
+        if (deadlineMillis.isEmpty()
+                || (awaitsFirstTry && services.archiveGuard().get().isStarting())) {
             long waitMillis = Math.min(waitMillisMax, WAIT_MILLIS_MIN + log.sizeBytes() / BYTES_PER_MILLI);
             deadlineMillis = OptionalLong.of(services.nowMillis() + waitMillis);
         }

@@ -9,7 +9,6 @@ import io.weirlog.replication.ReplicaManagerConfig;
 import io.weirlog.replication.directory.DataDirectory;
 import io.weirlog.replication.partition.ArchiveGuard;
 import io.weirlog.server.NodeStartException;
-import io.weirlog.server.archive.ArchiveVerifier;
 import io.weirlog.server.config.NodeConfig;
 import io.weirlog.server.partition.DiskReserve;
 import io.weirlog.server.peer.NodeIdentity;
@@ -72,9 +71,7 @@ final class BrokerStorage implements AutoCloseable {
                     isrController));
             archive = openArchive(config, identity, registry);
             archive.ifPresent(opened -> opened.startUploads(self, metadata, partitions, devices.clock()));
-            partitions.guardLocalCopies(archive.flatMap(NodeArchive::verifier)
-                    .map(ArchiveVerifier::guard)
-                    .orElse(ArchiveGuard.NO_STORE));
+            partitions.guardLocalCopies(archive.map(NodeArchive::guard).orElse(ArchiveGuard.NO_STORE));
             archive.ifPresent(open -> partitions.readArchiveThrough(resources.opened(open.openCache(registry))));
             partitions.scrubber().start(logs.scrub());
             metadata.liveConfig().watch(now -> reconfigure(now.logs()));

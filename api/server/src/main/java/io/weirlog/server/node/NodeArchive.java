@@ -3,6 +3,9 @@ package io.weirlog.server.node;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.weirlog.common.BrokerId;
+import io.weirlog.common.Offset;
+import io.weirlog.common.TopicPartition;
+import io.weirlog.log.OffsetRange;
 import io.weirlog.log.cache.ArchiveCache;
 import io.weirlog.log.store.ObjectStore;
 import io.weirlog.log.store.StoreException;
@@ -10,6 +13,7 @@ import io.weirlog.log.store.StoreLocation;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.replication.ReplicaManager;
 import io.weirlog.replication.execution.ReplicationClock;
+import io.weirlog.replication.partition.ArchiveGuard;
 import io.weirlog.scheduler.Scheduler;
 import io.weirlog.server.NodeStartException;
 import io.weirlog.server.Timers;
@@ -206,6 +210,22 @@ final class NodeArchive implements AutoCloseable {
 
     Optional<ArchiveVerifier> verifier() {
         return verifier;
+    }
+
+    /// May be called only after [#startUploads].
+    ArchiveGuard guard() {
+        var checks = verifier.orElseThrow().guard();
+        return new ArchiveGuard() {
+            @Override
+            public Offset confirmedEnd(TopicPartition id, OffsetRange wanted, Runnable confirmed) {
+                return checks.confirmedEnd(id, wanted, confirmed);
+            }
+
+            @Override
+            public boolean isStarting() {
+                return ownership.isStarting();
+            }
+        };
     }
 
     ArchiveCache openCache(MeterRegistry registry) {

@@ -36,6 +36,9 @@ public final class FolderOwnership {
     private static final Duration RETRY_INTERVAL = Duration.ofSeconds(2);
     private static final long WAIT_SECONDS_MAX = 30;
 
+    /// Limits [#isStarting], because followers wait for it and a store may hang.
+    private static final Duration FIRST_CHECK_MAX = Duration.ofSeconds(30);
+
     /// @param store the store without ownership checks
     /// @param caughtUp completes once `image` has all committed metadata
     public record Ports(
@@ -67,6 +70,7 @@ public final class FolderOwnership {
     private volatile Optional<StoreFailure> failure = Optional.empty();
     private volatile Map<BrokerId, Long> keeps = Map.of();
     private volatile Instant checked = Instant.EPOCH;
+    private volatile Optional<Instant> firstTick = Optional.empty();
 
     /// The folder whose newest checkpoint has been compared. A history that begins later is found by its notes.
     private volatile String compared = "";
@@ -83,6 +87,13 @@ public final class FolderOwnership {
     public boolean isOwner() {
         return ports.marker().isFound()
                 && confirmed.equals(Optional.of(Tenure.of(ports.image().get())));
+    }
+
+    /// Whether the first check has yet to succeed, fail or become overdue. It does not block.
+    public boolean isStarting() {
+        var now = ports.clock().instant();
+        return checked.equals(Instant.EPOCH)
+                && Duration.between(firstTick.orElse(now), now).abs().compareTo(FIRST_CHECK_MAX) < 0;
     }
 
     /// Returns why the current folder belongs to a successor or to another history.
@@ -111,6 +122,9 @@ public final class FolderOwnership {
 
     /// Checks the marker and the owner if that is due. It blocks.
     public void tick() {
+        if (firstTick.isEmpty()) {
+            firstTick = Optional.of(ports.clock().instant());
+        }
         if (conflict().isPresent()) {
             return;
         }

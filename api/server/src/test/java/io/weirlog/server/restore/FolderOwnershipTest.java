@@ -50,6 +50,8 @@ class FolderOwnershipTest {
     private static final ObjectStore.Body BODY = ObjectStore.Body.of(new byte[1]);
 
     private final FaultyStore store = new FaultyStore();
+    private Duration elapsed = Duration.ZERO;
+    private final InstantSource clock = () -> InstantSource.system().instant().plus(elapsed);
     private MetadataState state = MetadataState.EMPTY;
     private Supplier<CompletableFuture<Void>> caughtUp = () -> CompletableFuture.completedFuture(null);
 
@@ -305,6 +307,33 @@ class FolderOwnershipTest {
         assertFalse(image().pausesWrites());
     }
 
+    @Test
+    void aBrokerIsStartingUntilItsFirstCheckSucceedsOrFails() throws IOException {
+        begin(4);
+        var served = broker(1, 1).ownership();
+        var refused = broker(2, 1).ownership();
+        elapsed = Duration.ofHours(1);
+        assertTrue(served.isStarting(), "a long recovery of the logs does not count");
+        served.tick();
+        assertTrue(served.isOwner());
+        assertFalse(served.isStarting());
+
+        store.delete(ClusterMarker.key("own"));
+        refused.tick();
+        assertFalse(refused.isOwner());
+        assertFalse(refused.isStarting());
+    }
+
+    @Test
+    void aFirstCheckThatDoesNotEndBecomesOverdue() {
+        // No check ends here, because the cluster has no folder.
+        var ownership = broker(1, 1).ownership();
+        ownership.tick();
+        assertTrue(ownership.isStarting());
+        elapsed = Duration.ofSeconds(30);
+        assertFalse(ownership.isStarting());
+    }
+
     private void assertStopped(String cause, Broker broker) {
         var keys = Set.copyOf(store.objects().keySet());
         assertThrows(StoreException.class, () -> broker.store().put("own/b", BODY));
@@ -316,7 +345,6 @@ class FolderOwnershipTest {
     }
 
     private Broker broker(int id, int keepDays) {
-        var clock = InstantSource.system();
         var marker = new ClusterMarker(
                 store, "own", this::image, command -> CompletableFuture.completedFuture(apply(command)), clock);
         var ownership = new FolderOwnership(
