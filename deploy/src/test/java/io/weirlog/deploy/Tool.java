@@ -57,16 +57,17 @@ public enum Tool {
             "PATH=$PATH:/usr/sbin:/sbin; d=$(mktemp -d) || exit 1; mkdir $d/m && truncate -s 8M $d/i && mkfs.ext4 -q $d/i"
                     + " && command -v fsfreeze && command -v perl && command -v setsid && unshare --mount --propagation private mount -o loop $d/i $d/m;"
                     + " works=$?; rm -r $d; exit $works"),
+    FAKETIME("libfaketime (libfaketime)", "ls /usr/lib/*/faketime/libfaketimeMT.so.1"),
     NETWORK_NAMESPACES(
             "the right to make network namespaces (root, and iproute2)",
             "n=wlp$$; ip link add $n type bridge || exit 1; ip netns add $n; works=$?; ip netns del $n; ip link del"
                     + " $n; exit $works");
 
     /// What a user would install.
-    final String description;
+    public final String description;
 
     /// Succeeds where the tool can be used; run by a shell in the root of the checkout.
-    final String probe;
+    public final String probe;
 
     Tool(String description, String probe) {
         this.description = description;

@@ -23,7 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /// A SeaweedFS process with one bucket, for tests that need [io.weirlog.deploy.Tool#SEAWEEDFS]. It checks signatures,
-/// listens only on the loopback address, and sends no telemetry.
+/// listens only on the loopback address or that of a test's bridge, and sends no telemetry.
 public final class SeaweedFs implements AutoCloseable {
     static final String ACCESS_KEY = "test-access-key";
     static final String SECRET_KEY = "test-secret-key";
@@ -35,10 +35,12 @@ public final class SeaweedFs implements AutoCloseable {
             """.formatted(ACCESS_KEY, SECRET_KEY);
 
     private final Path folder;
+    private final String host;
     private final Map<String, Integer> ports = new LinkedHashMap<>();
     private Run run;
 
-    private SeaweedFs(Path folder) throws IOException {
+    private SeaweedFs(Path folder, String host) throws IOException {
+        this.host = host;
         this.folder = folder.toAbsolutePath();
         Files.createDirectories(folder.resolve("data"));
         Files.writeString(folder.resolve("identities.json"), IDENTITIES);
@@ -54,7 +56,11 @@ public final class SeaweedFs implements AutoCloseable {
 
     /// Returns once the bucket accepts objects.
     public static SeaweedFs start(Path folder) throws IOException, InterruptedException {
-        var started = new SeaweedFs(folder);
+        return start(folder, "127.0.0.1");
+    }
+
+    public static SeaweedFs start(Path folder, String host) throws IOException, InterruptedException {
+        var started = new SeaweedFs(folder, host);
         try {
             started.awaitServing();
             return started;
@@ -70,8 +76,8 @@ public final class SeaweedFs implements AutoCloseable {
                 "-logtostderr=true",
                 "server",
                 "-dir=" + folder.resolve("data"),
-                "-ip=127.0.0.1",
-                "-ip.bind=127.0.0.1",
+                "-ip=" + host,
+                "-ip.bind=" + host,
                 "-master.telemetry=false",
                 "-master.peers=none",
                 "-master.electionTimeout=1s",
@@ -113,7 +119,7 @@ public final class SeaweedFs implements AutoCloseable {
     }
 
     private URI address(String port) {
-        return URI.create("http://127.0.0.1:" + ports.get(port));
+        return URI.create("http://" + host + ":" + ports.get(port));
     }
 
     /// Returns the configuration keys that lead a broker or a command to the bucket.
@@ -139,11 +145,11 @@ public final class SeaweedFs implements AutoCloseable {
                 .open();
     }
 
-    void pause() throws InterruptedException {
+    public void pause() throws InterruptedException {
         run.pause();
     }
 
-    void resume() throws InterruptedException {
+    public void resume() throws InterruptedException {
         run.resume();
     }
 

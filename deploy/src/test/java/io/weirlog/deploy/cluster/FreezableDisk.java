@@ -8,7 +8,7 @@ import java.util.List;
 
 /// A file system on a loop device, which only the programs see that are started on it. For tests that need
 /// [io.weirlog.deploy.Tool#LOOP_DEVICES].
-final class FreezableDisk implements AutoCloseable {
+public final class FreezableDisk implements AutoCloseable {
     /// The keeper freezes or stops only its working directory, the root of the file system that it has just mounted.
     /// The guard runs in a session of its own, so it survives whatever kills the test or the keeper. Its input ends
     /// with the keeper; it then thaws and unmounts.
@@ -40,35 +40,46 @@ final class FreezableDisk implements AutoCloseable {
         this.pid = pid;
     }
 
-    static FreezableDisk mount(Path folder) throws IOException, InterruptedException {
+    public static FreezableDisk mount(Path folder) throws IOException, InterruptedException {
+        return mount(folder, List.of());
+    }
+
+    /// Mounts a further disk, whose programs see this one too.
+    public FreezableDisk mountBeside(Path folder) throws IOException, InterruptedException {
+        return mount(folder, prefix());
+    }
+
+    private static FreezableDisk mount(Path folder, List<String> prefix) throws IOException, InterruptedException {
         Files.createDirectories(folder);
-        var keeper = Run.of(new ProcessBuilder(
-                "unshare", "--mount", "--propagation", "private", "sh", "-c", KEEPER, "keeper", folder.toString()));
+        var command = new ProcessBuilder(
+                "unshare", "--mount", "--propagation", "private", "sh", "-c", KEEPER, "keeper", folder.toString());
+        command.command().addAll(0, prefix);
+        var keeper = Run.of(command);
         var line = keeper.line(text -> text.startsWith("mounted "));
         return new FreezableDisk(keeper, line.substring("mounted ".length()));
     }
 
     /// What makes a program see the disk, to be put before its command.
-    List<String> prefix() {
+    public List<String> prefix() {
         return List.of("nsenter", "--mount=/proc/" + pid + "/ns/mnt", "--");
     }
 
     /// Every write waits from now on, until [#thaw] or [#close].
-    void freeze() throws InterruptedException {
+    public void freeze() throws InterruptedException {
         command("--freeze");
     }
 
-    void thaw() throws InterruptedException {
+    public void thaw() throws InterruptedException {
         command("--unfreeze");
     }
 
     /// Stops the file system and drops its unsynced writes. The next [#mount] of the folder finds what is left.
-    void cutPower() throws InterruptedException {
+    public void cutPower() throws InterruptedException {
         command("--cut");
     }
 
     /// Returns the path by which the test itself reaches the disk's root.
-    Path root() {
+    public Path root() {
         return Path.of("/proc", pid, "cwd");
     }
 

@@ -29,7 +29,7 @@ public final class Namespaces implements AutoCloseable {
 
     private void build() {
         ip("link", "add", bridge, "type", "bridge");
-        ip("addr", "add", "10.77." + net + ".1/24", "dev", bridge);
+        ip("addr", "add", bridgeAddress() + "/24", "dev", bridge);
         ip("link", "set", bridge, "up");
         for (var host = 1; host <= hosts; host++) {
             var inside = "wli" + net + "-" + host;
@@ -42,6 +42,11 @@ public final class Namespaces implements AutoCloseable {
             in(host, "ip", "link", "set", inside, "up");
             in(host, "ip", "link", "set", "lo", "up");
         }
+    }
+
+    /// Returns the address at which the hosts reach the test's own programs.
+    public String bridgeAddress() {
+        return "10.77." + net + ".1";
     }
 
     public String address(int host) {
@@ -71,7 +76,7 @@ public final class Namespaces implements AutoCloseable {
     }
 
     /// What `from` sends to `to` gets lost without a sign. The other direction works.
-    void cut(int from, int to) {
+    public void cut(int from, int to) {
         in(
                 from,
                 "ip",
@@ -86,7 +91,7 @@ public final class Namespaces implements AutoCloseable {
                 "wli" + net + "-" + from);
     }
 
-    void heal(int from, int to) {
+    public void heal(int from, int to) {
         in(from, "ip", "neigh", "del", address(to), "dev", "wli" + net + "-" + from);
     }
 

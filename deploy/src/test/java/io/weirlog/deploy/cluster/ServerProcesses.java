@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -20,7 +20,7 @@ public final class ServerProcesses implements AutoCloseable {
     private final IntFunction<String> hosts;
     private final IntFunction<List<String>> prefixes;
     private final List<String> settings;
-    private final Map<Integer, Run> running = new TreeMap<>();
+    private final Map<Integer, Run> running = new ConcurrentSkipListMap<>();
 
     /// @param hosts the address of each node, from 1 on
     /// @param prefixes what runs a command on the node's host
@@ -81,7 +81,7 @@ public final class ServerProcesses implements AutoCloseable {
 
     /// Starts a node of a cluster that has these controllers, as the chart does: it is one of them, or a mere
     /// broker.
-    Run launchAmong(int id, int... controllers) {
+    public Run launchAmong(int id, int... controllers) {
         boolean own = IntStream.of(controllers).anyMatch(one -> one == id);
         return launch(id, IntStream.of(controllers), "roles=" + (own ? "broker,controller" : "broker"));
     }

@@ -16,13 +16,13 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /// The files of one replica. Its broker may be running.
-record StoredLog(Path directory) {
-    enum Age {
+public record StoredLog(Path directory) {
+    public enum Age {
         OLD,
         ACTIVE
     }
 
-    enum Field {
+    public enum Field {
         VALUE,
         BASE_OFFSET,
         LENGTH,
@@ -30,13 +30,13 @@ record StoredLog(Path directory) {
     }
 
     /// A batch as it was read from its segment.
-    record Batch(Path segment, int position, ByteBuffer bytes) {
-        long baseOffset() {
+    public record Batch(Path segment, int position, ByteBuffer bytes) {
+        public long baseOffset() {
             return RecordBatch.of(bytes).baseOffset();
         }
 
         /// @param bit counted from the field's lowest bit, below 32
-        void flip(Field field, int bit) throws IOException {
+        public void flip(Field field, int bit) throws IOException {
             var fieldEnd = switch (field) {
                 // The values of these tests are long, and end shortly before their batch does.
                 case VALUE -> bytes.remaining() - 100;
@@ -61,7 +61,7 @@ record StoredLog(Path directory) {
 
     /// Returns batches by their base offsets: those of each segment up to the first that is cut off or fails its CRC.
     /// Returns none while the broker replaces files.
-    NavigableMap<Long, Batch> batches(Age age) throws IOException {
+    public NavigableMap<Long, Batch> batches(Age age) throws IOException {
         var batches = new TreeMap<Long, Batch>();
         try {
             for (var segment : segments(age)) {

@@ -27,9 +27,7 @@ final class ClusterRules {
             if (!span.failure().isEmpty()) {
                 findings.add(Kind.OPERATION_FAILED, "%s: %s", span, span.failure());
             }
-            if (span.degrades()) {
-                checkNoticed(span, evidence.health(), findings);
-            }
+            checkNoticed(span, evidence.health(), findings);
         }
         var health = evidence.health();
         if (health.isEmpty() || health.getLast().atMillis() < evidence.calmMillis()) {
@@ -46,7 +44,7 @@ final class ClusterRules {
 
     private static void checkNoticed(Span span, List<HealthSample> health, Findings findings) {
         var samples = health.stream()
-                .filter(sample -> sample.atMillis() <= span.endMillis())
+                .filter(sample -> sample.atMillis() <= span.startMillis() + span.degradedMillis())
                 .filter(sample -> sample.atMillis() >= span.startMillis() + NOTICE_MILLIS)
                 .toList();
         findings.count("health checks judged during faults", samples.size());

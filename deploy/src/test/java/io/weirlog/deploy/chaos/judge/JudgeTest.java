@@ -88,7 +88,7 @@ class JudgeTest {
                 .write(Outcome.WRITTEN, item(51))
                 .store(INPUT, row(50));
         run.in(SHARES).add(new Event.Worked(item(3), true), new Event.Failed("client", "no leader"));
-        runEarly(run).spans.add(new Span(Span.Type.FAULT, "clock step", "node 1", 0, END_MILLIS, false, ""));
+        runEarly(run).spans.add(new Span(Span.Type.FAULT, "clock step", "node 1", 0, END_MILLIS, 0, ""));
         assertEquals(List.of(), Judge.judge(run.evidence()).findings());
     }
 
@@ -269,7 +269,7 @@ class JudgeTest {
                 new Spoil(
                         "a failed drain",
                         Kind.OPERATION_FAILED,
-                        run -> run.spans.add(new Span(Span.Type.OPERATION, "drain", "node 1", 0, 1, false, "stuck"))),
+                        run -> run.spans.add(new Span(Span.Type.OPERATION, "drain", "node 1", 0, 1, 0, "stuck"))),
                 new Spoil(
                         "a lasting problem",
                         Kind.NOT_HEALED,

@@ -24,8 +24,8 @@ final class SoundRun {
     static final Lane LANE = new Lane("client", Activity.WRITES, 0);
 
     final List<Span> spans = new ArrayList<>(List.of(
-            new Span(Span.Type.FAULT, "kill", "node 1", 20_000, 50_000, true, ""),
-            new Span(Span.Type.OPERATION, "rolling restart", "all", 100_000, 200_000, false, "")));
+            new Span(Span.Type.FAULT, "kill", "node 1", 20_000, 50_000, 30_000, ""),
+            new Span(Span.Type.OPERATION, "rolling restart", "all", 100_000, 200_000, 0, "")));
     final List<HealthSample> health = new ArrayList<>(List.of(
             new HealthSample(21_000, HealthSample.State.HEALTHY, ""),
             new HealthSample(40_000, HealthSample.State.UNHEALTHY, "node 1 is away"),

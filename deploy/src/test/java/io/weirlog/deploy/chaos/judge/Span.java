@@ -3,10 +3,10 @@ package io.weirlog.deploy.chaos.judge;
 /// A fault or an operation on the time line. All times of a run count from its start.
 ///
 /// @param kind groups the outages. A kind with the word "clock" excuses delayed jobs that come early meanwhile
-/// @param degrades whether the cluster's health must report a problem
+/// @param degradedMillis how long from the start the cluster's health must report a problem
 /// @param failure why an operation failed, or empty
 public record Span(
-        Type type, String kind, String target, long startMillis, long endMillis, boolean degrades, String failure) {
+        Type type, String kind, String target, long startMillis, long endMillis, long degradedMillis, String failure) {
     public enum Type {
         FAULT,
         OPERATION

@@ -40,9 +40,13 @@ abstract class Load implements AutoCloseable {
     private boolean timedOut;
 
     Load(Target target, Recorder recorder) {
+        this(target, recorder, target.connectWithToken());
+    }
+
+    Load(Target target, Recorder recorder, WeirlogClient client) {
         this.target = target;
         this.recorder = recorder;
-        this.client = target.connect();
+        this.client = client;
         this.writers = new Actors(recorder);
         this.readers = new Actors(recorder);
     }

@@ -39,12 +39,14 @@ public final class Loads implements AutoCloseable {
                     all.add(target, new Recorder(workload, folder, clock));
                 }
             }
-            // Starting clients keep a small machine so busy that a creation could time out.
-            all.loads.forEach(Load::start);
-            var stalled = all.awaitProgress(Load.PATIENCE);
-            if (!stalled.isEmpty()) {
-                throw new IllegalStateException(
-                        stalled + " made no progress; the histories in " + folder + " have their errors");
+            // Starting clients keep a small machine so busy that creations and other clients' logins could time out.
+            for (var load : all.loads) {
+                load.start();
+                var stalled = awaitProgress(List.of(load), Load.PATIENCE);
+                if (!stalled.isEmpty()) {
+                    throw new IllegalStateException(
+                            stalled + " made no progress; the histories in " + folder + " have their errors");
+                }
             }
             return all;
         } catch (IOException | RuntimeException e) {
@@ -80,10 +82,14 @@ public final class Loads implements AutoCloseable {
 
     /// Waits until every client has succeeded anew, and each writer in each partition. Returns those that have not.
     public List<String> awaitProgress(Duration max) {
+        return awaitProgress(loads, max);
+    }
+
+    private static List<String> awaitProgress(List<Load> loads, Duration max) {
         long startNanos = System.nanoTime();
-        var before = successes();
+        var before = successes(loads);
         while (true) {
-            var stalled = successes();
+            var stalled = successes(loads);
             stalled.entrySet().removeIf(lane -> lane.getValue() > before.getOrDefault(lane.getKey(), 0L));
             if (stalled.isEmpty() || System.nanoTime() - startNanos > max.toNanos()) {
                 return List.copyOf(stalled.keySet());
@@ -92,7 +98,7 @@ public final class Loads implements AutoCloseable {
         }
     }
 
-    private Map<String, Long> successes() {
+    private static Map<String, Long> successes(List<Load> loads) {
         var successes = new TreeMap<String, Long>();
         for (var load : loads) {
             load.recorder

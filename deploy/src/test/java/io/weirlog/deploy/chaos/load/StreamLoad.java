@@ -42,7 +42,7 @@ final class StreamLoad extends Load {
     private volatile int partitions = PARTITIONS;
 
     StreamLoad(Target target, Recorder recorder, List<Library> libraries) {
-        super(target, recorder);
+        super(target, recorder, target.connectWithScram());
         this.libraries = libraries;
     }
 
@@ -96,7 +96,7 @@ final class StreamLoad extends Load {
         });
         var kafka = newSends("kafka-writer");
         writers.start("kafka-writer", () -> {
-            try (var producer = target.kafkaProducer(Map.of())) {
+            try (var producer = target.kafkaProducer(target.kafkaScram())) {
                 while (writers.goesOnAfter(PAUSE)) {
                     kafka.sendNext(producer, TOPIC, partitions);
                 }

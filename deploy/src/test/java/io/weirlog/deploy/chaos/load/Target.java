@@ -18,9 +18,18 @@ import org.apache.kafka.common.serialization.StringSerializer;
 ///
 /// @param ca a PEM file that trusts all certificates of the run
 /// @param user has all rights on the topics, groups and transactional ids that begin with `load-`
+/// @param token of the same user. SCRAM derives a key for each connection, which starves a small machine, so only a few
+///     clients use it
 /// @param archive whether the cluster has a store
 public record Target(
-        String bootstrap, String kafkaBootstrap, Path ca, String user, String password, int replicas, boolean archive) {
+        String bootstrap,
+        String kafkaBootstrap,
+        Path ca,
+        String user,
+        String password,
+        String token,
+        int replicas,
+        boolean archive) {
     /// Long faults outlast this, so that histories also have failed and unknown outcomes.
     static final Duration TIMEOUT = Duration.ofSeconds(15);
     static final Duration POLL = Duration.ofMillis(500);
@@ -34,27 +43,44 @@ public record Target(
             .maxBlock(TIMEOUT)
             .build();
 
-    WeirlogClient connect() {
+    WeirlogClient connectWithToken() {
+        return builder().token(token).build();
+    }
+
+    WeirlogClient connectWithScram() {
+        return builder().login(user, password.toCharArray()).build();
+    }
+
+    private WeirlogClient.Builder builder() {
         return WeirlogClient.builder()
                 .bootstrap(Splitter.on(',').splitToList(bootstrap))
                 .tls(TlsOptions.trusting(ca))
-                .login(user, password.toCharArray())
                 .requestTimeout(TIMEOUT)
-                .metadataMaxAge(METADATA_AGE)
-                .build();
+                .metadataMaxAge(METADATA_AGE);
+    }
+
+    /// Returns the configs that make a Kafka client log in with SCRAM. The others use PLAIN, whose check a broker
+    /// caches.
+    Map<String, Object> kafkaScram() {
+        return kafkaLogin("SCRAM-SHA-256", "scram.ScramLoginModule");
+    }
+
+    private Map<String, Object> kafkaLogin(String mechanism, String module) {
+        return Map.of(
+                "sasl.mechanism",
+                mechanism,
+                "sasl.jaas.config",
+                "org.apache.kafka.common.security.%s required username=\"%s\" password=\"%s\";"
+                        .formatted(module, user, password));
     }
 
     Map<String, Object> kafkaConfigs(Map<String, Object> more) {
-        var configs = new HashMap<>(more);
+        var configs = new HashMap<>(kafkaLogin("PLAIN", "plain.PlainLoginModule"));
+        configs.putAll(more);
         configs.put("bootstrap.servers", kafkaBootstrap);
         configs.put("security.protocol", "SASL_SSL");
         configs.put("ssl.truststore.type", "PEM");
         configs.put("ssl.truststore.location", ca.toString());
-        configs.put("sasl.mechanism", "SCRAM-SHA-256");
-        configs.put(
-                "sasl.jaas.config",
-                "org.apache.kafka.common.security.scram.ScramLoginModule required username=\"%s\" password=\"%s\";"
-                        .formatted(user, password));
         configs.put("enable.metrics.push", false);
         configs.put("metadata.max.age.ms", METADATA_AGE.toMillis());
         configs.put("request.timeout.ms", (int) ATTEMPT_TIMEOUT.toMillis());

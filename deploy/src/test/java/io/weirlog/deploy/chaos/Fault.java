@@ -1,0 +1,42 @@
+package io.weirlog.deploy.chaos;
+
+import io.weirlog.deploy.Tool;
+import java.util.List;
+
+/// The faults that [Faults] injects.
+enum Fault implements Kind {
+    KILL,
+    KILL_OF_ALL,
+    PAUSE,
+    ISOLATION,
+    ONE_WAY_PARTITION,
+    FLAPPING_NETWORK,
+    POWER_CUT,
+    POWER_CUT_OF_ALL,
+    FULL_DISK,
+    HUNG_DISK,
+    FLIPPED_BIT,
+    LOST_LOG,
+    LOST_DISK,
+    OLDER_COPY,
+    CLOCK_STEP,
+    KILLED_STORE,
+    HUNG_STORE;
+
+    @Override
+    public List<Tool> needs() {
+        return switch (this) {
+            case KILL, KILL_OF_ALL, PAUSE, FLIPPED_BIT, LOST_LOG, LOST_DISK, OLDER_COPY -> List.of();
+            case ISOLATION, ONE_WAY_PARTITION, FLAPPING_NETWORK -> List.of(Tool.NETWORK_NAMESPACES);
+            case POWER_CUT, POWER_CUT_OF_ALL -> List.of(Tool.NETWORK_NAMESPACES, Tool.LOOP_DEVICES);
+            case FULL_DISK, HUNG_DISK -> List.of(Tool.LOOP_DEVICES);
+            case CLOCK_STEP -> List.of(Tool.FAKETIME);
+            case KILLED_STORE, HUNG_STORE -> List.of(Tool.SEAWEEDFS);
+        };
+    }
+
+    /// Returns whether it may strike a node of the latest release, which loses data in some other faults.
+    boolean suitsRelease() {
+        return this == KILL || this == PAUSE || this == ISOLATION;
+    }
+}

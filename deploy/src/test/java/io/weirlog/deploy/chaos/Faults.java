@@ -1,0 +1,166 @@
+package io.weirlog.deploy.chaos;
+
+import io.weirlog.client.WeirlogException;
+import java.time.Duration;
+import java.util.List;
+import java.util.SplittableRandom;
+
+/// Injects one fault, lets it last, and takes its cause away. The cluster must then heal by itself.
+final class Faults {
+    private static final List<Duration> CLOCK_STEPS =
+            List.of(Duration.ofHours(1), Duration.ofHours(-1), Duration.ofDays(10), Duration.ofDays(-10));
+
+    private final Stage stage;
+    private final Nodes nodes;
+    private final Hosts hosts;
+    private final Episode episode;
+    private final SplittableRandom random;
+
+    Faults(Stage stage, Episode episode, SplittableRandom random) {
+        this.stage = stage;
+        this.nodes = stage.nodes;
+        this.hosts = stage.hosts;
+        this.episode = episode;
+        this.random = random;
+    }
+
+    void inject(Fault fault) throws Exception {
+        int id = chooseNode();
+        var disks = new DiskFaults(stage, episode, random, id);
+        switch (fault) {
+            case KILL -> nodes.claim(id, () -> kill(List.of(id)));
+            case KILL_OF_ALL -> nodes.claimAll(() -> kill(nodes.members()));
+            case PAUSE -> nodes.claim(id, () -> pause(id));
+            case ISOLATION -> isolate(id);
+            case ONE_WAY_PARTITION -> cutOneWay(id);
+            case FLAPPING_NETWORK -> flap(id);
+            case POWER_CUT -> nodes.claim(id, () -> cutPower(List.of(id)));
+            case POWER_CUT_OF_ALL -> nodes.claimAll(() -> cutPower(nodes.members()));
+            case FULL_DISK -> nodes.claim(id, disks::fill);
+            case HUNG_DISK -> nodes.claim(id, disks::freeze);
+            case FLIPPED_BIT -> disks.flipBit();
+            case LOST_LOG -> nodes.claim(id, disks::loseLog);
+            case LOST_DISK -> nodes.claim(id, disks::loseDisk);
+            case OLDER_COPY -> nodes.claim(id, disks::putOlderCopyBack);
+            case CLOCK_STEP -> stepClock(id);
+            case KILLED_STORE -> failStore(stage.store()::kill, stage.store()::restart);
+            case HUNG_STORE -> failStore(stage.store()::pause, stage.store()::resume);
+        }
+    }
+
+    /// A third of the faults aim at the active controller.
+    private int chooseNode() {
+        int drawn = nodes.permanent().get(random.nextInt(nodes.permanent().size()));
+        if (random.nextInt(3) > 0) {
+            return drawn;
+        }
+        try {
+            return stage.operator
+                    .admin()
+                    .describeCluster()
+                    .activeController()
+                    .map(active -> active.value())
+                    .orElse(drawn);
+        } catch (WeirlogException _) {
+            return drawn;
+        }
+    }
+
+    private void kill(List<Integer> ids) throws Exception {
+        episode.begin("nodes " + ids);
+        for (var id : ids) {
+            nodes.kill(id);
+        }
+        episode.lastVisibly();
+        for (var id : ids) {
+            nodes.launch(id);
+        }
+    }
+
+    private void pause(int id) throws Exception {
+        episode.begin("node " + id);
+        nodes.process(id).pause();
+        episode.lastVisibly();
+        nodes.process(id).resume();
+    }
+
+    private void isolate(int id) throws Exception {
+        episode.begin("node " + id);
+        hosts.network().unplug(id);
+        episode.lastVisibly();
+        hosts.network().plug(id);
+    }
+
+    /// The node's packets to one other node or to all of them get lost. Clients still reach it.
+    private void cutOneWay(int id) throws Exception {
+        var others = nodes.permanent().stream().filter(other -> other != id).toList();
+        var cut = random.nextBoolean() ? others : List.of(others.get(random.nextInt(others.size())));
+        episode.begin("node " + id + " to " + cut);
+        cut.forEach(other -> hosts.network().cut(id, other));
+        if (cut.equals(others)) {
+            episode.lastVisibly();
+        } else {
+            episode.last();
+        }
+        cut.forEach(other -> hosts.network().heal(id, other));
+    }
+
+    private void flap(int id) throws Exception {
+        episode.begin("node " + id);
+        for (var left = episode.length().toMillis(); left > 0; ) {
+            long downMillis = random.nextLong(200, 4000);
+            long upMillis = random.nextLong(200, 2000);
+            hosts.network().unplug(id);
+            Thread.sleep(downMillis);
+            hosts.network().plug(id);
+            Thread.sleep(upMillis);
+            left -= downMillis + upMillis;
+        }
+    }
+
+    /// The cables go first, because a machine without power closes no connection.
+    private void cutPower(List<Integer> ids) throws Exception {
+        episode.begin("nodes " + ids);
+        ids.forEach(hosts.network()::unplug);
+        for (var id : ids) {
+            nodes.kill(id);
+        }
+        for (var id : ids) {
+            hosts.dropCaches(id);
+        }
+        episode.lastVisibly();
+        for (var id : ids) {
+            hosts.network().plug(id);
+            nodes.launch(id);
+        }
+    }
+
+    private void stepClock(int id) throws Exception {
+        var step = CLOCK_STEPS.get(random.nextInt(CLOCK_STEPS.size()));
+        if (step.isPositive()) {
+            stepClock(id, step);
+            return;
+        }
+        // A node refuses to start while its certificate is not valid yet.
+        nodes.claim(id, () -> {
+            nodes.awaitReady(id);
+            stepClock(id, step);
+        });
+    }
+
+    private void stepClock(int id, Duration step) throws Exception {
+        episode.begin("node " + id + " by " + step.toHours() + " h");
+        hosts.stepClock(id, step);
+        episode.last();
+        hosts.stepClock(id, Duration.ZERO);
+        // The node reads its clock's file again within two seconds.
+        Thread.sleep(Duration.ofSeconds(2));
+    }
+
+    private void failStore(Nodes.Action failure, Nodes.Action repair) throws Exception {
+        episode.begin("the store");
+        failure.run();
+        episode.last();
+        repair.run();
+    }
+}

@@ -1,0 +1,250 @@
+package io.weirlog.deploy.chaos;
+
+import static io.weirlog.deploy.chaos.Patience.ensure;
+import static io.weirlog.deploy.chaos.Patience.until;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.weirlog.client.Admin;
+import io.weirlog.client.BrokerDescription;
+import io.weirlog.client.ConsumerOptions;
+import io.weirlog.client.NewTopic;
+import io.weirlog.client.Producer;
+import io.weirlog.client.ProducerOptions;
+import io.weirlog.client.ProducerRecord;
+import io.weirlog.client.RestoreOptions;
+import io.weirlog.client.StartAt;
+import io.weirlog.client.WeirlogClient;
+import io.weirlog.client.WeirlogException;
+import io.weirlog.common.BrokerId;
+import io.weirlog.deploy.chaos.load.Loads;
+import io.weirlog.deploy.cluster.FullCluster;
+import io.weirlog.v1.AppendOutcome;
+import io.weirlog.v1.ErrorReason;
+import io.weirlog.v1.RebalanceState;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletionException;
+import java.util.function.IntConsumer;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+
+/// Carries out one procedure of the manual, through whatever fault strikes meanwhile, and checks its result.
+final class Operations {
+    private static final int RESTORED_RECORDS = 40;
+    private static final Duration CALL_TIMEOUT = Duration.ofSeconds(45);
+
+    private final Stage stage;
+    private final Nodes nodes;
+    private final WeirlogClient operator;
+    private final Admin admin;
+    private final Episode episode;
+    private final SplittableRandom random;
+
+    Operations(Stage stage, Episode episode, SplittableRandom random) {
+        this.stage = stage;
+        this.nodes = stage.nodes;
+        this.operator = stage.operator;
+        this.admin = operator.admin();
+        this.episode = episode;
+        this.random = random;
+    }
+
+    void carryOut(Operation operation) throws Exception {
+        var access = new AccessOperations(stage, "guest-" + random.nextInt(1_000_000));
+        switch (operation) {
+            case UPGRADE -> upgrade();
+            case ROLLING_RESTART -> restartEach(_ -> {});
+            case ADDED_AND_DRAINED_BROKER -> addAndDrain(nodes.spare());
+            case REPLACED_VOTER -> replaceVoter(1 + random.nextInt(FullCluster.NODES));
+            case EVACUATED_DISK -> evacuate(1 + random.nextInt(nodes.permanent().size()), random.nextInt(2));
+            case MORE_PARTITIONS -> addPartition();
+            case RESTORED_TOPIC -> deleteAndRestore("restored-" + random.nextInt(1_000_000));
+            case NEW_CERTIFICATES -> access.renewCertificates();
+            case NEW_PASSWORD -> access.changePassword();
+            case WITHDRAWN_RIGHT -> access.withdrawRight();
+        }
+    }
+
+    private void upgrade() throws Exception {
+        stage.cluster.upgrade(nodes.spare());
+        restartEach(stage.cluster::upgrade);
+        ensure("the feature level rises", () -> admin.upgradeCluster(OptionalInt.empty(), false));
+    }
+
+    private void restartEach(IntConsumer whileStopped) throws Exception {
+        for (var id : nodes.permanent()) {
+            nodes.claim(id, () -> {
+                nodes.stop(id);
+                whileStopped.accept(id);
+                nodes.launch(id);
+            });
+            stage.awaitHealth();
+        }
+    }
+
+    private void addAndDrain(int id) throws Exception {
+        episode.name("node " + id);
+        var broker = new BrokerId(id);
+        nodes.claim(id, () -> nodes.launch(id));
+        nodes.awaitReady(id);
+        rebalanceUntil("the broker has replicas", List.of(), broker, described -> described.replicas() > 0);
+        rebalanceUntil("the broker is empty", List.of(broker), broker, described -> described.replicas() == 0);
+        nodes.claim(id, () -> {
+            nodes.retire(id);
+            stage.hosts.erase(id, Hosts.MAIN_DISK);
+            stage.hosts.erase(id, Hosts.SECOND_DISK);
+        });
+        ensure(
+                "the broker is unregistered",
+                () -> admin.unregisterBroker(broker),
+                ErrorReason.ERROR_REASON_UNKNOWN_BROKER);
+    }
+
+    /// A fault may fail a rebalance or leave it nothing to move, so it is started again.
+    private void rebalanceUntil(String what, List<BrokerId> removed, BrokerId broker, Predicate<BrokerDescription> goal)
+            throws Exception {
+        until(what, () -> {
+            var status = operator.rebalances().status();
+            if (status.filter(it -> it.state() == RebalanceState.REBALANCE_STATE_RUNNING)
+                    .isPresent()) {
+                return false;
+            }
+            if (admin.describeCluster().brokers().stream()
+                    .anyMatch(it -> it.id().equals(broker) && goal.test(it))) {
+                return true;
+            }
+            operator.rebalances().start(removed);
+            return false;
+        });
+    }
+
+    private void replaceVoter(int id) throws Exception {
+        episode.name("node " + id);
+        var voter = new BrokerId(id);
+        nodes.claim(id, () -> {
+            nodes.stop(id);
+            stage.hosts.weirlog(
+                    id,
+                    "metadata",
+                    "set-aside",
+                    stage.hosts.disks(id).get(Hosts.MAIN_DISK).toString());
+            nodes.launch(id);
+        });
+        // A removal whose answer is lost is repeated, and then removes the node that has joined meanwhile.
+        until("the controller is removed", () -> {
+            if (isVoter(voter)) {
+                operator.controllers().remove(voter);
+            }
+            return true;
+        });
+        until("the controller has joined again", () -> isVoter(voter));
+    }
+
+    private boolean isVoter(BrokerId node) {
+        return operator.controllers().describe().controllers().stream()
+                .anyMatch(it -> it.node().equals(node) && !it.joining());
+    }
+
+    private void evacuate(int id, int disk) throws Exception {
+        episode.name("disk " + disk + " of node " + id);
+        var broker = new BrokerId(id);
+        var root = stage.hosts.disks(id).get(disk);
+        var path = root.toString();
+        // The list names the folder of the partitions, which lies below the root.
+        until("the disk is empty", () -> {
+            var state = operator.disks().list().stream()
+                    .filter(it ->
+                            it.broker().equals(broker) && Path.of(it.path()).startsWith(root))
+                    .findAny();
+            if (state.filter(it -> it.evacuating() || it.replicas() == 0).isEmpty()) {
+                operator.disks().evacuate(broker, path);
+            }
+            return state.filter(it -> it.replicas() == 0 && it.failure().isEmpty())
+                    .isPresent();
+        });
+        ensure("the disk is in use again", () -> operator.disks().uncordon(broker, path));
+    }
+
+    private void addPartition() throws Exception {
+        episode.name(Loads.GROWING_TOPIC);
+        var wanted = new int[1];
+        until("the topic has grown", () -> {
+            int partitions =
+                    admin.describeTopic(Loads.GROWING_TOPIC).partitions().size();
+            wanted[0] = wanted[0] == 0 ? partitions + 1 : wanted[0];
+            if (partitions < wanted[0]) {
+                admin.createPartitions(Loads.GROWING_TOPIC, wanted[0]);
+            }
+            return partitions >= wanted[0];
+        });
+    }
+
+    private void deleteAndRestore(String topic) throws Exception {
+        episode.name(topic);
+        var configs = Map.of("remote.storage.enable", "true", "min.insync.replicas", "2");
+        ensure(
+                "the topic exists",
+                () -> admin.createTopic(new NewTopic(topic, 1, FullCluster.NODES, configs)),
+                ErrorReason.ERROR_REASON_TOPIC_EXISTS);
+        var values = IntStream.range(0, RESTORED_RECORDS)
+                .mapToObj(number -> topic + "." + number)
+                .toList();
+        var patient = ProducerOptions.builder().maxBlock(Patience.MAX).deliveryTimeout(Patience.MAX);
+        try (var producer = stage.cluster.operator().producer(patient.build())) {
+            for (var value : values) {
+                writeOnce(producer, ProducerRecord.of(topic, value));
+            }
+        }
+        until(
+                "the topic is archived",
+                () -> operator.backups().flush(Optional.of(topic), CALL_TIMEOUT).getUnflushedCount() == 0);
+        delete(topic);
+        var restore = new RestoreOptions(Optional.empty(), Optional.of(topic), Optional.empty(), true);
+        var restored = new ArrayList<String>();
+        until("the topic is restored", () -> {
+            var problems =
+                    operator.backups().restore(restore, CALL_TIMEOUT, _ -> {}).problems();
+            if (!problems.isEmpty()) {
+                throw new IOException(problems.toString());
+            }
+            return true;
+        });
+        var options = ConsumerOptions.builder().topic(topic).start(StartAt.earliest());
+        try (var consumer = operator.consumer(options.build())) {
+            until("the restored records are read", () -> {
+                consumer.poll(Duration.ofSeconds(2))
+                        .forEach(it -> restored.add(it.valueText().orElse("")));
+                return restored.contains(values.getLast());
+            });
+        }
+        assertEquals(values, restored, "the restored records");
+        delete(topic);
+    }
+
+    /// Repeats a write only if it was refused, as by a leader whose clock is behind.
+    private static void writeOnce(Producer producer, ProducerRecord record) throws Exception {
+        until("the record is written", () -> {
+            try {
+                producer.send(record).join();
+                return true;
+            } catch (CompletionException e) {
+                if (e.getCause() instanceof WeirlogException cause
+                        && cause.outcome().equals(Optional.of(AppendOutcome.APPEND_OUTCOME_NOT_APPENDED))) {
+                    throw e;
+                }
+                throw new IllegalStateException("a write has an unknown outcome: " + e.getCause(), e);
+            }
+        });
+    }
+
+    private void delete(String topic) throws Exception {
+        ensure("the topic is deleted", () -> admin.deleteTopic(topic), ErrorReason.ERROR_REASON_UNKNOWN_TOPIC);
+    }
+}
