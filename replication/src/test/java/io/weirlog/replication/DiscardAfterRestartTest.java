@@ -44,8 +44,9 @@ class DiscardAfterRestartTest extends ThreeBrokers {
     }
 
     @ParameterizedTest
-    @CsvSource({"false,true,false", "false,false,true", "true,true,true"})
-    void onlyAFollowerWaitsForTheFirstTryOfTheStore(boolean leads, boolean isStored, boolean isKept) throws Exception {
+    @CsvSource({"false,true,false,false", "false,false,false,true", "true,true,false,true", "false,false,true,true"})
+    void onlyAFollowerWaitsForTheFirstTryOfTheStore(boolean leads, boolean isStored, boolean neverTries, boolean isKept)
+            throws Exception {
         lagMax = Duration.ofMinutes(1);
         var local = new LocalRetention(OptionalLong.empty(), OptionalLong.of(0), false);
         start(LogConfig.builder().localRetention(Optional.of(local)).build(), 1);
@@ -69,7 +70,7 @@ class DiscardAfterRestartTest extends ThreeBrokers {
 
             @Override
             public boolean isStarting() {
-                return questions.get() <= STARTING_QUESTIONS;
+                return neverTries || questions.get() <= STARTING_QUESTIONS;
             }
         });
 

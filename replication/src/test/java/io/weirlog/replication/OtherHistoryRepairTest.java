@@ -1,8 +1,10 @@
 package io.weirlog.replication;
 
+import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.weirlog.common.BrokerId;
+import io.weirlog.log.OffsetRange;
 import io.weirlog.log.RepairAnswer;
 import java.nio.file.Files;
 import java.util.List;
@@ -28,13 +30,38 @@ class OtherHistoryRepairTest extends DamagedReplicas {
         };
     }
 
-    private void repairClosedLog(Set<BrokerId> foreign) throws Exception {
+    private void startWithClosedLog(Set<BrokerId> foreign) throws Exception {
         write();
         stop(THREE);
         Files.delete(file(THREE, ACTIVE).resolveSibling("clean-shutdown"));
         flip(THREE, ACTIVE, 0, batchBytes - 5);
         controller().review(foreign, Set.of());
         start(THREE);
+    }
+
+    private void assertWaitsForConsent(RepairAnswer ofLeader) throws Exception {
+        startWithClosedLog(Set.of(THREE));
+        var refusals = new AtomicInteger();
+        transport(THREE).repairs = (replica, _) -> {
+            if (!replica.equals(ONE)) {
+                return new RepairAnswer.Unavailable();
+            }
+            refusals.incrementAndGet();
+            return ofLeader;
+        };
+        controller().restartWith(List.of(ONE));
+        await(() -> refusals.get() > 2);
+
+        assertEquals(
+                List.of(OffsetRange.of(ACTIVE, ACTIVE + 2)),
+                broker(THREE).repairs().skipLost(ID, OffsetRange.of(0, END)));
+        awaitRepaired(THREE, 1);
+        await(() -> broker(THREE).hosted().soundLog(ID).isPresent());
+        assertEquals(List.of(), broker(THREE).disks().keptTails());
+    }
+
+    private void repairClosedLog(Set<BrokerId> foreign) throws Exception {
+        startWithClosedLog(foreign);
         recordRequests();
         controller().restartWith(List.of(ONE));
         awaitRepaired(THREE, 1);
@@ -85,5 +112,15 @@ class OtherHistoryRepairTest extends DamagedReplicas {
         repairClosedLog(Set.of(THREE));
 
         assertEquals(Set.of(TWO), asked);
+    }
+
+    @Test
+    void aLeaderOfAnotherHistoryDoesNotCutAClosedLog() throws Exception {
+        assertWaitsForConsent(new RepairAnswer.Absent());
+    }
+
+    @Test
+    void aLeaderOfAnotherHistoryDoesNotReplaceAClosedLog() throws Exception {
+        assertWaitsForConsent(new RepairAnswer.Declined());
     }
 }

@@ -20,6 +20,9 @@ final class DiscardCheck {
     /// Caps the wait of a new leader, because its partition is unavailable meanwhile.
     private static final long LEADER_WAIT_MILLIS_MAX = 30_000;
 
+    /// Caps the wait for the broker's first try of the store, which begins only once all its logs are open.
+    private static final long FIRST_TRY_WAIT_MILLIS_MAX = 30_000;
+
     enum Verdict {
         DISCARD,
         KEEP_COPY,
@@ -33,6 +36,7 @@ final class DiscardCheck {
     private final boolean awaitsFirstTry;
 
     private OptionalLong deadlineMillis = OptionalLong.empty();
+    private long awaitsFirstTryUntilMillis;
 
     private DiscardCheck(HostServices services, long waitMillisMax, boolean awaitsFirstTry) {
         this.services = services;
@@ -59,9 +63,12 @@ final class DiscardCheck {
                     "{} restarts at {} once the store confirms its records, or they are copied aside",
                     log.directory(),
                     start);
+            awaitsFirstTryUntilMillis = services.nowMillis() + FIRST_TRY_WAIT_MILLIS_MAX;
         }
         if (deadlineMillis.isEmpty()
-                || (awaitsFirstTry && services.archiveGuard().get().isStarting())) {
+                || (awaitsFirstTry
+                        && services.nowMillis() < awaitsFirstTryUntilMillis
+                        && services.archiveGuard().get().isStarting())) {
             long waitMillis = Math.min(waitMillisMax, WAIT_MILLIS_MIN + log.sizeBytes() / BYTES_PER_MILLI);
             deadlineMillis = OptionalLong.of(services.nowMillis() + waitMillis);
         }

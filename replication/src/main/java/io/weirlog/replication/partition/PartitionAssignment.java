@@ -122,6 +122,11 @@ public record PartitionAssignment(
                 || (!elections.unclean() && elections.cleanSince().equals(Optional.of(new LeaderEpoch(0))));
     }
 
+    /// Whether only one of the two logs belongs to a lost metadata history, and awaits its comparison.
+    boolean areOfDifferentHistories(BrokerId one, BrokerId other) {
+        return elections.foreign().contains(one) != elections.foreign().contains(other);
+    }
+
     boolean hasCompleteBesides(BrokerId replica) {
         return metadata.replicas().stream().anyMatch(other -> !other.equals(replica) && isComplete(other));
     }

@@ -67,6 +67,7 @@ public final class RepairManager {
     private boolean closedIsRepaired;
     private List<OffsetRange> consent = List.of();
     private int stalledRounds;
+    private int closedRounds;
     private boolean isRunning;
     private boolean isWanted;
     private long fruitlessMillis = Long.MIN_VALUE / 2;
@@ -186,6 +187,7 @@ public final class RepairManager {
         }
         closed = damaged;
         closedIsRepaired = false;
+        closedRounds = 0;
         stalledRounds = 0;
         diskFailures.stopUntilRepaired();
         suspect(suspect);
@@ -251,6 +253,7 @@ public final class RepairManager {
         }
         var options = new RepairRound.Options(
                 pace.attempt(),
+                closedRounds,
                 taken,
                 consent,
                 published.highWatermark(),
@@ -278,6 +281,7 @@ public final class RepairManager {
         note(new ReplicaDamage(marks, result.lost(), result.unanswered()));
         if (closed != null) {
             closedIsRepaired |= result.repaired() > 0;
+            closedRounds += wasEarly ? 0 : 1;
             isWanted = true;
             afterClosedRound(closed, isSound, wasEarly, result);
         } else {
@@ -345,7 +349,7 @@ public final class RepairManager {
     private void afterClosedRound(Closed damaged, boolean isSound, boolean wasEarly, RepairRound.Result result) {
         var hasLeft = diskFailures.hasLeft();
         var isLastComplete = !host.assignment().hasCompleteBesides(services.self());
-        var refusal = result.leaderRefusal();
+        var refusal = result.leaderRefusal().filter(given -> isBinding(given, damaged));
         if (!hasLeft || result.repaired() > 0 || !result.lost().isEmpty()) {
             stalledRounds = 0;
         } else if (!wasEarly) {
@@ -381,9 +385,20 @@ public final class RepairManager {
         }
     }
 
+    /// A leader of another history knows nothing about this log's records. A torn end is cut all the same, as by a
+    /// start.
+    private static boolean isBinding(RepairRound.Refusal refusal, Closed damaged) {
+        return !refusal.isOfOtherHistory()
+                || (refusal.answer() instanceof RepairAnswer.Absent
+                        && damaged.log().mayBeTornAt(refusal.at()));
+    }
+
     private void replaceIfLeaderHasCopy(Closed damaged) {
         var asked = host.assignment();
-        var leader = asked.leader().filter(broker -> !broker.equals(services.self()));
+        // A leader of another history may have other records in the same epochs.
+        var leader = asked.leader()
+                .filter(broker ->
+                        !broker.equals(services.self()) && !asked.areOfDifferentHistories(broker, services.self()));
         var files = damaged.log();
         // The disk needs room for a second copy, because the damaged directory is kept beside the new one.
         if (leader.isEmpty() || !services.room().mayWrite(files.repair().directory(), files.sizeBytes())) {

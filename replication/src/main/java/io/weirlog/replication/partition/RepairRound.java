@@ -86,6 +86,7 @@ final class RepairRound {
     private Optional<Offset> unrepairedEnd = Optional.empty();
 
     /// @param attempt the number of rounds that have left damage, since the log was last sound
+    /// @param closedRounds the number of rounds since the log was closed, except early ones
     /// @param consent the offsets that an operator has given up
     /// @param mayLoseTail whether the replica has left the in-sync and eligible sets, so that its unsynced tail may
     ///     be lost
@@ -93,6 +94,7 @@ final class RepairRound {
     /// @param ended is called on the owner's thread
     record Options(
             int attempt,
+            int closedRounds,
             List<OffsetRange> suspects,
             List<OffsetRange> consent,
             Offset highWatermark,
@@ -106,7 +108,9 @@ final class RepairRound {
     }
 
     /// The leader's answer for an offset that no replica supplied.
-    record Refusal(Offset at, RepairAnswer answer) {}
+    ///
+    /// @param isOfOtherHistory whether the leader's log belongs to another metadata history than this one
+    record Refusal(Offset at, RepairAnswer answer, boolean isOfOtherHistory) {}
 
     /// @param repaired the number of repaired segments
     /// @param blocked offsets that cannot be repaired while the log is open
@@ -142,7 +146,8 @@ final class RepairRound {
         // A closed log cannot wait for long, because the comparison waits for it.
         var hasOwnSource = others.stream().anyMatch(replica -> !isOtherHistory(replica))
                 || (trustsArchive() && assignment.archive().isPresent());
-        this.asksOtherHistory = !options.isOpen() && (!hasOwnSource || options.attempt() >= OWN_HISTORY_ATTEMPTS_MAX);
+        this.asksOtherHistory =
+                !options.isOpen() && (!hasOwnSource || options.closedRounds() >= OWN_HISTORY_ATTEMPTS_MAX);
         for (var replica : others) {
             var isOtherHistory = isOtherHistory(replica);
             if (assignment.elections().discarded().contains(replica) || (isOtherHistory && !asksOtherHistory)) {
@@ -154,8 +159,7 @@ final class RepairRound {
     }
 
     private boolean isOtherHistory(BrokerId replica) {
-        var foreign = assignment.elections().foreign();
-        return foreign.contains(replica) != foreign.contains(services.self());
+        return assignment.areOfDifferentHistories(replica, services.self());
     }
 
     void start() {
@@ -364,7 +368,7 @@ final class RepairRound {
             // Batches that differ only by compaction prove no divergence. The next round asks another supplier first.
             contradicts = segment().suits(batches) || options.attempt() >= REWRITES_MAX;
         }
-        isContradicted |= contradicts && assignment.isComplete(source);
+        isContradicted |= contradicts && assignment.isComplete(source) && !isOtherHistory(source);
         if (answer instanceof RepairAnswer.Deleted(var start)
                 && assignment.sharesHistoryWith(source)
                 && !isOtherHistory(source)
@@ -406,7 +410,10 @@ final class RepairRound {
             deletedEnd = Optional.of(range.to());
         }
         if (leaderRefusal.isEmpty()) {
-            leaderRefusal = Optional.ofNullable(leaderAnswer).map(answer -> new Refusal(range.from(), answer));
+            var isOfOtherHistory =
+                    assignment.leader().filter(this::isOtherHistory).isPresent();
+            leaderRefusal = Optional.ofNullable(leaderAnswer)
+                    .map(answer -> new Refusal(range.from(), answer, isOfOtherHistory));
         }
         var joins = lost.size() == LOST_RANGES_MAX
                 || (!lost.isEmpty() && !lost.getLast().to().isBefore(range.from()));
