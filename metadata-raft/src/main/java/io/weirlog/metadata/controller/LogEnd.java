@@ -12,6 +12,10 @@ import java.util.List;
 /// @param damagedEnd no record from this offset on is known to be damaged
 public record LogEnd(
         BrokerId broker, long startOffset, long endOffset, long syncedOffset, List<EpochEnd> epochs, long damagedEnd) {
+    /// The number of leader epochs reported per log. Two logs differ by fewer, unless leaders change faster than
+    /// records arrive.
+    public static final int EPOCHS_MAX = 64;
+
     /// @param endOffset one past the last record that the epoch wrote
     public record EpochEnd(int epoch, long endOffset) {}
 

@@ -175,8 +175,9 @@ public final class LogReview {
             return false;
         }
         var epochs = own.end().epochs();
+        // A full list may leave out older epochs, so the start of its oldest one is unknown.
         boolean isOverwritten = !foreign.epochs().isEmpty()
-                && IntStream.range(0, epochs.size())
+                && IntStream.range(0, Math.min(epochs.size(), LogEnd.EPOCHS_MAX - 1))
                         .anyMatch(i -> epochs.get(i).epoch() > foreign.lastEpoch() && own.startOf(i) < end);
         // Equal epochs are a proof only after `force-single`, which lets them jump before any client writes.
         boolean isProven =

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /// Recoveries in which retention has deleted all 80 records of the lost history's log.
@@ -64,6 +65,13 @@ class EmptiedLogReviewTest extends RecoveryScenario {
     void expiredRecordsNeedNoChoiceAfterAChangeOfTheLeader() {
         secondBrokerReturnsFromAnotherHistory();
         assertEquals("ADMIT 2 [2]", review(log(1, 5, 4, 115, 2, 80), emptied(3)));
+    }
+
+    @Test
+    void theOldestEpochOfAFullReportNeedsNoChoice() {
+        var epochs = IntStream.range(0, LogEnd.EPOCHS_MAX).flatMap(i -> IntStream.of(100 - i, 200 - i));
+        secondBrokerReturnsFromAnotherHistory();
+        assertEquals("ADMIT 2 [2]", review(log(1, 5, epochs.toArray()), emptied(2)));
     }
 
     private static LogReview.Log emptied(int epoch) {

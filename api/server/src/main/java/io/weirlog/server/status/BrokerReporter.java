@@ -22,10 +22,6 @@ import java.util.function.Supplier;
 
 /// Builds this broker's [BrokerReport], for health checks and for the search for the most complete log.
 public final class BrokerReporter {
-    /// The number of leader epochs reported per log. Two logs differ by fewer, unless leaders change faster than
-    /// records arrive.
-    private static final int EPOCHS_MAX = 64;
-
     private final BrokerId self;
     private final ReplicaManager partitions;
     private final DiskReserve reserve;
@@ -109,7 +105,7 @@ public final class BrokerReporter {
     private static List<LogEnd.EpochEnd> epochs(PartitionLog log) {
         var epochs = new ArrayList<LogEnd.EpochEnd>();
         var next = log.latestEpoch();
-        while (next.isPresent() && epochs.size() < EPOCHS_MAX) {
+        while (next.isPresent() && epochs.size() < LogEnd.EPOCHS_MAX) {
             var end = log.endOffsetForEpoch(next.get());
             epochs.add(new LogEnd.EpochEnd(end.epoch().value(), end.endOffset().value()));
             var earliest = log.earliestEpoch();
