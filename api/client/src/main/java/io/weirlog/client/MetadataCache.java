@@ -143,7 +143,9 @@ final class MetadataCache {
     }
 
     /// Throws the reason why the metadata left out a topic. Returns if the topic has appeared since.
-    private void requireVisible(String topic, Duration timeout) {
+    /// The topic counts as unknown if the answer takes longer than a refresh may.
+    private void requireVisible(String topic, Duration remaining) {
+        var timeout = Collections.min(List.of(remaining, refreshTimeout()));
         try {
             calls.lookUp(AdminServiceGrpc.getDescribeTopicMethod(), describe(topic), timeout);
         } catch (WeirlogException e) {
