@@ -60,5 +60,7 @@ jobs:
           name: test-output
           path: |
             target/gate
+            target/chaos
+            !target/chaos/*/data
             target/all
             **/target/surefire-reports

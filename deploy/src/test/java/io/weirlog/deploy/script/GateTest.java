@@ -1,6 +1,7 @@
 package io.weirlog.deploy.script;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.util.Collections;
@@ -23,6 +24,7 @@ class GateTest extends StandIns {
         for (var step : List.of(
                 ".ci/install",
                 ".ci/without-tools",
+                ".ci/chaos",
                 "jdk/bin/shellcheck",
                 "jdk/bin/npm",
                 "jdk/bin/gcc",
@@ -140,6 +142,56 @@ class GateTest extends StandIns {
         checkout.testClass("log", "LastTest", "long");
         checkout.simulator("echo '600 seeds'; exit 1");
         assertEnds(1, ".ci/run", "FAILED: ./check sim --from");
+    }
+
+    @Test
+    void theChaosSuiteRunsBeforeTheLongTierWhileTheSweepPauses() throws Exception {
+        checkout.testClass("log", "LastTest", "long");
+        chaosBesideASweep("""
+            echo "begins chaos $(($1 % 1000000)) $2" >>events
+            echo 'skipped: hung disk: needs loop devices'
+            echo 'PASSED: no anomaly, 1 skipped'
+            touch api/simulation/enough
+            """);
+        assertEnds(
+                0,
+                "GATE_RUN=41 .ci/run",
+                "chaos: skipped: hung disk: needs loop devices\nchaos: PASSED: no anomaly, 1 skipped\nci: ",
+                "000041 --minutes 5");
+        assertEquals(List.of("build", "quick", "chaos 41 5"), begun().subList(0, 3));
+    }
+
+    @Test
+    void aFailedChaosSuiteFailsItAndEndsThePausedSweep() throws Exception {
+        chaosBesideASweep("""
+            echo 'skipped: hung disk: needs loop devices'
+            seq 100
+            echo 'FAILED: LOST'
+            exit 1
+            """);
+        var run = checkout.run("GATE_RUN=42 .ci/run");
+        assertEquals(1, run.exitCode(), run::output);
+        var end = String.join("\n", run.lines().reversed().subList(0, 25).reversed());
+        assertTrue(end.contains("chaos: skipped: hung disk") && end.contains("chaos: FAILED: LOST"), end);
+        assertTrue(run.lines().getLast().matches(".* FAILED: ./check chaos --seed \\d+000042 --minutes 5"), end);
+    }
+
+    /// The sweep lasts until the file `enough` exists, and the suite's script begins once the sweep is paused.
+    private void chaosBesideASweep(String script) throws IOException {
+        // A shell that is paused while it starts a program has another state, so the sweep starts none.
+        checkout.simulator("""
+            exec perl -e 'open F, ">pid"; print F $$; close F;
+                select undef, undef, undef, 0.05 until -e "enough"; print "600 seeds\\n"'
+            """);
+        // The gate waits for the sweep with `tail -s`.
+        checkout.program("jdk/bin/tail", """
+            [ "$1" = -s ] || exec /usr/bin/tail "$@"
+            until [ -s api/simulation/pid ]; do sleep 0.05; done
+            """);
+        checkout.program(".ci/chaos", """
+            timeout 10 sh -c 'until grep -q "^State:.T" "/proc/$(cat api/simulation/pid)/status"; do sleep 0.05; done' ||
+                { echo 'the sweep runs on'; exit 1; }
+            """ + script);
     }
 
     @Test
