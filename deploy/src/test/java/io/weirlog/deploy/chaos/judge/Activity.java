@@ -6,6 +6,10 @@ import java.util.Locale;
 public enum Activity {
     WRITES,
     READS,
+    /// The reads of groups, which also wait for rebalances.
+    GROUPS,
+    /// The reads of old records, most of which only the store has.
+    ARCHIVE,
     TRANSACTIONS,
     JOBS,
     LOOKUPS;

@@ -42,9 +42,9 @@ final class ArchiveLoad extends Load {
                 writers.repeat(PAUSE, () -> sends.sendNext(producer, TOPIC, 1));
             }
         });
-        var grpc = recorder.lane("grpc-reader", Activity.READS, 0);
+        var grpc = recorder.lane("grpc-reader", Activity.ARCHIVE, 0);
         readers.start(grpc.client(), () -> readers.repeat(READ_PAUSE, () -> readGrpc(grpc)));
-        var kafka = recorder.lane("kafka-reader", Activity.READS, 0);
+        var kafka = recorder.lane("kafka-reader", Activity.ARCHIVE, 0);
         readers.start(kafka.client(), () -> readKafka(kafka));
         readers.start("local-start", this::watchLocalStart);
     }

@@ -23,7 +23,7 @@ final class Group {
 
     Group(Recorder recorder, String name) {
         this.recorder = recorder;
-        this.lane = recorder.lane(name, Activity.READS, 0);
+        this.lane = recorder.lane(name, Activity.GROUPS, 0);
     }
 
     String id() {

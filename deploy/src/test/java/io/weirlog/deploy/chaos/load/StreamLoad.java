@@ -1,5 +1,6 @@
 package io.weirlog.deploy.chaos.load;
 
+import io.weirlog.client.ConsumerOptions;
 import io.weirlog.client.GroupConsumer;
 import io.weirlog.client.GroupOptions;
 import io.weirlog.client.GroupPosition;
@@ -22,7 +23,7 @@ import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.ConsumerRebalanceListener;
 import org.apache.kafka.common.TopicPartition;
 
-/// Idempotent writers and groups of every client share one topic, which may get more partitions.
+/// Idempotent writers, a reader, and groups of every client share one topic, which may get more partitions.
 final class StreamLoad extends Load {
     static final String TOPIC = "load-stream";
 
@@ -54,6 +55,8 @@ final class StreamLoad extends Load {
     @Override
     void start() {
         startWriters();
+        var reader = recorder.lane("grpc-reader", Activity.READS, 0);
+        readers.start(reader.client(), () -> follow(reader));
         startGroup("grpc-group", this::readGrpc);
         startGroup(
                 "kafka-classic-group",
@@ -102,6 +105,27 @@ final class StreamLoad extends Load {
                 }
             }
         });
+    }
+
+    /// One consumer without a group reads the first partitions through the whole run.
+    private void follow(Lane lane) {
+        var options = ConsumerOptions.builder();
+        for (int partition = 0; partition < PARTITIONS; partition++) {
+            options.partition(TOPIC, partition, StartAt.earliest());
+            recorder.add(new Entry.Positioned(lane.client(), partition, 0));
+        }
+        try (var consumer = client.consumer(options.build())) {
+            readers.repeat(
+                    WRITE_PAUSE,
+                    () -> consumer.poll(Target.POLL).stream().map(Rows::of).forEach(row -> {
+                        recorder.add(new Entry.Polled(
+                                lane.client(),
+                                row.partition(),
+                                row.offset(),
+                                row.item().value()));
+                        recorder.received(lane, row.item());
+                    }));
+        }
     }
 
     private void startGroup(String name, Member member) {

@@ -54,7 +54,7 @@ final class TransferLoad extends Load {
         writers.start(grpc.client(), () -> transferGrpc(grpc));
         var kafka = recorder.lane("kafka-teller", Activity.TRANSACTIONS, 0);
         writers.start(kafka.client(), () -> transferKafka(kafka));
-        var reader = recorder.lane("kafka-reader", Activity.READS, 0);
+        var reader = recorder.lane("kafka-reader", Activity.TRANSACTIONS, 0);
         readers.start(reader.client(), () -> read(reader));
         var copier = recorder.lane("grpc-copier", Activity.TRANSACTIONS, 0);
         readers.start(copier.client(), () -> copy(copier));

@@ -78,7 +78,7 @@ public final class Report {
                 "p",
                 "An outage is the longest wait of any client, with its retries, that began during the fault or operation. "
                         + "It counts for all that were in progress. Readers and workers wait from a record's acknowledgement, "
-                        + "so their figures include their pauses between polls, and rebalances.");
+                        + "so their figures include their pauses between polls. Groups also wait for their frequent rebalances.");
     }
 
     private void details(Evidence evidence) {
