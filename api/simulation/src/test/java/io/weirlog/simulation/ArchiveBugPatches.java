@@ -70,7 +70,9 @@ final class ArchiveBugPatches {
             case EXPIRY_WAITS_FOR_STORE ->
                 List.of(new Patch.Skip("io.weirlog.replication.partition.LogMaintenance", "expireUnarchived"));
             case SWITCHED_OFF_BEFORE_DOWNLOAD ->
-                List.of(new Patch.Returns("io.weirlog.metadata.core.SwitchOffRules", "needsDownloads", false));
+                List.of(
+                        new Patch.Returns("io.weirlog.metadata.core.SwitchOffRules", "needsDownloads", false),
+                        new Patch.Returns("io.weirlog.replication.partition.Backfill", "needsTicks", false));
             default -> List.of();
         };
     }

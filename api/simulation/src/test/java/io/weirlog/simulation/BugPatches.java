@@ -38,7 +38,7 @@ final class BugPatches {
                         .collect(Collectors.toMap(bug -> bug, BugPatches::of, (one, _) -> one, TreeMap::new)));
     }
 
-    private static List<Patch> of(Bug bug) {
+    static List<Patch> of(Bug bug) {
         return switch (bug) {
             case EPOCH_NOT_PERSISTED -> List.of(new Patch.Skip("io.weirlog.log.PartitionLog", "beginEpoch"));
             case PRODUCERS_NOT_CUT -> List.of(new Patch.Skip("io.weirlog.log.LogProducers", "restoreAt"));
@@ -116,6 +116,8 @@ final class BugPatches {
             case COMPACTED_JOBS_UNCOUNTED -> List.of(former(BOOKS, "skip", "hasControls", "isNever"));
             case SOUGHT_JOBS_UNCOUNTED -> List.of(former(BOOKS, "sought", "hasControls", "isNever"));
             case PAUSE_IGNORED -> List.of(former("io.weirlog.coordinator.queue.Takes", "serve", "paused", "isNever"));
+            case LARGE_JOB_STAYS_DYING ->
+                List.of(new Patch.Returns("io.weirlog.server.mover.DeadLetter", "jobFits", false));
             // In the roles, in transactions, in the archive, or in the simulated machines and quorum.
             default -> TransactionBugPatches.of(bug);
         };

@@ -117,7 +117,8 @@ final class Chaos {
 
     private String command() {
         return "./check chaos --seed " + seed + " --minutes " + minutes
-                + (only.isEmpty() ? "" : " --only " + String.join(",", only));
+                + (only.isEmpty() ? "" : " --only " + String.join(",", only))
+                + (Hosts.BUG.isEmpty() ? "" : " --bug " + Hosts.BUG);
     }
 
     private static void close(Stage stage) {

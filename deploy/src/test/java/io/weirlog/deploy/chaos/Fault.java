@@ -13,12 +13,14 @@ enum Fault implements Kind {
     FLAPPING_NETWORK,
     POWER_CUT,
     POWER_CUT_OF_ALL,
+    POWER_CUT_AFTER_MOVE,
     FULL_DISK,
     HUNG_DISK,
     FLIPPED_BIT,
     LOST_LOG,
     LOST_DISK,
     OLDER_COPY,
+    DISK_LEFT_OUT,
     CLOCK_STEP,
     KILLED_STORE,
     HUNG_STORE;
@@ -26,9 +28,10 @@ enum Fault implements Kind {
     @Override
     public List<Tool> needs() {
         return switch (this) {
-            case KILL, KILL_OF_ALL, PAUSE, FLIPPED_BIT, LOST_LOG, LOST_DISK, OLDER_COPY -> List.of();
+            case KILL, KILL_OF_ALL, PAUSE, FLIPPED_BIT, LOST_LOG, LOST_DISK, OLDER_COPY, DISK_LEFT_OUT -> List.of();
             case ISOLATION, ONE_WAY_PARTITION, FLAPPING_NETWORK -> List.of(Tool.NETWORK_NAMESPACES);
-            case POWER_CUT, POWER_CUT_OF_ALL -> List.of(Tool.NETWORK_NAMESPACES, Tool.LOOP_DEVICES);
+            case POWER_CUT, POWER_CUT_OF_ALL, POWER_CUT_AFTER_MOVE ->
+                List.of(Tool.NETWORK_NAMESPACES, Tool.LOOP_DEVICES);
             case FULL_DISK, HUNG_DISK -> List.of(Tool.LOOP_DEVICES);
             case CLOCK_STEP -> List.of(Tool.FAKETIME);
             case KILLED_STORE, HUNG_STORE -> List.of(Tool.SEAWEEDFS);

@@ -36,12 +36,15 @@ final class Faults {
             case FLAPPING_NETWORK -> flap(id);
             case POWER_CUT -> nodes.claim(id, () -> cutPower(List.of(id)));
             case POWER_CUT_OF_ALL -> nodes.claimAll(() -> cutPower(nodes.members()));
+            case POWER_CUT_AFTER_MOVE ->
+                new SoleReplicaFaults(stage, episode, random, id).afterMove(() -> cutPower(List.of(id)));
             case FULL_DISK -> nodes.claim(id, disks::fill);
             case HUNG_DISK -> nodes.claim(id, disks::freeze);
             case FLIPPED_BIT -> disks.flipBit();
             case LOST_LOG -> nodes.claim(id, disks::loseLog);
             case LOST_DISK -> nodes.claim(id, disks::loseDisk);
             case OLDER_COPY -> nodes.claim(id, disks::putOlderCopyBack);
+            case DISK_LEFT_OUT -> new SoleReplicaFaults(stage, episode, random, id).leaveDiskOut();
             case CLOCK_STEP -> stepClock(id);
             case KILLED_STORE -> failStore(stage.store()::kill, stage.store()::restart);
             case HUNG_STORE -> failStore(stage.store()::pause, stage.store()::resume);

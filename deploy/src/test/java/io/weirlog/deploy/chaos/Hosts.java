@@ -26,6 +26,9 @@ final class Hosts implements Machines, AutoCloseable {
 
     static final int SECOND_DISK = 1;
 
+    /// The known bug that the nodes run with; empty for none. `.ci/chaos` prepares their classes.
+    static final String BUG = System.getProperty("weirlog.bug", "");
+
     /// A growing heap, metaspace or code cache causes full collections, whose pauses on a small machine look like
     /// faults.
     private static final String JAVA_OPTIONS = "-Xms256m -Xmx256m -XX:MetaspaceSize=256m -XX:+UseSerialGC"
@@ -92,7 +95,11 @@ final class Hosts implements Machines, AutoCloseable {
         if (mounts.containsKey(id)) {
             prefix.addAll(mounted(id, SECOND_DISK).prefix());
         }
-        prefix.addAll(List.of("env", "WEIRLOG_JAVA_OPTS=" + JAVA_OPTIONS));
+        prefix.addAll(
+                List.of("env", "WEIRLOG_JAVA_OPTS=" + JAVA_OPTIONS + (BUG.isEmpty() ? "" : " -Dweirlog.bug=" + BUG)));
+        if (!BUG.isEmpty()) {
+            prefix.add("WEIRLOG_HOME=" + System.getProperty("weirlog.bug.home"));
+        }
         if (!clockLibrary.isEmpty()) {
             // Only the wall clock steps, as under NTP. The library's repair of timed waits would make a JVM spin.
             prefix.addAll(List.of(

@@ -7,9 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.weirlog.client.Admin;
 import io.weirlog.client.BrokerDescription;
 import io.weirlog.client.ConsumerOptions;
-import io.weirlog.client.NewTopic;
 import io.weirlog.client.Producer;
-import io.weirlog.client.ProducerOptions;
 import io.weirlog.client.ProducerRecord;
 import io.weirlog.client.RestoreOptions;
 import io.weirlog.client.StartAt;
@@ -66,6 +64,7 @@ final class Operations {
             case EVACUATED_DISK -> evacuate(1 + random.nextInt(nodes.permanent().size()), random.nextInt(2));
             case MORE_PARTITIONS -> addPartition();
             case RESTORED_TOPIC -> deleteAndRestore("restored-" + random.nextInt(1_000_000));
+            case TENDED_QUEUE -> new QueueOperations(stage, random).tend();
             case NEW_CERTIFICATES -> access.renewCertificates();
             case NEW_PASSWORD -> access.changePassword();
             case WITHDRAWN_RIGHT -> access.withdrawRight();
@@ -188,24 +187,18 @@ final class Operations {
 
     private void deleteAndRestore(String topic) throws Exception {
         episode.name(topic);
-        var configs = Map.of("remote.storage.enable", "true", "min.insync.replicas", "2");
-        ensure(
-                "the topic exists",
-                () -> admin.createTopic(new NewTopic(topic, 1, FullCluster.NODES, configs)),
-                ErrorReason.ERROR_REASON_TOPIC_EXISTS);
+        var own = new OwnTopic(stage, topic);
+        own.create(Map.of("remote.storage.enable", "true", "min.insync.replicas", "2"));
         var values = IntStream.range(0, RESTORED_RECORDS)
                 .mapToObj(number -> topic + "." + number)
                 .toList();
-        var patient = ProducerOptions.builder().maxBlock(Patience.MAX).deliveryTimeout(Patience.MAX);
-        try (var producer = stage.cluster.operator().producer(patient.build())) {
-            for (var value : values) {
-                writeOnce(producer, ProducerRecord.of(topic, value));
-            }
-        }
+        own.write(values.stream().map(value -> ProducerRecord.of(topic, value)).toList());
         until(
                 "the topic is archived",
                 () -> operator.backups().flush(Optional.of(topic), CALL_TIMEOUT).getUnflushedCount() == 0);
-        delete(topic);
+        // The deletion must upload this record itself, or warn.
+        own.write(List.of(ProducerRecord.of(topic, "last")));
+        var unwarned = own.delete();
         var restore = new RestoreOptions(Optional.empty(), Optional.of(topic), Optional.empty(), true);
         var restored = new ArrayList<String>();
         until("the topic is restored", () -> {
@@ -224,12 +217,17 @@ final class Operations {
                 return restored.contains(values.getLast());
             });
         }
+        restored.remove("last");
         assertEquals(values, restored, "the restored records");
-        delete(topic);
+        if (unwarned) {
+            own.assertHolds(RESTORED_RECORDS + 1, "after a deletion without a warning and a restore");
+        }
+        own.switchArchiveOff();
+        own.delete();
     }
 
     /// Repeats a write only if it was refused, as by a leader whose clock is behind.
-    private static void writeOnce(Producer producer, ProducerRecord record) throws Exception {
+    static void writeOnce(Producer producer, ProducerRecord record) throws Exception {
         until("the record is written", () -> {
             try {
                 producer.send(record).join();
@@ -242,9 +240,5 @@ final class Operations {
                 throw new IllegalStateException("a write has an unknown outcome: " + e.getCause(), e);
             }
         });
-    }
-
-    private void delete(String topic) throws Exception {
-        ensure("the topic is deleted", () -> admin.deleteTopic(topic), ErrorReason.ERROR_REASON_UNKNOWN_TOPIC);
     }
 }

@@ -43,6 +43,7 @@ public final class FullCluster implements AutoCloseable {
     private final Machines machines;
     private final List<String> releasePrefix;
     private final Set<Integer> upgraded = ConcurrentHashMap.newKeySet();
+    private final Set<Path> leftOut = ConcurrentHashMap.newKeySet();
     private final ServerProcesses servers;
     private final WeirlogClient operator;
 
@@ -114,7 +115,11 @@ public final class FullCluster implements AutoCloseable {
                 "WEIRLOG_TLS_CERTIFICATE=" + certificate(id),
                 "WEIRLOG_TLS_KEY=" + file("tls/" + host(id) + ".key"),
                 "WEIRLOG_AUTH_TRAIL_FILE=" + file("trail-" + id),
-                "WEIRLOG_DATA_DIRS=" + disks(id).map(Path::toString).collect(Collectors.joining(","))));
+                "WEIRLOG_DATA_DIRS="
+                        + disks(id)
+                                .filter(disk -> !leftOut.contains(disk))
+                                .map(Path::toString)
+                                .collect(Collectors.joining(","))));
         if (!upgraded.contains(id)) {
             prefix.addAll(releasePrefix);
         }
@@ -128,6 +133,15 @@ public final class FullCluster implements AutoCloseable {
     /// Makes the node's later starts run this version.
     public void upgrade(int id) {
         upgraded.add(id);
+    }
+
+    /// Makes later starts lack this disk in `data.dirs`, until [#putBack].
+    public void leaveOut(Path disk) {
+        leftOut.add(disk);
+    }
+
+    public void putBack(Path disk) {
+        leftOut.remove(disk);
     }
 
     /// Starts the three controllers.

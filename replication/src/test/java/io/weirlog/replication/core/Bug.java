@@ -220,5 +220,7 @@ public enum Bug {
     /// Q3: no figure shows the jobs that a seek drops.
     SOUGHT_JOBS_UNCOUNTED,
     /// A paused queue leases jobs.
-    PAUSE_IGNORED
+    PAUSE_IGNORED,
+    /// Q7: a job that fits its topic stays dying, because the headers of its letter exceed the same limit.
+    LARGE_JOB_STAYS_DYING
 }
