@@ -2,7 +2,7 @@ import { Addresses } from './addresses';
 import { Connection, type Limits } from './connection';
 import type { TopicLeaders } from './contract';
 import { validateTls } from './credentials';
-import { amended, asFailure, closed, failure, type Reason, type WeirlogError } from './errors';
+import { AccessError, amended, asFailure, closed, failure, type Reason, type WeirlogError } from './errors';
 import { Counters } from './metrics';
 import { type ClientOptions, demand, noOthers, parseAddresses, whole } from './options';
 import { backoffMs, isTransient } from './problems';
@@ -16,6 +16,8 @@ const ATTEMPT_MS = 10_000;
 const ATTEMPT_MS_MIN = 100;
 /** A broker may learn of a new topic or partition this much later than another. */
 const METADATA_LAG_MS = 2000;
+/** A topic counts as unknown if no broker says within this time why the metadata leaves it out. */
+const REASON_MS = 2000;
 /** How long an outage is still waited out after Ctrl-C. */
 const INTERRUPTED_MS = 5000;
 
@@ -134,15 +136,18 @@ export class Cluster {
     }
   }
 
-  /** Returns a topic's id and the leaders of its partitions. */
-  leaders(topic: string, options?: RetryOptions): Promise<TopicLeaders> {
-    return this.retry(async (broker, limits) => {
-      const cluster = await broker.call('ClusterService/DescribeCluster', { topics: [topic] }, limits);
-      this.#addresses.learn(broker.address, cluster);
-      if (cluster.topics.length > 0) return cluster.topics[0];
-      const message = `topic ${topic} does not exist, or this user may not see it: create it, or check the rights`;
-      throw failure('UNKNOWN_TOPIC', message, { metadata: { topic } });
-    }, options);
+  /** Returns a topic's id and the leaders of its partitions. A forbidden topic causes `NOT_ALLOWED`. */
+  async leaders(topic: string, options: Partial<Limits> = {}): Promise<TopicLeaders> {
+    const { deadline = performance.now() + this.timeoutMs, signal } = options;
+    for (;;) {
+      try {
+        return await this.#lookUp(topic, { deadline, signal });
+      } catch (thrown) {
+        // The question follows the retries, because a new right also needs time to reach a broker.
+        const again = asFailure(thrown).reason === 'UNKNOWN_TOPIC' && await this.#mayBeVisible(topic, deadline, signal);
+        if (!again || performance.now() + ATTEMPT_MS_MIN > deadline) throw thrown;
+      }
+    }
   }
 
   /** Sends the next requests elsewhere if the error concerns the broker itself. */
@@ -162,6 +167,39 @@ export class Cluster {
   close(): void {
     this.#life.abort(closed('client'));
     for (const address of this.#connections.keys()) this.#disconnect(address);
+  }
+
+  #lookUp(topic: string, options: RetryOptions): Promise<TopicLeaders> {
+    return this.retry(async (broker, limits) => {
+      const cluster = await broker.call('ClusterService/DescribeCluster', { topics: [topic] }, limits);
+      this.#addresses.learn(broker.address, cluster);
+      if (cluster.topics.length > 0) return cluster.topics[0];
+      const message = `topic ${topic} does not exist, or this user may not see it: create it, or check the rights`;
+      throw failure('UNKNOWN_TOPIC', message, { metadata: { topic } });
+    }, options);
+  }
+
+  /**
+   * Returns whether another lookup may find a topic. Metadata leaves out a forbidden topic just like a missing one.
+   * `DescribeTopic` refuses a user without the right, whether the topic exists or not, and this method throws that refusal.
+   */
+  async #mayBeVisible(topic: string, deadline: number, signal?: AbortSignal): Promise<boolean> {
+    const attempt = (broker: Connection, limits: Limits) =>
+      broker.call('AdminService/DescribeTopic', { name: topic, maxPartitions: 0 }, limits).then(() => true, (thrown) => {
+        // The lookup has already waited for the topic, and a short timeout says nothing against the broker.
+        if (['UNKNOWN_TOPIC', 'TIMED_OUT'].includes(asFailure(thrown).reason)) return false;
+        throw thrown;
+      });
+    try {
+      return await this.retry(attempt, { deadline: Math.min(deadline, performance.now() + REASON_MS), signal });
+    } catch (thrown) {
+      const error = asFailure(thrown);
+      // A proxy's refusal is transient and says nothing about the topic: its rules may block all admin calls.
+      if ((error instanceof AccessError && !isTransient(error)) || error.reason === 'CLOSED') throw error;
+      if (error.reason !== 'UNREACHABLE') return false;
+      if (this.interrupted || performance.now() + REASON_MS > deadline) throw error;
+      return true;
+    }
   }
 
   #connection(address: string): Connection {

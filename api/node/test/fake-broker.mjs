@@ -11,6 +11,8 @@ const GRPC = { ':status': 200, 'content-type': 'application/grpc' };
 const PREFIX_BYTES = 5;
 const COUNT_AT = 57;
 
+export const NOT_ALLOWED = { code: 7, reason: 'NOT_ALLOWED' };
+
 /** @type {(type: protobuf.Type, message: object) => Buffer} */
 const encode = (type, message) => Buffer.from(type.encode(type.fromObject(message)).finish());
 
@@ -44,6 +46,8 @@ export class FakeBroker {
   /** Without an identity it ignores the cluster's headers, like a broker of 0.3.0. */
   identity = String(randomUUID());
   advertised = '';
+  /** @type {Set<string>} */
+  forbidden = new Set();
   records = 0;
   connections = 0;
   /** @type {http2.SecureServerOptions | undefined} */
@@ -53,8 +57,13 @@ export class FakeBroker {
     DescribeCluster: (/** @type {{ topics: string[] }} */ { topics }) => {
       const leader = { address: this.advertised || this.address };
       const partitions = [0, 1].map((partition) => ({ partition, leader }));
-      const found = topics.filter((topic) => topic !== 'missing').map(() => ({ topicId: Buffer.alloc(16), partitions }));
+      const found = topics.filter((topic) => topic !== 'missing' && !this.forbidden.has(topic))
+        .map(() => ({ topicId: Buffer.alloc(16), partitions }));
       return { clusterId: this.clusterId, clusterIdentity: this.identity, brokers: [leader], topics: found };
+    },
+    DescribeTopic: ({ name }, stream) => {
+      if (this.forbidden.has(name)) return refuse(stream, NOT_ALLOWED);
+      return name === 'missing' ? refuse(stream, { code: 5, reason: 'UNKNOWN_TOPIC' }) : {};
     },
     InitProducer: () => ({ producerId: 1 }),
     Append: ({ batch }) => {

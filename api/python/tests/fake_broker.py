@@ -14,7 +14,7 @@ import grpc
 
 import weirlog
 from support import DEADLINE
-from weirlog._proto import cluster_pb2, common_pb2, producer_pb2, queue_pb2, status_pb2, transactions_pb2
+from weirlog._proto import admin_pb2, cluster_pb2, common_pb2, producer_pb2, queue_pb2, status_pb2, transactions_pb2
 
 
 def refuse(
@@ -39,6 +39,7 @@ class FakeBroker:
         self.name, self.identity = name, identity
         self.address, self.advertised = "127.0.0.1:0", ""
         self.token = ""
+        self.forbidden: set[str] = set()
         self.calls: list[str] = []
         self.records: list[common_pb2.Record] = []
         self.jobs: queue.Queue[common_pb2.Record] = queue.Queue()
@@ -76,6 +77,7 @@ class FakeBroker:
         method, headers = details.method.rpartition("/")[2], dict(details.invocation_metadata)
         answers: dict[str, Callable[[bytes], Any]] = {
             "DescribeCluster": self._describe,
+            "DescribeTopic": lambda _: admin_pb2.DescribeTopicResponse(),
             "Append": self._append,
             "Write": self._write,
             "Put": self._put,
@@ -91,9 +93,19 @@ class FakeBroker:
                 refuse(call, "UNAUTHENTICATED", "LOGIN_REFUSED")
             if before := self.before.get(method):
                 before(call)
+            if method == "DescribeTopic":
+                self._check_topic(admin_pb2.DescribeTopicRequest.FromString(request).name, call)
+            elif method == "Append":
+                self._check_topic(producer_pb2.AppendRequest.FromString(request).topic, call)
             return answers[method](request).SerializeToString()
 
         return grpc.unary_unary_rpc_method_handler(serve) if method in answers else None
+
+    def _check_topic(self, topic: str, call: grpc.ServicerContext) -> None:
+        if topic in self.forbidden:
+            refuse(call, "PERMISSION_DENIED", "NOT_ALLOWED")
+        if topic == "missing":
+            refuse(call, "NOT_FOUND", "UNKNOWN_TOPIC")
 
     def _describe(self, request: bytes) -> cluster_pb2.DescribeClusterResponse:
         broker = {"address": self.advertised or self.address}
@@ -101,7 +113,7 @@ class FakeBroker:
             cluster_id=self.name, cluster_identity=self.identity, brokers=[broker]
         )
         for topic in cluster_pb2.DescribeClusterRequest.FromString(request).topics:
-            if topic != "missing":
+            if topic != "missing" and topic not in self.forbidden:
                 found.topics.add(topic_id=bytes(16), partitions=[{"leader": broker}])
         return found
 

@@ -15,11 +15,12 @@ from typing import Literal
 from google.protobuf.message import Message
 
 from ._connection import Connection, R
+from ._errors import AccessError, ClosedError, NotFoundError, WeirlogError
 from ._failure import Failure
 from ._identity import Identity
 from ._login import Login
 from ._metrics import Counters
-from ._proto import cluster_pb2
+from ._proto import admin_pb2, cluster_pb2
 from ._runtime import T, log, wait_for
 from ._tracing import Tracing
 from ._transport import Transport
@@ -29,6 +30,8 @@ _ATTEMPT_SECONDS = 10.0
 _AVOID_SECONDS = 30.0
 # A broker may not know a new topic or partition yet.
 _PROPAGATION_SECONDS = 1.0
+# A topic counts as unknown if no broker says within this time why the metadata leaves it out.
+_REASON_SECONDS = 2.0
 
 Attempt = Callable[[Connection, float], Awaitable[T]]
 # A "repeatable" write has a sequence or a request id. A write "once" is repeated only after a certain refusal.
@@ -106,6 +109,8 @@ class Cluster:
         return await self._attempt(attempt, self._connection(address), now, now + min(self.timeout, _ATTEMPT_SECONDS))
 
     async def leaders(self, topic: str, deadline: float | None = None) -> cluster_pb2.TopicLeaders:
+        """Raises a NotFoundError for a missing topic, and an AccessError for a forbidden one."""
+
         async def attempt(connection: Connection, timeout: float) -> cluster_pb2.TopicLeaders:
             found = await self._describe(connection, [topic], timeout)
             if not found.topics:
@@ -113,7 +118,15 @@ class Cluster:
                 raise Failure("UNKNOWN_TOPIC", message, {"topic": topic})
             return found.topics[0]
 
-        return await self.retry(attempt, deadline=deadline)
+        deadline = deadline or monotonic() + self.timeout
+        while True:
+            try:
+                return await self.retry(attempt, deadline=deadline)
+            except NotFoundError as error:
+                unknown = error
+            # The question follows the retries, because a new right also needs time to reach a broker.
+            if not await self._may_be_visible(topic, deadline) or monotonic() + 0.1 >= deadline:
+                raise unknown
 
     def usable(self, address: str) -> bool:
         """Returns whether the client knows the address, may use it, and has not seen it fail lately."""
@@ -133,6 +146,33 @@ class Cluster:
         self._login.close()
         while self._connections:
             self._connections.popitem()[1].close()
+
+    async def _may_be_visible(self, topic: str, deadline: float) -> bool:
+        """Returns whether another lookup may find a topic that the metadata has left out.
+
+        Metadata leaves out a forbidden topic just like a missing one. DescribeTopic refuses a user without the right,
+        whether the topic exists or not, and this method raises that refusal.
+        """
+        request = admin_pb2.DescribeTopicRequest(name=topic, max_partitions=0)
+
+        async def attempt(connection: Connection, timeout: float) -> bool:
+            try:
+                await connection.call("AdminService/DescribeTopic", request, admin_pb2.DescribeTopicResponse, timeout)
+            except Failure as failure:
+                # The lookup has already waited for the topic, and a short timeout says nothing against the broker.
+                if failure.reason in ("UNKNOWN_TOPIC", "DEADLINE_EXCEEDED"):
+                    return False
+                raise
+            return True
+
+        try:
+            return await self.retry(attempt, deadline=min(deadline, monotonic() + _REASON_SECONDS))
+        except (AccessError, ClosedError):
+            raise
+        except WeirlogError as error:
+            if error.reason == "UNAVAILABLE" and deadline < monotonic() + _REASON_SECONDS:
+                raise
+            return error.reason == "UNAVAILABLE"
 
     def _may_pass(self, failure: Failure, attempts: int, started: float) -> bool:
         if failure.reason in ("UNKNOWN_TOPIC", "UNKNOWN_PARTITION"):
