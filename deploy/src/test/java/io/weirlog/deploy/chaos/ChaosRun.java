@@ -1,6 +1,7 @@
 package io.weirlog.deploy.chaos;
 
 import io.weirlog.deploy.chaos.judge.Evidence;
+import io.weirlog.deploy.chaos.judge.Replica;
 import io.weirlog.deploy.chaos.judge.Span;
 import io.weirlog.deploy.chaos.load.Loads;
 import java.io.PrintStream;
@@ -48,13 +49,11 @@ final class ChaosRun {
             }
             say("reading the final logs");
             var recordings = loads.finish();
-            if (healed) {
-                awaitHealth();
-            }
+            var replicas = healed && awaitHealth() ? FinalLogs.read(stage) : List.<Replica>of();
             watch.sampleHealth();
             var allSkipped = new ArrayList<>(skipped);
             allSkipped.addAll(loads.skipped());
-            return new Evidence(recordings, spans, watch.health(), watch.resources(), allSkipped);
+            return new Evidence(recordings, spans, watch.health(), watch.resources(), replicas, allSkipped);
         }
     }
 

@@ -3,19 +3,15 @@ package io.weirlog.deploy.chaos;
 import static io.weirlog.deploy.chaos.Patience.until;
 
 import io.weirlog.deploy.cluster.StoredLog;
-import java.io.File;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
-import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.List;
 import java.util.SplittableRandom;
-import java.util.stream.Stream;
 
 /// The faults of one node's disks. Each harms one replica of a partition at most, so a good copy remains.
 final class DiskFaults {
@@ -64,12 +60,11 @@ final class DiskFaults {
     }
 
     /// Flips a bit under the running node, and waits until its file is repaired or gone. Kafka's clients cannot notice
-    /// a
-    /// wrong offset, so the bit is in the checksum.
+    /// a wrong offset, so the bit is in the checksum.
     void flipBit() throws Exception {
         var batches = new ArrayList<StoredLog.Batch>();
         until("node " + id + " has a batch", () -> {
-            var logs = logs();
+            var logs = hosts.logs(id);
             var log = new StoredLog(logs.get(random.nextInt(logs.size())));
             for (var age : StoredLog.Age.values()) {
                 batches.addAll(log.batches(age).values());
@@ -104,7 +99,7 @@ final class DiskFaults {
     void loseLog() throws Exception {
         episode.begin("node " + id);
         nodes.kill(id);
-        var logs = logs();
+        var logs = hosts.logs(id);
         var log = logs.get(random.nextInt(logs.size()));
         episode.name(log.getFileName() + " on node " + id);
         Hosts.run("rm", "-r", log);
@@ -140,17 +135,5 @@ final class DiskFaults {
         Hosts.run("sync", "-f", hosts.reach(id, Hosts.SECOND_DISK));
         Hosts.run("rm", "-r", copy);
         nodes.launch(id);
-    }
-
-    /// Returns the node's logs of the workloads and of the coordinators.
-    private List<Path> logs() {
-        return Stream.of(Hosts.MAIN_DISK, Hosts.SECOND_DISK)
-                .flatMap(disk -> Stream.ofNullable(
-                        hosts.reach(id, disk).resolve("partitions").toFile().listFiles()))
-                .flatMap(Arrays::stream)
-                .filter(log -> log.getName().matches("(load-|__)[a-z-]+-\\d+"))
-                .sorted()
-                .map(File::toPath)
-                .toList();
     }
 }

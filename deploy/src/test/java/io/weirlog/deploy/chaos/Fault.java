@@ -9,6 +9,7 @@ enum Fault implements Kind {
     KILL_OF_ALL,
     PAUSE,
     ISOLATION,
+    PARTITION,
     ONE_WAY_PARTITION,
     FLAPPING_NETWORK,
     POWER_CUT,
@@ -29,7 +30,7 @@ enum Fault implements Kind {
     public List<Tool> needs() {
         return switch (this) {
             case KILL, KILL_OF_ALL, PAUSE, FLIPPED_BIT, LOST_LOG, LOST_DISK, OLDER_COPY, DISK_LEFT_OUT -> List.of();
-            case ISOLATION, ONE_WAY_PARTITION, FLAPPING_NETWORK -> List.of(Tool.NETWORK_NAMESPACES);
+            case ISOLATION, PARTITION, ONE_WAY_PARTITION, FLAPPING_NETWORK -> List.of(Tool.NETWORK_NAMESPACES);
             case POWER_CUT, POWER_CUT_OF_ALL, POWER_CUT_AFTER_MOVE ->
                 List.of(Tool.NETWORK_NAMESPACES, Tool.LOOP_DEVICES);
             case FULL_DISK, HUNG_DISK -> List.of(Tool.LOOP_DEVICES);

@@ -4,6 +4,8 @@ import io.weirlog.client.WeirlogException;
 import java.time.Duration;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 
 /// Injects one fault, lets it last, and takes its cause away. The cluster must then heal by itself.
 final class Faults {
@@ -32,7 +34,11 @@ final class Faults {
             case KILL_OF_ALL -> nodes.claimAll(() -> kill(nodes.members()));
             case PAUSE -> nodes.claim(id, () -> pause(id));
             case ISOLATION -> isolate(id);
-            case ONE_WAY_PARTITION -> cutOneWay(id);
+            case PARTITION -> cutLinks(id, true, true);
+            case ONE_WAY_PARTITION -> {
+                boolean outgoing = random.nextBoolean();
+                cutLinks(id, outgoing, !outgoing);
+            }
             case FLAPPING_NETWORK -> flap(id);
             case POWER_CUT -> nodes.claim(id, () -> cutPower(List.of(id)));
             case POWER_CUT_OF_ALL -> nodes.claimAll(() -> cutPower(nodes.members()));
@@ -94,18 +100,27 @@ final class Faults {
         hosts.network().plug(id);
     }
 
-    /// The node's packets to one other node or to all of them get lost. Clients still reach it.
-    private void cutOneWay(int id) throws Exception {
+    /// The packets between the node and one other node or all of them get lost, in one direction or in both. Clients
+    /// still reach it.
+    private void cutLinks(int id, boolean outgoing, boolean incoming) throws Exception {
         var others = nodes.permanent().stream().filter(other -> other != id).toList();
         var cut = random.nextBoolean() ? others : List.of(others.get(random.nextInt(others.size())));
-        episode.begin("node " + id + " to " + cut);
-        cut.forEach(other -> hosts.network().cut(id, other));
+        episode.begin("node " + id + (outgoing && incoming ? " and " : outgoing ? " to " : " from ") + cut);
+        Consumer<BiConsumer<Integer, Integer>> links = change -> cut.forEach(other -> {
+            if (outgoing) {
+                change.accept(id, other);
+            }
+            if (incoming) {
+                change.accept(other, id);
+            }
+        });
+        links.accept(hosts.network()::cut);
         if (cut.equals(others)) {
             episode.lastVisibly();
         } else {
             episode.last();
         }
-        cut.forEach(other -> hosts.network().heal(id, other));
+        links.accept(hosts.network()::heal);
     }
 
     private void flap(int id) throws Exception {

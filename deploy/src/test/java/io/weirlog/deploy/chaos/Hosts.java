@@ -5,17 +5,20 @@ import io.weirlog.deploy.Tool;
 import io.weirlog.deploy.cluster.FreezableDisk;
 import io.weirlog.deploy.cluster.Machines;
 import io.weirlog.deploy.cluster.Namespaces;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Machines with their own network, clock and two disks, as far as the tools allow. Without them they are loopback
@@ -122,6 +125,18 @@ final class Hosts implements Machines, AutoCloseable {
     /// Returns the path by which this process reaches a disk. It ends with a dot, so that commands follow its link.
     Path reach(int id, int disk) {
         return (mounts.containsKey(id) ? mounted(id, disk).root() : disks(id).get(disk)).resolve(".");
+    }
+
+    /// Returns the folders of a host's logs of the workloads and of the coordinators.
+    List<Path> logs(int id) {
+        return Stream.of(MAIN_DISK, SECOND_DISK)
+                .flatMap(disk -> Stream.ofNullable(
+                        reach(id, disk).resolve("partitions").toFile().listFiles()))
+                .flatMap(Arrays::stream)
+                .filter(log -> log.getName().matches("(load-|__)[a-z.-]+-\\d+"))
+                .sorted()
+                .map(File::toPath)
+                .toList();
     }
 
     FreezableDisk mounted(int id, int disk) {

@@ -23,6 +23,8 @@ final class Nodes {
         void run() throws Exception;
     }
 
+    private static final int EXIT_AT_SIGTERM = 143;
+
     private final FullCluster cluster;
     private final Path logs;
     private final List<Integer> permanent;
@@ -103,7 +105,10 @@ final class Nodes {
     void stop(int id) throws InterruptedException {
         requireAlive(id);
         process(id).terminate();
-        process(id).exitCode();
+        int code = process(id).exitCode();
+        if (code != 0 && code != EXIT_AT_SIGTERM) {
+            throw new IllegalStateException("node " + id + " stopped with exit code " + code);
+        }
     }
 
     private void requireAlive(int id) {

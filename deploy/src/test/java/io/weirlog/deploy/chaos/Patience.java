@@ -5,6 +5,7 @@ import io.weirlog.v1.ErrorReason;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionException;
 
@@ -19,19 +20,27 @@ final class Patience {
 
     /// Waits for a condition. A failed call counts as false.
     static void until(String what, Callable<Boolean> condition) throws Exception {
+        var timeout = await(condition);
+        if (timeout.isPresent()) {
+            throw new IllegalStateException("timed out until " + what + timeout.get());
+        }
+    }
+
+    /// Returns nothing once the condition holds. After a timeout it returns a text with the last error, if any.
+    static Optional<String> await(Callable<Boolean> condition) throws Exception {
         long startNanos = System.nanoTime();
         var lastError = "";
         while (System.nanoTime() - startNanos < MAX.toNanos()) {
             try {
                 if (condition.call()) {
-                    return;
+                    return Optional.empty();
                 }
             } catch (WeirlogException | CompletionException | IOException e) {
                 lastError = "; last error: " + e;
             }
             Thread.sleep(PAUSE);
         }
-        throw new IllegalStateException("timed out until " + what + lastError);
+        return Optional.of(lastError);
     }
 
     /// Repeats a call until it succeeds, or fails in the way that shows that an earlier attempt has.

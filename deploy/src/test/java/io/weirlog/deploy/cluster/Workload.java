@@ -19,8 +19,6 @@ import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
@@ -35,8 +33,6 @@ final class Workload implements AutoCloseable {
     private final Supplier<WeirlogClient.Builder> clients;
     private final History history = new History();
     private final List<Thread> threads = new ArrayList<>();
-    private final AtomicLong lastAckNanos = new AtomicLong(System.nanoTime());
-    private final AtomicLong longestGapNanos = new AtomicLong();
     /// Sends whose records are in the log, at offsets that the broker did not know any more.
     private final Set<Long> withoutOffset = ConcurrentHashMap.newKeySet();
     private final AtomicReference<@Nullable Throwable> firstFailure = new AtomicReference<>();
@@ -131,9 +127,6 @@ final class Workload implements AutoCloseable {
     private Entry outcome(
             String process, long send, @Nullable Acknowledgement acknowledgement, @Nullable Throwable failure) {
         if (acknowledgement != null) {
-            var now = System.nanoTime();
-            var gap = now - lastAckNanos.getAndSet(now);
-            longestGapNanos.accumulateAndGet(gap, Math::max);
             // Of what was retried for long the broker may not know the offset any more.
             if (acknowledgement.offset().isPresent()) {
                 return new Entry.SendAcked(
@@ -147,12 +140,6 @@ final class Workload implements AutoCloseable {
         var certain = cause instanceof WeirlogException problem
                 && problem.outcome().equals(Optional.of(AppendOutcome.APPEND_OUTCOME_NOT_APPENDED));
         return certain ? new Entry.SendFailed(process, send) : new Entry.SendUnknown(process, send);
-    }
-
-    /// The longest time without an acknowledgement since the last call, in milliseconds.
-    long takeLongestGapMillis() {
-        var running = System.nanoTime() - lastAckNanos.get();
-        return TimeUnit.NANOSECONDS.toMillis(Math.max(longestGapNanos.getAndSet(0), running));
     }
 
     private void read(int partition) {

@@ -5,7 +5,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.TreeMap;
 
-/// Operations succeed, health tells the truth, and the nodes give their resources back.
+/// Operations succeed, health tells the truth, replicas end equal, and the nodes give their resources back.
 final class ClusterRules {
     /// Health may take this long to notice a fault.
     private static final long NOTICE_MILLIS = 15_000;
@@ -39,7 +39,15 @@ final class ClusterRules {
                     health.getLast().state(),
                     health.getLast().problems());
         }
+        checkReplicas(evidence.replicas(), findings);
         checkResources(evidence, findings);
+    }
+
+    private static void checkReplicas(List<Replica> replicas, Findings findings) {
+        if (replicas.isEmpty()) {
+            findings.add(Kind.VACUOUS, "no replicas were compared");
+        }
+        Replica.unequal(replicas).forEach(copies -> findings.add(Kind.REPLICAS_DIFFER, "%s", copies));
     }
 
     private static void checkNoticed(Span span, List<HealthSample> health, Findings findings) {

@@ -17,6 +17,7 @@ public record Evidence(
         List<Span> spans,
         List<HealthSample> health,
         List<ResourceSample> resources,
+        List<Replica> replicas,
         List<String> skipped) {
     private static final String FILE = "run.json";
 
@@ -31,7 +32,7 @@ public record Evidence(
             Files.createDirectories(folder);
             Files.writeString(
                     folder.resolve(FILE),
-                    new Gson().toJson(new Evidence(List.of(), spans, health, resources, skipped)));
+                    new Gson().toJson(new Evidence(List.of(), spans, health, resources, replicas, skipped)));
             for (var recording : recordings) {
                 Files.write(
                         recording.workload().historyIn(folder),
@@ -54,7 +55,7 @@ public record Evidence(
                     }
                 }
             }
-            return new Evidence(recordings, run.spans, run.health, run.resources, run.skipped);
+            return new Evidence(recordings, run.spans, run.health, run.resources, run.replicas, run.skipped);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -26,6 +26,7 @@ public record Finding(Kind kind, String subject, String message) {
         DELETED_KEY_RETURNED,
         JOB_EARLY,
         JOB_OUT_OF_ORDER,
+        REPLICAS_DIFFER,
         CLIENT_CRASHED,
         OPERATION_FAILED,
         NOT_HEALED,

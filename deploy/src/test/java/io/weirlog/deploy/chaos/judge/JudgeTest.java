@@ -278,6 +278,20 @@ class JudgeTest {
                         "an unnoticed fault",
                         Kind.FALSELY_HEALTHY,
                         run -> run.health.set(1, new HealthSample(40_000, HealthSample.State.HEALTHY, ""))),
+                new Spoil("no final logs", Kind.VACUOUS, run -> run.replicas.clear()),
+                new Spoil("a missing copy", Kind.REPLICAS_DIFFER, run -> run.replicas.removeLast()),
+                new Spoil(
+                        "a copy left behind",
+                        Kind.REPLICAS_DIFFER,
+                        run -> run.replicas.add(new Replica("log-0", 4, 9, 77))),
+                new Spoil(
+                        "a short copy",
+                        Kind.REPLICAS_DIFFER,
+                        run -> run.replicas.set(1, new Replica("log-0", 2, 8, 77))),
+                new Spoil(
+                        "a wrong copy",
+                        Kind.REPLICAS_DIFFER,
+                        run -> run.replicas.set(1, new Replica("log-0", 2, 9, 78))),
                 new Spoil("leaked threads", Kind.THREAD_LEAK, run -> beforeRestart(run, 160, 200, 50)),
                 new Spoil("leaked files", Kind.FILE_LEAK, run -> beforeRestart(run, 80, 450, 50)),
                 new Spoil("leaked heap", Kind.HEAP_LEAK, run -> beforeRestart(run, 80, 200, 130)));

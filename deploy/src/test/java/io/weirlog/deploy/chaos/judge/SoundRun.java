@@ -34,6 +34,8 @@ final class SoundRun {
     final List<ResourceSample> resources = new ArrayList<>(List.of(
             new ResourceSample(0, "node 1", 1, 80, 200, 50 << 20),
             new ResourceSample(END_MILLIS, "node 1", 2, 90, 230, 60 << 20)));
+    final List<Replica> replicas = new ArrayList<>(
+            List.of(new Replica("log-0", 1, 9, 77), new Replica("log-0", 2, 9, 77), new Replica("log-0", 3, 9, 77)));
 
     private final Map<Workload, List<Timed>> histories = new EnumMap<>(Workload.class);
     private Workload workload = Workload.STREAM;
@@ -145,6 +147,6 @@ final class SoundRun {
         var recordings = histories.entrySet().stream()
                 .map(history -> new Recording(history.getKey(), history.getValue()))
                 .toList();
-        return new Evidence(recordings, spans, health, resources, List.of());
+        return new Evidence(recordings, spans, health, resources, replicas, List.of());
     }
 }

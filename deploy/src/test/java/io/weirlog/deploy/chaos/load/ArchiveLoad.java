@@ -17,7 +17,8 @@ import org.apache.kafka.common.TopicPartition;
 
 /// One partition leaves the disks as soon as it is archived. Readers of both protocols jump to random offsets in it.
 final class ArchiveLoad extends Load {
-    private static final String TOPIC = "load-archive";
+    static final String TOPIC = "load-archive";
+
     private static final TopicPartition PARTITION = new TopicPartition(TOPIC, 0);
     private static final int RECORDS_PER_READ = 10;
     private static final Duration READ_PAUSE = Duration.ofSeconds(2);

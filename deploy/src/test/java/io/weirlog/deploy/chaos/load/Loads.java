@@ -109,13 +109,17 @@ public final class Loads implements AutoCloseable {
         return successes;
     }
 
+    /// Returns whether neither compaction nor retention changes the log with this folder name.
+    public static boolean keepsAllBatches(String log) {
+        return !log.startsWith(TableLoad.TOPIC) && !log.startsWith(ArchiveLoad.TOPIC);
+    }
+
     public List<String> skipped() {
         return List.copyOf(skipped);
     }
 
     /// Lets all clients recover, stops the writers, and reads the final logs. Call it after the last fault. Each wait
-    /// has
-    /// a deadline, and a missed one shows in the histories.
+    /// has a deadline, and a missed one shows in the histories.
     public List<Recording> finish() {
         awaitProgress(Load.PATIENCE);
         try (var threads = Executors.newCachedThreadPool()) {

@@ -9,7 +9,8 @@ import java.util.Map;
 /// Writes each key of a compacted topic a few times and then never again, so that no later write hides a loss. Every
 /// other key ends with a tombstone.
 final class TableLoad extends Load {
-    private static final String TOPIC = "load-table";
+    static final String TOPIC = "load-table";
+
     private static final int WRITES_PER_KEY = 3;
     /// So many keys take turns, which spreads the writes of each over segments.
     private static final int OPEN_KEYS = 20;

@@ -65,8 +65,7 @@ final class TransferLoad extends Load {
     }
 
     /// An exception ends the session, and the next producer fences this one. No pause follows an abort, because it
-    /// would
-    /// count as an outage.
+    /// would count as an outage.
     private void transferAll(Lane lane, Teller teller) {
         for (int count = 1; writers.goesOnAfter(TRANSFER_PAUSE); count++) {
             if (count % ABORT_EVERY == 0) {
