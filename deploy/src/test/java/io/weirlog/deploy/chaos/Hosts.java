@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -71,7 +72,16 @@ final class Hosts implements Machines, AutoCloseable {
         if (tools.contains(Tool.LOOP_DEVICES)) {
             var main = FreezableDisk.mount(disks(id).get(MAIN_DISK));
             mounts.put(id, List.of(main, main.mountBeside(disks(id).get(SECOND_DISK))));
+            boot(id);
         }
+    }
+
+    /// Gives the host a new boot id in its own namespace, because a node tells a power cut from a kill by that id.
+    private void boot(int id) throws IOException, InterruptedException {
+        var file = Files.writeString(folder.resolve("boot-" + id), UUID.randomUUID() + "\n");
+        var command = new ArrayList<>(mounted(id, SECOND_DISK).prefix());
+        command.addAll(List.of("mount", "--bind", file.toString(), "/proc/sys/kernel/random/boot_id"));
+        run(command.toArray());
     }
 
     @Override

@@ -7,16 +7,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.weirlog.client.Admin;
 import io.weirlog.client.BrokerDescription;
 import io.weirlog.client.ConsumerOptions;
-import io.weirlog.client.Producer;
 import io.weirlog.client.ProducerRecord;
 import io.weirlog.client.RestoreOptions;
 import io.weirlog.client.StartAt;
 import io.weirlog.client.WeirlogClient;
-import io.weirlog.client.WeirlogException;
 import io.weirlog.common.BrokerId;
 import io.weirlog.deploy.chaos.load.Loads;
 import io.weirlog.deploy.cluster.FullCluster;
-import io.weirlog.v1.AppendOutcome;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.RebalanceState;
 import java.io.IOException;
@@ -28,7 +25,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.SplittableRandom;
-import java.util.concurrent.CompletionException;
 import java.util.function.IntConsumer;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
@@ -224,21 +220,5 @@ final class Operations {
         }
         own.switchArchiveOff();
         own.delete();
-    }
-
-    /// Repeats a write only if it was refused, as by a leader whose clock is behind.
-    static void writeOnce(Producer producer, ProducerRecord record) throws Exception {
-        until("the record is written", () -> {
-            try {
-                producer.send(record).join();
-                return true;
-            } catch (CompletionException e) {
-                if (e.getCause() instanceof WeirlogException cause
-                        && cause.outcome().equals(Optional.of(AppendOutcome.APPEND_OUTCOME_NOT_APPENDED))) {
-                    throw e;
-                }
-                throw new IllegalStateException("a write has an unknown outcome: " + e.getCause(), e);
-            }
-        });
     }
 }

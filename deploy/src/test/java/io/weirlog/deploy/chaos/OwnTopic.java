@@ -7,17 +7,21 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.weirlog.client.Admin;
 import io.weirlog.client.NewTopic;
 import io.weirlog.client.PartitionRef;
+import io.weirlog.client.Producer;
 import io.weirlog.client.ProducerOptions;
 import io.weirlog.client.ProducerRecord;
 import io.weirlog.client.StartAt;
+import io.weirlog.client.WeirlogException;
 import io.weirlog.common.BrokerId;
 import io.weirlog.deploy.cluster.FullCluster;
+import io.weirlog.v1.AppendOutcome;
 import io.weirlog.v1.ErrorReason;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /// A topic with one partition, which a single fault or operation uses. Its calls are repeated through outages.
@@ -48,9 +52,25 @@ final class OwnTopic {
         var patient = ProducerOptions.builder().maxBlock(Patience.MAX).deliveryTimeout(Patience.MAX);
         try (var producer = stage.cluster.operator().producer(patient.build())) {
             for (var record : records) {
-                Operations.writeOnce(producer, record);
+                writeOnce(producer, record);
             }
         }
+    }
+
+    /// Repeats a write only if it was refused, as by a leader whose clock is behind.
+    private static void writeOnce(Producer producer, ProducerRecord record) throws Exception {
+        until("the record is written", () -> {
+            try {
+                producer.send(record).join();
+                return true;
+            } catch (CompletionException e) {
+                if (e.getCause() instanceof WeirlogException cause
+                        && cause.outcome().equals(Optional.of(AppendOutcome.APPEND_OUTCOME_NOT_APPENDED))) {
+                    throw e;
+                }
+                throw new IllegalStateException("a write has an unknown outcome: " + e.getCause(), e);
+            }
+        });
     }
 
     /// Leaves the topic with one replica, on this node.
