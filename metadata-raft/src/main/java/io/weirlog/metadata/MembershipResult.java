@@ -32,6 +32,8 @@ public sealed interface MembershipResult {
         QUORUM_AT_RISK,
         /// Another change is not finished.
         CHANGE_UNDER_WAY,
+        /// The log no longer shows whether an earlier attempt has made the change.
+        HISTORY_GONE,
         /// The node to be added does not answer or does not catch up.
         JOINER_UNREACHABLE
     }

@@ -62,15 +62,22 @@ public final class Controllers {
                 .getVoterNodeIdsList());
     }
 
-    /// Removes a voter, whether or not the node is running.
+    /// Removes a voter, whether or not the node is running. The call's own retries leave a node alone that has joined
+    /// again (servers from 0.4.0 on). A new call removes it again.
     ///
-    /// @return the voters after the change
+    /// @return the voters after the change; they include the node if it has already joined again
     /// @throws WeirlogException `QUORUM_CHANGE_REFUSED`, `METADATA_UNAVAILABLE`
     public List<BrokerId> remove(BrokerId node) {
-        var request =
-                RemoveControllerRequest.newBuilder().setNodeId(node.value()).build();
-        return FromProto.brokerIds(calls.call(QuorumServiceGrpc.getRemoveControllerMethod(), request, CHANGE_MAX)
-                .getVoterNodeIdsList());
+        var activeOnly = DescribeQuorumRequest.newBuilder().setActiveOnly(true).build();
+        var seen = calls.call(QuorumServiceGrpc.getDescribeQuorumMethod(), activeOnly, CHANGE_MAX);
+        var request = RemoveControllerRequest.newBuilder().setNodeId(node.value());
+        // An older server also answers if it is not the active controller, and its log may then be far behind.
+        if (seen.hasActiveNodeId() && seen.getActiveNodeId() == seen.getNodeId()) {
+            request.setSeenCommitEnd(seen.getCommitEnd());
+        }
+        return FromProto.brokerIds(
+                calls.call(QuorumServiceGrpc.getRemoveControllerMethod(), request.build(), CHANGE_MAX)
+                        .getVoterNodeIdsList());
     }
 
     /// @param index the index of the last log entry that the hash includes

@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntConsumer;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
@@ -132,14 +133,25 @@ final class Operations {
                     stage.hosts.disks(id).get(Hosts.MAIN_DISK).toString());
             nodes.launch(id);
         });
-        // A removal whose answer is lost is repeated, and then removes the node that has joined meanwhile.
-        until("the controller is removed", () -> {
-            if (isVoter(voter)) {
+        // A failed call may have removed the voter, and a new call would remove its replacement.
+        var attempts = new AtomicInteger();
+        ensure("the controller is removed", () -> {
+            if (attempts.getAndIncrement() == 0 || isMissed(voter)) {
                 operator.controllers().remove(voter);
             }
-            return true;
         });
         until("the controller has joined again", () -> isVoter(voter));
+    }
+
+    /// Only the active controller knows which voters it does not hear from.
+    private boolean isMissed(BrokerId node) throws IOException {
+        for (var controller : operator.controllers().describe().controllers()) {
+            if (controller.node().equals(node) && !controller.joining()) {
+                var progress = controller.progress().orElseThrow(() -> new IOException("no controller is active"));
+                return progress.matchEnd() == 0 || progress.sinceLastContact().toSeconds() >= 5;
+            }
+        }
+        return false;
     }
 
     private boolean isVoter(BrokerId node) {

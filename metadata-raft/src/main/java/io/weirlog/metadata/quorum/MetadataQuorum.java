@@ -192,6 +192,13 @@ public final class MetadataQuorum implements AutoCloseable {
         return changes.remove(id);
     }
 
+    /// Like [#removeVoter], but safe to repeat: it is done without a change if the node has left or joined meanwhile.
+    ///
+    /// @param seenCommitEnd the active controller's [QuorumDescription#commitEnd] before the first attempt
+    public CompletableFuture<MembershipResult> removeVoterOnce(BrokerId id, long seenCommitEnd) {
+        return changes.removeOnce(id, seenCommitEnd);
+    }
+
     /// Completes with the cause if this member fails. The node should then stop, because it gets no more metadata.
     public CompletableFuture<Throwable> failure() {
         return status.failure().copy();

@@ -10,6 +10,7 @@ import io.weirlog.metadata.VoterRules;
 import io.weirlog.metadata.VoterRules.Result;
 import io.weirlog.metadata.image.Endpoint;
 import io.weirlog.metadata.ratis.RatisNode;
+import io.weirlog.metadata.ratis.VoteChange;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -47,7 +48,31 @@ final class VoterChanges {
     }
 
     CompletableFuture<MembershipResult> remove(BrokerId id) {
-        return alone(quorum -> switch (VoterRules.remove(quorum, id)) {
+        return alone(quorum -> remove(quorum, id));
+    }
+
+    CompletableFuture<MembershipResult> removeOnce(BrokerId id, long seenCommitEnd) {
+        return alone(quorum -> CompletableFuture.supplyAsync(() -> node.lastChange(id, seenCommitEnd), executor)
+                .thenCompose(change -> removeAfter(change, quorum, id)));
+    }
+
+    private CompletableFuture<MembershipResult> removeAfter(VoteChange change, QuorumDescription quorum, BrokerId id) {
+        boolean votes = quorum.voter(id).isPresent();
+        return switch (change) {
+            case NONE -> remove(quorum, id);
+            case JOINED -> done(quorum);
+            case LEFT -> votes ? refused(Reason.CHANGE_UNDER_WAY, "node " + id + " is being removed") : done(quorum);
+            case UNKNOWN ->
+                votes
+                        ? refused(
+                                Reason.HISTORY_GONE,
+                                "node " + id + " may have left and joined again; check the list of controllers")
+                        : done(quorum);
+        };
+    }
+
+    private CompletableFuture<MembershipResult> remove(QuorumDescription quorum, BrokerId id) {
+        return switch (VoterRules.remove(quorum, id)) {
             case Result.Already() -> done(quorum);
             case Result.Forbidden(var reason, var message) -> refused(reason, message);
             case Result.Allowed() ->
@@ -58,7 +83,7 @@ final class VoterChanges {
                                 voters(quorum).stream()
                                         .filter(voter -> !voter.id().equals(id))
                                         .toList());
-        });
+        };
     }
 
     @FunctionalInterface

@@ -21,6 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
+import org.apache.ratis.proto.RaftProtos.RaftPeerProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.proto.RaftProtos.ServerRpcProto;
 import org.apache.ratis.protocol.ClientId;
@@ -149,6 +150,28 @@ final class RatisMembership {
             return followers;
         }
         return Map.of();
+    }
+
+    /// Searches the log backwards for a change of the node's vote. The index of the configuration alone cannot show
+    /// one, because every new leader writes the configuration again.
+    static VoteChange lastChange(RaftServer.Division division, BrokerId id, long fromIndex) throws IOException {
+        for (long index = division.getRaftConf().getLogEntryIndex(); index >= fromIndex; index--) {
+            var entry = division.getRaftLog().get(index);
+            if (entry == null) {
+                return VoteChange.UNKNOWN;
+            }
+            // Only the first entry of a change lists the old voters.
+            var change = entry.getConfigurationEntry();
+            boolean votes = lists(change.getPeersList(), id);
+            if (change.getOldPeersCount() > 0 && votes != lists(change.getOldPeersList(), id)) {
+                return votes ? VoteChange.JOINED : VoteChange.LEFT;
+            }
+        }
+        return VoteChange.NONE;
+    }
+
+    private static boolean lists(List<RaftPeerProto> peers, BrokerId id) {
+        return peers.stream().anyMatch(peer -> peer.getId().equals(peerId(id).toByteString()));
     }
 
     /// Changes the voters from exactly `current` to `next`.

@@ -277,6 +277,15 @@ public final class RatisNode implements AutoCloseable {
         }
     }
 
+    /// Returns the last change of a node's vote at or after `fromIndex`. May read the disk.
+    public VoteChange lastChange(BrokerId id, long fromIndex) {
+        try {
+            return RatisMembership.lastChange(server.getDivision(group.getGroupId()), id, fromIndex);
+        } catch (IOException e) {
+            throw new MetadataUnavailableException("the metadata's log cannot be read", true, e);
+        }
+    }
+
     /// Changes the voters from exactly `current` to `next`, which differ by one voter. The future never fails.
     public CompletableFuture<MembershipResult> setVoters(
             List<QuorumConfig.Voter> current, List<QuorumConfig.Voter> next) {

@@ -96,12 +96,15 @@ record ReturningVoter(VoterCalls calls, Path directory, List<NodeConfig.Controll
                 return active.isPresent();
             }
             // Do not remove a voter that is in sync: it is a replacement that has this node's id.
-            boolean isMissed =
-                    service.describeQuorum(DescribeQuorumRequest.getDefaultInstance()).getControllersList().stream()
-                            .anyMatch(voter -> voter.getNodeId() == self && voter.hasInSync() && !voter.getInSync());
+            var quorum = service.describeQuorum(
+                    DescribeQuorumRequest.newBuilder().setActiveOnly(true).build());
+            boolean isMissed = quorum.getControllersList().stream()
+                    .anyMatch(voter -> voter.getNodeId() == self && voter.hasInSync() && !voter.getInSync());
             if (isMissed) {
-                var _ = service.removeController(
-                        RemoveControllerRequest.newBuilder().setNodeId(self).build());
+                var _ = service.removeController(RemoveControllerRequest.newBuilder()
+                        .setNodeId(self)
+                        .setSeenCommitEnd(quorum.getCommitEnd())
+                        .build());
             }
             return isMissed;
         } catch (StatusRuntimeException | CompletionException e) {

@@ -97,9 +97,13 @@ public final class QuorumApi {
 
     private CompletableFuture<DescribeQuorumResponse> describeQuorum(DescribeQuorumRequest request) {
         var other = elsewhere();
-        return other.isPresent()
-                ? ServiceBuilder.responseOf(response -> other.get().describeQuorum(request, response))
-                : CompletableFuture.completedFuture(encoded(own().describe()));
+        if (other.isPresent()) {
+            return ServiceBuilder.responseOf(response -> other.get().describeQuorum(request, response));
+        }
+        if (request.getActiveOnly() && !(own().role() instanceof QuorumRole.Active)) {
+            throw new ProblemException(noneActive("no active controller is known"));
+        }
+        return CompletableFuture.completedFuture(encoded(own().describe()));
     }
 
     private MetadataQuorum own() {
@@ -182,11 +186,14 @@ public final class QuorumApi {
         if (request.getNodeId() < 0) {
             throw ProblemException.invalid("a controller is removed by its node_id");
         }
+        if (request.getSeenCommitEnd() < 0) {
+            throw ProblemException.invalid("seen_commit_end must not be negative");
+        }
         var other = elsewhere();
         if (other.isPresent()) {
             return ServiceBuilder.responseOf(response -> other.get().removeController(request, response));
         }
-        return remove(own(), new BrokerId(request.getNodeId()))
+        return remove(own(), request)
                 .thenApply(result -> RemoveControllerResponse.newBuilder()
                         .addAllVoterNodeIds(voterIds(result))
                         .build());
@@ -194,12 +201,17 @@ public final class QuorumApi {
 
     /// Removes a voter and then unregisters it as a controller. Also completes an earlier removal that stopped between
     /// the two steps.
-    private CompletableFuture<MembershipResult> remove(MetadataQuorum own, BrokerId node) {
-        return own.removeVoter(node).thenCompose(result -> {
+    private CompletableFuture<MembershipResult> remove(MetadataQuorum own, RemoveControllerRequest request) {
+        var node = new BrokerId(request.getNodeId());
+        var removal = request.hasSeenCommitEnd()
+                ? own.removeVoterOnce(node, request.getSeenCommitEnd()).thenApply(QuorumApi::retryingWhileBusy)
+                : own.removeVoter(node);
+        return removal.thenCompose(result -> {
+            boolean removed = result instanceof MembershipResult.Done(var voters) && !voters.contains(node);
             boolean left = result instanceof MembershipResult.Refused(var reason, var _)
                     && reason == MembershipResult.Reason.NOT_A_VOTER;
             var known = image.get().controller(node);
-            if (known.isEmpty() || !(left || result instanceof MembershipResult.Done)) {
+            if (known.isEmpty() || !(left || removed)) {
                 return CompletableFuture.completedFuture(result);
             }
             var command = new MetadataCommand.UnregisterController(
@@ -209,6 +221,14 @@ public final class QuorumApi {
                     .exceptionally(failure -> new MembershipResult.Unknown("node " + node
                             + " does not vote any more, but is still known as a controller: " + failure.getMessage()));
         });
+    }
+
+    /// The change in progress may be an earlier attempt of the same request, so a refusal could be untrue.
+    private static MembershipResult retryingWhileBusy(MembershipResult result) {
+        return result instanceof MembershipResult.Refused(var reason, var message)
+                        && reason == MembershipResult.Reason.CHANGE_UNDER_WAY
+                ? new MembershipResult.Unknown(message)
+                : result;
     }
 
     private static MembershipResult voters(MetadataQuorum own) {
