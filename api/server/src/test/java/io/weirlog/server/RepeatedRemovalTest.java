@@ -31,11 +31,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A removal of a controller takes effect once, however often the client sends it.
+@Tag("long")
 @Timeout(120)
 class RepeatedRemovalTest {
     private static final List<Integer> ALL = List.of(1, 2, 3);
