@@ -229,7 +229,7 @@ final class Canary implements AutoCloseable {
         }
         topic = Optional.of(found);
         while (probes.size() < found.partitions().size()) {
-            var probe = new PartitionProbe(client, producer, options, probes.size(), findings, registry);
+            var probe = new PartitionProbe(client::consumer, producer, options, probes.size(), findings, registry);
             measure(probe.availability);
             probes.add(probe);
             probe.start();

@@ -55,6 +55,8 @@ final class PartitionChecker {
     private long highestRead;
     /// The next offset of the current pass.
     private long position;
+    /// One past the last offset that was confirmed when the current pass began.
+    private long passEnd;
 
     PartitionChecker(int partition) {
         this.partition = partition;
@@ -103,7 +105,13 @@ final class PartitionChecker {
             return OptionalLong.empty();
         }
         position = byOffset.firstKey();
+        passEnd = byOffset.lastKey() + 1;
         return OptionalLong.of(position);
+    }
+
+    /// Returns whether the current pass has yet to meet a record that was confirmed before it began.
+    boolean isCatchingUp() {
+        return position < passEnd;
     }
 
     /// Takes the next record of the pass. Returns the time of its sending if it is read for the first time.

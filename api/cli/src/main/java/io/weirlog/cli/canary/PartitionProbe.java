@@ -11,7 +11,6 @@ import io.weirlog.client.Producer;
 import io.weirlog.client.ProducerRecord;
 import io.weirlog.client.SendCallback;
 import io.weirlog.client.StartAt;
-import io.weirlog.client.WeirlogClient;
 import io.weirlog.client.WeirlogException;
 import io.weirlog.common.BrokerId;
 import io.weirlog.v1.AppendOutcome;
@@ -21,6 +20,7 @@ import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
 
 /// Writes and reads one partition, and passes the results to its checker. The lock guards the checker and the counts,
 /// which the producer's thread also uses. No call to the cluster holds it.
@@ -29,7 +29,7 @@ final class PartitionProbe extends Probe {
     private static final int BUFFER_BYTES = 256 << 10;
 
     final PartitionRef partition;
-    private final WeirlogClient client;
+    private final Function<ConsumerOptions, Consumer> consumers;
     private final Producer producer;
     private final CanaryOptions options;
     private final Findings findings;
@@ -41,6 +41,9 @@ final class PartitionProbe extends Probe {
 
     private Optional<Consumer> reader = Optional.empty();
     private long passBeganNanos;
+    /// The next pass waits while this one catches up. Otherwise a slow reader would never reach the new records.
+    private long passAdvancedNanos;
+
     private long dueNanos = clock.nanos();
     private OptionalLong position = OptionalLong.empty();
     private OptionalLong firstReadNanos = OptionalLong.empty();
@@ -49,7 +52,7 @@ final class PartitionProbe extends Probe {
     private volatile Duration retention = CanaryTopic.RETENTION;
 
     PartitionProbe(
-            WeirlogClient client,
+            Function<ConsumerOptions, Consumer> consumers,
             Producer producer,
             CanaryOptions options,
             int number,
@@ -57,7 +60,7 @@ final class PartitionProbe extends Probe {
             MeterRegistry registry) {
         super("partition " + number, options.clock());
         this.partition = new PartitionRef(options.topic(), number);
-        this.client = client;
+        this.consumers = consumers;
         this.producer = producer;
         this.options = options;
         this.findings = findings;
@@ -97,7 +100,7 @@ final class PartitionProbe extends Probe {
     }
 
     private void openReader(long offset) {
-        reader = Optional.of(client.consumer(ConsumerOptions.builder()
+        reader = Optional.of(consumers.apply(ConsumerOptions.builder()
                 .partition(partition.topic(), partition.partition(), StartAt.offset(offset))
                 .bufferBytes(BUFFER_BYTES)
                 .build()));
@@ -125,12 +128,13 @@ final class PartitionProbe extends Probe {
     }
 
     private synchronized boolean isPassOver(long nowNanos) {
-        return nowNanos - passBeganNanos > PASS_NANOS
+        return nowNanos - passAdvancedNanos > PASS_NANOS
                 || (finishNanos.isPresent() && !isAfter(passBeganNanos, finishNanos));
     }
 
     private synchronized OptionalLong beginPass() {
         passBeganNanos = clock.nanos();
+        passAdvancedNanos = passBeganNanos;
         expire();
         return checker.beginPass();
     }
@@ -155,6 +159,9 @@ final class PartitionProbe extends Probe {
 
     private synchronized void onRead(ConsumerRecord record) {
         expire();
+        if (checker.isCatchingUp()) {
+            passAdvancedNanos = clock.nanos();
+        }
         checker.read(record.offset(), number(record)).ifPresent(sentNanos -> {
             long nowNanos = clock.nanos();
             meters.read(latency(sentNanos));

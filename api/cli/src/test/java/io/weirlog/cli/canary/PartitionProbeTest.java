@@ -1,0 +1,70 @@
+package io.weirlog.cli.canary;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.weirlog.client.MemoryPartition;
+import io.weirlog.client.PartitionRef;
+import io.weirlog.client.ProducerRecord;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+class PartitionProbeTest {
+    private static final String TOPIC = CanaryTopic.NAME;
+    private static final Duration INTERVAL = Duration.ofMillis(200);
+
+    private final AtomicLong nanos = new AtomicLong();
+    private Instant wallAtStart = Instant.EPOCH;
+    private final RunningClock clock = new RunningClock(nanos::get, () -> wallAtStart.plusNanos(nanos.get()));
+    private final MemoryPartition partition = new MemoryPartition(new PartitionRef(TOPIC, 0));
+    private final MeterRegistry registry = new SimpleMeterRegistry();
+    private final List<String> log = new ArrayList<>();
+    private final PartitionProbe probe = new PartitionProbe(
+            partition::consumer,
+            partition,
+            new CanaryOptions(TOPIC, INTERVAL, Duration.ofSeconds(20), Optional.empty(), clock),
+            0,
+            new Findings(registry, log::add),
+            registry);
+
+    @AfterEach
+    void stopClock() {
+        clock.close();
+    }
+
+    private void run(Duration length) {
+        for (long steps = length.dividedBy(INTERVAL); steps > 0; steps--) {
+            nanos.addAndGet(INTERVAL.toNanos());
+            probe.step();
+        }
+    }
+
+    @Test
+    void aLaterPassFindsALoss() {
+        run(Duration.ofSeconds(70));
+        partition.deleteRecordsBefore(1);
+        run(Duration.ofSeconds(31));
+        assertEquals(List.of("lost: the record at offset 0 of partition 0 is gone: the log starts at offset 1"), log);
+    }
+
+    @Test
+    void aSlowPassGetsThroughForeignRecords() {
+        partition.limitPolls(20);
+        run(Duration.ofSeconds(10));
+        for (int i = 0; i < 5_000; i++) {
+            var unused = partition.send(ProducerRecord.of(TOPIC, "garbage"));
+        }
+        run(Duration.ofMinutes(6));
+        var gap = probe.availability.gap(clock.nanos());
+        assertTrue(gap.toSeconds() < 20, gap::toString);
+        assertEquals(List.of(), log);
+    }
+}
