@@ -49,6 +49,7 @@ final class PartitionProbe extends Probe {
     private OptionalLong firstReadNanos = OptionalLong.empty();
     private OptionalLong finishNanos = OptionalLong.empty();
     private boolean acknowledgedAfterFinish;
+    private boolean finished;
     private volatile Duration retention = CanaryTopic.RETENTION;
 
     PartitionProbe(
@@ -213,8 +214,10 @@ final class PartitionProbe extends Probe {
         finishNanos = OptionalLong.of(finishNanos.orElseGet(clock::nanos));
     }
 
+    /// Stays true through later passes, because the probe has stopped writing and its gap would count as an outage.
     synchronized boolean isFinished() {
-        return acknowledgedAfterFinish && isAfter(passBeganNanos, finishNanos) && checker.isSettled();
+        finished |= acknowledgedAfterFinish && isAfter(passBeganNanos, finishNanos) && checker.isSettled();
+        return finished;
     }
 
     synchronized CanaryReport.Row row(Optional<BrokerId> leader) {

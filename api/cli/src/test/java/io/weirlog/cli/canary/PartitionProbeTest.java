@@ -67,4 +67,15 @@ class PartitionProbeTest {
         assertTrue(gap.toSeconds() < 20, gap::toString);
         assertEquals(List.of(), log);
     }
+
+    @Test
+    void aFinishedProbeStaysFinishedWhileTheRunWaitsForOthers() {
+        run(Duration.ofSeconds(1));
+        probe.finish();
+        run(Duration.ofSeconds(1));
+        assertTrue(probe.isFinished());
+        partition.limitPolls(0);
+        run(Duration.ofSeconds(31));
+        assertTrue(probe.isFinished());
+    }
 }
