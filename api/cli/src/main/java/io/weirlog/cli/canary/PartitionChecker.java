@@ -92,10 +92,15 @@ final class PartitionChecker {
         });
     }
 
-    /// Forgets the records that were sent before this time, because retention may delete them.
-    void expire(long wallMillis) {
-        while (!confirmed.isEmpty() && confirmed.firstEntry().getValue().sentMillis < wallMillis) {
-            forget(confirmed.firstEntry().getValue());
+    /// Forgets the records that were sent before either time, because retention may delete them. The running clock
+    /// misses a suspension, and the wall clock can be set back.
+    void expire(long runningNanos, long wallMillis) {
+        while (!confirmed.isEmpty()) {
+            var oldest = confirmed.firstEntry().getValue();
+            if (oldest.sentNanos >= runningNanos && oldest.sentMillis >= wallMillis) {
+                return;
+            }
+            forget(oldest);
         }
     }
 

@@ -142,7 +142,8 @@ final class PartitionProbe extends Probe {
 
     /// Precedes each judgement of a read, because the process may have paused for hours within a pass.
     private void expire() {
-        checker.expire(clock.wallMillis() - retention.toMillis() / 2);
+        long ageMillis = retention.toMillis() / 2;
+        checker.expire(clock.nanos() - TimeUnit.MILLISECONDS.toNanos(ageMillis), clock.wallMillis() - ageMillis);
     }
 
     private synchronized void onWritten(long number, long sentNanos, OptionalLong offset) {

@@ -102,7 +102,7 @@ class PartitionCheckerTest {
     @Test
     void retentionIsNoLoss() {
         play("s a0@0 p r0@0");
-        checker.expire(1);
+        checker.expire(0, 1);
         play("d@1");
         assertEquals(OptionalLong.empty(), checker.beginPass());
         assertEquals("", anomalies());

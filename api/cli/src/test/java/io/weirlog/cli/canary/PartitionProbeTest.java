@@ -78,4 +78,17 @@ class PartitionProbeTest {
         run(Duration.ofSeconds(31));
         assertTrue(probe.isFinished());
     }
+
+    @Test
+    void retentionIsNoLossAfterTheClockWasSetBack() {
+        probe.setRetention(Duration.ofMinutes(10));
+        run(Duration.ofSeconds(1));
+        int expiring = partition.logEndOffset();
+        wallAtStart = wallAtStart.minus(Duration.ofHours(1));
+        partition.limitPolls(0);
+        run(Duration.ofMinutes(10));
+        partition.deleteRecordsBefore(expiring);
+        run(Duration.ofSeconds(31));
+        assertEquals(List.of(), log);
+    }
 }
