@@ -1,6 +1,5 @@
 package io.weirlog.cli.canary;
 
-import io.weirlog.client.WeirlogException;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -12,7 +11,7 @@ final class Availability {
     /// The longest gap that has ended since the last [#takeGap].
     private long untakenNanos;
 
-    private Optional<WeirlogException> error = Optional.empty();
+    private Optional<Failure> error = Optional.empty();
 
     Availability(String name, long nowNanos) {
         this.name = name;
@@ -30,11 +29,11 @@ final class Availability {
         error = Optional.empty();
     }
 
-    synchronized void failed(WeirlogException failure) {
+    synchronized void failed(Failure failure) {
         error = Optional.of(failure);
     }
 
-    synchronized Optional<WeirlogException> error() {
+    synchronized Optional<Failure> error() {
         return error;
     }
 

@@ -1,6 +1,5 @@
 package io.weirlog.cli.canary;
 
-import io.grpc.Status;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.weirlog.cli.canary.Failure.Cause;
@@ -134,7 +133,7 @@ final class Canary implements AutoCloseable {
         begun.stream().map(this::diagnose).distinct().forEach(failure -> findings.add(List.of(failure)));
     }
 
-    private record Outage(Availability check, Optional<WeirlogException> error) {}
+    private record Outage(Availability check, Optional<Failure> error) {}
 
     private List<Outage> newOutages() {
         var checks = new ArrayList<Availability>();
@@ -150,7 +149,7 @@ final class Canary implements AutoCloseable {
         for (var check : checks) {
             var error = check.error();
             if (check.takeGap(clock.nanos()).compareTo(options.outageMax()) > 0
-                    || error.filter(Canary::isDenial).isPresent()) {
+                    || error.filter(Failure::isDenial).isPresent()) {
                 if (down.add(check)) {
                     begun.add(new Outage(check, error));
                 }
@@ -161,18 +160,14 @@ final class Canary implements AutoCloseable {
         return begun;
     }
 
-    private static boolean isDenial(WeirlogException error) {
-        return error.code() == Status.Code.PERMISSION_DENIED || error.code() == Status.Code.UNAUTHENTICATED;
-    }
-
     private Failure diagnose(Outage outage) {
         var denial =
-                outage.error.filter(Canary::isDenial).or(() -> metadata.error().filter(Canary::isDenial));
+                outage.error.filter(Failure::isDenial).or(() -> metadata.error().filter(Failure::isDenial));
         if (denial.isPresent()) {
-            return new Failure(Cause.DENIED, denial.get().getMessage());
+            return denial.get();
         }
         if (!reachable) {
-            return new Failure(Cause.UNREACHABLE, metadata.error().orElseThrow().getMessage());
+            return new Failure(Cause.UNREACHABLE, metadata.error().orElseThrow().detail());
         }
         var where = probes.stream()
                 .filter(probe -> probe.availability.equals(outage.check))
@@ -182,7 +177,7 @@ final class Canary implements AutoCloseable {
         return new Failure(
                 Cause.UNAVAILABLE,
                 outage.check.name() + where + " did not work for " + Units.showDuration(options.outageMax())
-                        + outage.error.map(error -> ": " + error.getMessage()).orElse(""));
+                        + outage.error.map(error -> ": " + error.detail()).orElse(""));
     }
 
     private void refresh() throws CommandFailed {
@@ -191,6 +186,12 @@ final class Canary implements AutoCloseable {
             var brokers = client.admin().describeCluster().brokers();
             reachable = true;
             var found = topics.open(brokers);
+            if (found.configs().isEmpty()) {
+                metadata.failed(new Failure(
+                        Cause.DENIED,
+                        "the canary needs DESCRIBE_CONFIGS on topic " + found.name() + " to know its retention"));
+                return;
+            }
             metadata.succeeded(clock.nanos());
             follow(grown(found, brokers));
             var leaders =
@@ -200,10 +201,10 @@ final class Canary implements AutoCloseable {
                     .filter(id -> !leaders.contains(id))
                     .toList();
         } catch (WeirlogException e) {
-            if (topic.isEmpty() && metadata.error().isEmpty() && !isDenial(e)) {
+            if (topic.isEmpty() && metadata.error().isEmpty() && !Failure.of(e).isDenial()) {
                 log.accept("waiting for the cluster: " + e.getMessage());
             }
-            metadata.failed(e);
+            metadata.failed(Failure.of(e));
         }
     }
 

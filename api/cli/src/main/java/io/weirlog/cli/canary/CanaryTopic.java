@@ -56,9 +56,6 @@ final class CanaryTopic {
             }
             throw e;
         }
-        if (topic.configs().isEmpty()) {
-            throw new CommandFailed("the canary needs DESCRIBE_CONFIGS on topic " + name + " to know its retention");
-        }
         for (var config : topic.configs()) {
             var needed = unmetNeed(config);
             if (needed.isPresent()) {

@@ -1,5 +1,7 @@
 package io.weirlog.cli.canary;
 
+import io.grpc.Status;
+import io.weirlog.client.WeirlogException;
 import java.util.Locale;
 import java.util.Set;
 
@@ -26,6 +28,15 @@ record Failure(Cause cause, String detail) {
         String label() {
             return name().toLowerCase(Locale.ROOT);
         }
+    }
+
+    static Failure of(WeirlogException error) {
+        var isDenial = error.code() == Status.Code.PERMISSION_DENIED || error.code() == Status.Code.UNAUTHENTICATED;
+        return new Failure(isDenial ? Cause.DENIED : Cause.UNAVAILABLE, error.getMessage());
+    }
+
+    boolean isDenial() {
+        return cause == Cause.DENIED;
     }
 
     String line() {

@@ -45,7 +45,7 @@ final class GroupProbe extends Probe {
             availability.succeeded(clock.nanos());
             committed = true;
         } catch (WeirlogException e) {
-            availability.failed(e);
+            availability.failed(Failure.of(e));
         }
     }
 

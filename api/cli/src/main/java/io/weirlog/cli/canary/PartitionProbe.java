@@ -175,7 +175,7 @@ final class PartitionProbe extends Probe {
     }
 
     private synchronized void onError(WeirlogException error) {
-        availability.failed(error);
+        availability.failed(Failure.of(error));
         if (error instanceof OffsetOutOfRangeException range) {
             expire();
             checker.logStartsAt(range.logStartOffset());

@@ -166,6 +166,8 @@ class CanaryCommandTest {
                 assertEquals(0, granted.code(), granted::toString);
             }
             assertPasses(run(node, canary));
+            run(node, "acl add canary --deny --operation describe-configs:topic:weirlog-canary" + asAdmin);
+            assertFails(1, "denied: the canary needs DESCRIBE_CONFIGS", run(node, canary));
         }
     }
 }
