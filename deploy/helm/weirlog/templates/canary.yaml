@@ -14,7 +14,8 @@ app.kubernetes.io/instance: {{ .Release.Name }}
 {{- if include "weirlog.isImageBefore04" . }}
 {{- fail "canary.enabled needs Weirlog 0.4 or newer" }}
 {{- end }}
-{{- if and (include "weirlog.auth" . | fromJson).enabled (not $canary.existingSecret) (not $certificate) }}
+{{- $certificateLogsIn := and $certificate (ne .Values.tls.clientAuth "none") }}
+{{- if and (include "weirlog.auth" . | fromJson).enabled (not $canary.existingSecret) (not $certificateLogsIn) }}
 {{- fail "with auth.enabled the canary needs a token of its own: set canary.existingSecret, as docs/canary.md describes" }}
 {{- end }}
 {{- if and $tls (eq .Values.tls.clientAuth "required") (not $certificate) }}

@@ -75,6 +75,7 @@ class ChartCanaryTest {
     @ParameterizedTest
     @CsvSource({
         "auth.enabled=true, canary.existingSecret",
+        "auth.enabled=true tls.enabled=true tls.existingSecret=a canary.clientCertificateSecret=b, canary.existingSecret",
         "tls.enabled=true tls.existingSecret=nodes tls.clientAuth=required, canary.clientCertificateSecret",
         "image.tag=0.3.0, canary.enabled needs"
     })

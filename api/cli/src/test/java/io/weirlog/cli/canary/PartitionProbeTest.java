@@ -60,7 +60,7 @@ class PartitionProbeTest {
         partition.limitPolls(20);
         run(Duration.ofSeconds(10));
         for (int i = 0; i < 5_000; i++) {
-            var unused = partition.send(ProducerRecord.of(TOPIC, "garbage"));
+            var _ = partition.send(ProducerRecord.of(TOPIC, "garbage"));
         }
         run(Duration.ofMinutes(6));
         var gap = probe.availability.gap(clock.nanos());
