@@ -32,7 +32,8 @@ public final class DelaySteps {
             return nowMillis; // Stamped by a clock that was ahead, this parcel must not block those behind it.
         }
         long endMillis = held.enteredMillis() + (FIRST_MILLIS << step);
-        return held.parcel().postponements() > 0
+        // Older versions may have passed a postponed parcel to a longer step, where it would block all others.
+        return held.parcel().postponements() > 0 && step <= POSTPONED_STEP_MAX
                 ? endMillis
                 : Math.min(endMillis, held.parcel().dueMillis());
     }

@@ -49,7 +49,10 @@ public final class Move {
                     DelaySteps.stepFor(parcel.dueMillis() - nowMillis),
                     new Parcel(address, parcel.dueMillis(), 0, parcel.content()));
         } else if (parcel.dueMillis() > nowMillis) {
-            pass(DelaySteps.stepFor(parcel.dueMillis() - nowMillis), parcel);
+            // A postponed parcel gets here if this clock is behind. It must leave its next step as soon as it is due.
+            pass(
+                    DelaySteps.stepFor(parcel.dueMillis() - nowMillis),
+                    new Parcel(parcel.address(), parcel.dueMillis(), 0, parcel.content()));
         } else if (target instanceof Target.Open open && open.accepts(parcel.content())) {
             var partition = parcel.address().partition();
             int batchBytes =
