@@ -29,7 +29,8 @@ class PostponedParcelTest {
         move.add(new StepLog.Held(0, DUE_MILLIS, POSTPONED), new Target.Unavailable(), wrongMillis);
 
         int step = move.passed().firstKey();
-        var passed = new StepLog.Held(0, DUE_MILLIS, move.passed().get(step).getFirst());
+        var passed = new StepLog.Held(
+                0, DUE_MILLIS, move.passed().firstEntry().getValue().getFirst());
         assertEquals(DUE_MILLIS, DelaySteps.leaveMillis(step, passed, DUE_MILLIS));
     }
 
@@ -41,6 +42,7 @@ class PostponedParcelTest {
     @Test
     void waitsOutTheStepOfItsPostponement() {
         assertEquals(
-                DUE_MILLIS + 256_000, DelaySteps.leaveMillis(8, new StepLog.Held(0, DUE_MILLIS, POSTPONED), DUE_MILLIS));
+                DUE_MILLIS + 256_000,
+                DelaySteps.leaveMillis(8, new StepLog.Held(0, DUE_MILLIS, POSTPONED), DUE_MILLIS));
     }
 }
