@@ -147,8 +147,13 @@ public final class RatisNode implements AutoCloseable {
             throw failure(e);
         }
         try {
+            var division = node.server.getDivision(node.group.getGroupId());
+            var joiner = joins ? JoinerLifeCycle.install(division) : null;
             node.server.start();
-            node.watch.start(node.server.getDivision(node.group.getGroupId()));
+            if (joiner != null) {
+                joiner.started();
+            }
+            node.watch.start(division);
             node.machine.tellRole();
             return node;
         } catch (IOException | RuntimeException e) {

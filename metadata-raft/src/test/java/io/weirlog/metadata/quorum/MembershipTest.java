@@ -109,8 +109,8 @@ class MembershipTest {
     void theLogSaysWhoVotesAfterARestart() throws Exception {
         try (var cluster = new QuorumCluster(directory, 1, QuorumConfig.Tuning.DEFAULT).startAll(1, 2, 3)) {
             cluster.propose(Commands.register(1));
-            cluster.add(2);
-            cluster.add(3);
+            awaitVote(cluster, 2);
+            awaitVote(cluster, 3);
             cluster.awaitSameState();
             for (int id = 1; id <= 3; id++) {
                 cluster.stop(id);

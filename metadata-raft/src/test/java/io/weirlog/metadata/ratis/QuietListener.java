@@ -6,9 +6,10 @@ import io.weirlog.metadata.core.Applied;
 import io.weirlog.metadata.core.MetadataState;
 import java.util.concurrent.CompletableFuture;
 
-/// Listens for nothing but the member's becoming active.
+/// Listens for nothing but the member's becoming active, and its removal.
 final class QuietListener implements NodeListener {
     final CompletableFuture<Boolean> active = new CompletableFuture<>();
+    final CompletableFuture<Boolean> removed = new CompletableFuture<>();
 
     @Override
     public boolean isApart(BrokerId voter) {
@@ -32,7 +33,9 @@ final class QuietListener implements NodeListener {
     }
 
     @Override
-    public void removed(boolean forGood) {}
+    public void removed(boolean forGood) {
+        removed.complete(forGood);
+    }
 
     @Override
     public void failed(Throwable cause) {
