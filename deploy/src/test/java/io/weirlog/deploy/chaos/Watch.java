@@ -56,14 +56,26 @@ final class Watch implements AutoCloseable {
     void sampleResources() throws IOException, InterruptedException {
         for (var id : stage.nodes.permanent()) {
             long pid = stage.nodes.process(id).pid();
+            int threads = entries(pid, "task").size();
+            var files = entries(pid, "fd");
+            int blocks = Math.toIntExact(files.stream().filter(Watch::isBlock).count());
             resources.add(new ResourceSample(
-                    clock.getAsLong(), "node " + id, pid, count(pid, "task"), count(pid, "fd"), liveBytes(pid)));
+                    clock.getAsLong(), "node " + id, pid, threads, files.size() - blocks, blocks, liveBytes(pid)));
         }
     }
 
-    private static int count(long pid, String folder) throws IOException {
+    private static List<Path> entries(long pid, String folder) throws IOException {
         try (var entries = Files.list(Path.of("/proc", Long.toString(pid), folder))) {
-            return Math.toIntExact(entries.count());
+            return entries.toList();
+        }
+    }
+
+    /// A deleted block ends otherwise, so it counts as an ordinary file if it stays open.
+    private static boolean isBlock(Path descriptor) {
+        try {
+            return Files.readSymbolicLink(descriptor).toString().endsWith(".block");
+        } catch (IOException closedMeanwhile) {
+            return false;
         }
     }
 

@@ -13,8 +13,11 @@ final class ClusterRules {
     /// A node may end with one and a half times its first level and this much more, because pools start their threads
     /// on demand, caches fill, and replicas move.
     private static final int THREADS_SLACK = 30;
-    private static final int FILES_SLACK = 100;
+    private static final int FILES_SLACK = 30;
     private static final long HEAP_BYTES_SLACK = 48 << 20;
+
+    /// The archive's cache keeps files open up to its own bound, which docs/limits.md states.
+    private static final int BLOCKS_MAX = 256;
 
     private ClusterRules() {}
 
@@ -79,6 +82,9 @@ final class ClusterRules {
             var first = firstOfNode.getOrDefault(last.node(), last);
             checkLevel(Kind.THREAD_LEAK, process, first.threads(), last.threads(), THREADS_SLACK, findings);
             checkLevel(Kind.FILE_LEAK, process, first.files(), last.files(), FILES_SLACK, findings);
+            if (last.blocks() > BLOCKS_MAX) {
+                findings.add(Kind.FILE_LEAK, "%s has %d blocks of the archive open", process, last.blocks());
+            }
             checkLevel(Kind.HEAP_LEAK, process, first.heapBytes(), last.heapBytes(), HEAP_BYTES_SLACK, findings);
         });
     }

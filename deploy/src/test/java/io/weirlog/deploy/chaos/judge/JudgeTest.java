@@ -293,7 +293,11 @@ class JudgeTest {
                         Kind.REPLICAS_DIFFER,
                         run -> run.replicas.set(1, new Replica("log-0", 2, 9, 78))),
                 new Spoil("leaked threads", Kind.THREAD_LEAK, run -> beforeRestart(run, 160, 200, 50)),
-                new Spoil("leaked files", Kind.FILE_LEAK, run -> beforeRestart(run, 80, 450, 50)),
+                new Spoil("leaked files", Kind.FILE_LEAK, run -> beforeRestart(run, 80, 340, 50)),
+                new Spoil(
+                        "leaked blocks",
+                        Kind.FILE_LEAK,
+                        run -> run.resources.add(1, new ResourceSample(10_000, "node 1", 1, 80, 200, 257, 50 << 20))),
                 new Spoil("leaked heap", Kind.HEAP_LEAK, run -> beforeRestart(run, 80, 200, 130)));
     }
 
@@ -314,6 +318,6 @@ class JudgeTest {
     }
 
     private static void beforeRestart(SoundRun run, int threads, int files, long heapMebibytes) {
-        run.resources.add(1, new ResourceSample(10_000, "node 1", 1, threads, files, heapMebibytes << 20));
+        run.resources.add(1, new ResourceSample(10_000, "node 1", 1, threads, files, 0, heapMebibytes << 20));
     }
 }

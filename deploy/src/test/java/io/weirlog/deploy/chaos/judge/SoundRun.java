@@ -32,8 +32,8 @@ final class SoundRun {
             new HealthSample(45_000, HealthSample.State.NO_ANSWER, ""),
             new HealthSample(END_MILLIS, HealthSample.State.HEALTHY, "")));
     final List<ResourceSample> resources = new ArrayList<>(List.of(
-            new ResourceSample(0, "node 1", 1, 80, 200, 50 << 20),
-            new ResourceSample(END_MILLIS, "node 1", 2, 90, 230, 60 << 20)));
+            new ResourceSample(0, "node 1", 1, 80, 200, 0, 50 << 20),
+            new ResourceSample(END_MILLIS, "node 1", 2, 90, 230, 256, 60 << 20)));
     final List<Replica> replicas = new ArrayList<>(
             List.of(new Replica("log-0", 1, 9, 77), new Replica("log-0", 2, 9, 77), new Replica("log-0", 3, 9, 77)));
 

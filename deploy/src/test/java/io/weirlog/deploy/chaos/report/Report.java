@@ -95,7 +95,7 @@ public final class Report {
                                 span.failure())));
         table(
                 "Resources",
-                List.of("node", "time", "process", "threads", "files", "heap"),
+                List.of("node", "time", "process", "threads", "files", "archive blocks", "heap"),
                 evidence.resources().stream()
                         .sorted(Comparator.comparing(ResourceSample::node))
                         .map(sample -> List.of(
@@ -104,6 +104,7 @@ public final class Report {
                                 sample.pid(),
                                 sample.threads(),
                                 sample.files(),
+                                sample.blocks(),
                                 (sample.heapBytes() >> 20) + " MiB")));
     }
 
