@@ -23,6 +23,8 @@ public final class StepMover {
     private static final long CHECKPOINT_INTERVAL_BYTES = 64 << 20;
     /// Limits the pages counted in one call, so that counting a large backlog does not delay moves.
     private static final int COUNTED_PAGES_MAX = 16;
+    /// A parcel that must leave this much earlier than one ahead of it was filed by a wrong clock.
+    private static final long DISORDER_MILLIS = 60_000;
 
     private final int step;
     private final StepLog log;
@@ -40,6 +42,10 @@ public final class StepMover {
     private long countedOffset;
     private long bytesSinceCheckpoint;
     private long nextLookMillis = Long.MIN_VALUE;
+    /// The parcels before this offset leave at once, because they would hold up the one at it.
+    private long misfiledOffset;
+    /// The latest time at which a counted parcel from `misfiledOffset` on leaves.
+    private long latestLeaveMillis = Long.MIN_VALUE;
 
     public sealed interface Action {
         /// Call [StepMover#committed] if the transaction commits. Otherwise ask again, but only after the
@@ -161,6 +167,7 @@ public final class StepMover {
                 switch (entry) {
                     case StepLog.Held held -> {
                         tally.add(held.parcel());
+                        noteOrder(held);
                         bytesSinceCheckpoint += Tally.storedBytes(held.parcel());
                     }
                     case StepLog.Checkpoint _ -> bytesSinceCheckpoint = 0;
@@ -168,6 +175,15 @@ public final class StepMover {
             }
             countedOffset = page.next();
         }
+    }
+
+    private void noteOrder(StepLog.Held held) {
+        long leaveMillis = DelaySteps.leaveMillis(step, held, held.enteredMillis());
+        if (leaveMillis + DISORDER_MILLIS < latestLeaveMillis) {
+            misfiledOffset = held.offset();
+            latestLeaveMillis = leaveMillis;
+        }
+        latestLeaveMillis = Math.max(latestLeaveMillis, leaveMillis);
     }
 
     /// Takes parcels until one is not ready or the move is full, and sets the time of the next check.
@@ -189,7 +205,8 @@ public final class StepMover {
 
     private boolean take(StepLog.Held held, Move move, long nowMillis) {
         var target = targets.apply(held.parcel().address());
-        long waitMillis = DelaySteps.leaveMillis(step, held, nowMillis) - nowMillis;
+        long waitMillis =
+                held.offset() < misfiledOffset ? 0 : DelaySteps.leaveMillis(step, held, nowMillis) - nowMillis;
         if (waitMillis > 0 && !(target instanceof Target.Deleted || target instanceof Target.Restored)) {
             nextLookMillis =
                     nowMillis + Math.clamp(waitMillis, move.taken().isEmpty() ? 1 : PAUSE_MILLIS, WAIT_MILLIS_MAX);
