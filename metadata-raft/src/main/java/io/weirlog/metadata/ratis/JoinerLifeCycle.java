@@ -18,6 +18,9 @@ import org.apache.ratis.util.LifeCycle;
 /// |--------------------|--------------------------|-------------------------|
 /// | a leader counts it | stays                    | runs                    |
 /// | a candidate asks   | stays, and answers       | runs, and then answers  |
+///
+/// Until a leader counts it, it answers only if its log has a single voter, which cannot do without it. Any other
+/// voters may be those of a log's outdated beginning, and one of them could win without the committed entries.
 final class JoinerLifeCycle extends LifeCycle {
     private final RaftServer.Division division;
     private final Object role;
@@ -25,6 +28,7 @@ final class JoinerLifeCycle extends LifeCycle {
     private final Method startAsPeer;
 
     private volatile boolean logIsRead;
+    private volatile boolean isCounted;
 
     private JoinerLifeCycle(RaftServer.Division division) throws ReflectiveOperationException {
         super(division.getId());
@@ -54,6 +58,7 @@ final class JoinerLifeCycle extends LifeCycle {
     @Override
     public boolean compareAndTransition(State from, State to) {
         if (from == State.STARTING && to == State.RUNNING && getCurrentState() == State.STARTING) {
+            isCounted = true;
             if (!isNamed()) {
                 return false;
             }
@@ -63,19 +68,25 @@ final class JoinerLifeCycle extends LifeCycle {
         return super.compareAndTransition(from, to);
     }
 
-    /// Ratis demands `RUNNING` before it answers a candidate. A member that knows no voters has no vote to give.
+    /// Ratis demands `RUNNING` before it answers a candidate.
     @Override
     public <T extends Throwable> State assertCurrentState(BiFunction<String, State, T> failure, Set<State> expected)
             throws T {
         if (logIsRead
                 && getCurrentState() == State.STARTING
                 && expected.equals(States.RUNNING)
-                && !division.getRaftConf().getCurrentPeers().isEmpty()
+                && hasVote()
                 && isAskedForVote()) {
             runIfNamed();
             return super.assertCurrentState(failure, States.STARTING_OR_RUNNING);
         }
         return super.assertCurrentState(failure, expected);
+    }
+
+    private boolean hasVote() {
+        var voters = division.getRaftConf();
+        var joined = voters.getPreviousPeers().isEmpty() ? voters.getCurrentPeers() : voters.getPreviousPeers();
+        return joined.size() == 1 || (isCounted && !joined.isEmpty());
     }
 
     /// Ratis makes the same check for proposals and reads, which a joiner must still refuse.

@@ -93,6 +93,20 @@ class JoiningVoterTest {
     }
 
     @Test
+    void hasNoVoteAmongOutdatedVotersUntilALeaderCountsIt() throws Exception {
+        var third = new Voter(new BrokerId(3), new Endpoint("localhost", FreePorts.next()));
+        try (var joiner = new Joiner()) {
+            joiner.take(
+                    entry(1, 0, voters(List.of(leader, self, third), List.of())).setInitializing(true));
+            assertThrows(StatusRuntimeException.class, () -> joiner.votesFor(2, 1));
+
+            joiner.take(entry(1, 1, voters(List.of(leader, third), List.of())).setInitializing(true));
+            joiner.take(after(1, 1));
+            assertTrue(joiner.votesFor(2, 2));
+        }
+    }
+
+    @Test
     void stillNoticesItsRemoval() throws Exception {
         try (var joiner = new Joiner()) {
             joiner.take(entry(1, 0, alone).setInitializing(true));
