@@ -38,9 +38,13 @@ import org.apache.ratis.protocol.exceptions.ReconfigurationTimeoutException;
 import org.apache.ratis.protocol.exceptions.SetConfigurationException;
 import org.apache.ratis.server.RaftServer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Reads and changes the voter set through Ratis, and transfers leadership.
 final class RatisMembership {
+    private static final Logger LOG = LoggerFactory.getLogger(RatisMembership.class);
+    private static final Duration STEP_DOWN_TIMEOUT = Duration.ofSeconds(5);
     /// How often the leader's followers are read again if they change meanwhile.
     private static final int READS_MAX = 5;
 
@@ -193,8 +197,18 @@ final class RatisMembership {
                 (answer, error) -> answer != null && answer.isSuccess()
                         ? new MembershipResult.Done(
                                 next.stream().map(Voter::id).sorted().toList())
-                        : result(cause(answer, error)),
+                        : failed(cause(answer, error)),
                 answers);
+    }
+
+    /// Ratis 3.3 may keep sending to a removed voter. Adding that voter then fails one of its assertions halfway, and
+    /// every later change fails too. Only a new term discards this state.
+    private MembershipResult failed(@Nullable Throwable cause) {
+        if (cause instanceof IllegalStateException) {
+            LOG.warn("this controller cannot change the voters in its term, and steps down: {}", cause.toString());
+            var _ = stepDown(STEP_DOWN_TIMEOUT);
+        }
+        return result(cause);
     }
 
     private static MembershipResult result(@Nullable Throwable cause) {
