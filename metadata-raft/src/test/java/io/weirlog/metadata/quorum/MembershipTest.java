@@ -19,11 +19,16 @@ import io.weirlog.metadata.image.Endpoint;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.server.RaftServer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -75,6 +80,35 @@ class MembershipTest {
     }
 
     /// On a busy machine a voter may seem silent for a moment: the change is refused, and asked for again.
+    @Test
+    @Tag("long")
+    void addsAVoterToWhichRatisStillSends() throws Exception {
+        try (var cluster = new QuorumCluster(directory, 2, QuorumConfig.Tuning.DEFAULT).startAll(1, 2, 3)) {
+            cluster.propose(Commands.register(1));
+            sendTo(cluster.node(cluster.active()), 3, cluster.endpoint(3));
+
+            awaitVote(cluster, 3);
+            assertEquals(List.of(1, 2, 3), cluster.voters());
+        }
+    }
+
+    /// Causes the state that Ratis leaves when it restarts a voter's sender just as it removes that voter.
+    private static void sendTo(MetadataQuorum leader, int id, Endpoint address) throws Exception {
+        var server = (RaftServer) field(field(leader, "node"), "server");
+        var role = field(server.getDivision(server.getGroupIds().iterator().next()), "role");
+        var state = ((AtomicReference<?>) field(role, "leaderState")).get();
+        var add = Objects.requireNonNull(state).getClass().getDeclaredMethod("addAndStartSenders", Collection.class);
+        add.setAccessible(true);
+        var peer = RaftPeer.newBuilder().setId(Integer.toString(id)).setAddress(address.toString());
+        add.invoke(state, List.of(peer.build()));
+    }
+
+    private static Object field(Object owner, String name) throws ReflectiveOperationException {
+        var field = owner.getClass().getDeclaredField(name);
+        field.setAccessible(true);
+        return field.get(owner);
+    }
+
     private static void awaitVote(QuorumCluster cluster, int id) {
         QuorumCluster.await("the vote of " + id, () -> cluster.add(id) instanceof MembershipResult.Done);
     }
