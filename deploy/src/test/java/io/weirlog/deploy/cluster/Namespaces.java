@@ -3,13 +3,18 @@ package io.weirlog.deploy.cluster;
 import io.weirlog.deploy.Networks;
 import io.weirlog.deploy.Run;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 
 /// Hosts on one machine: network namespaces on a bridge, made for a test and gone with it. The test's own process is on
 /// the bridge too. Host N has the address `10.77.<net>.<10 + N>`.
 public final class Namespaces implements AutoCloseable {
+    /// The references keep the shells' inputs open.
+    private static final List<Process> GUARDS = new CopyOnWriteArrayList<>();
+
     private final int net;
     private final int hosts;
     private final String bridge;
@@ -27,7 +32,23 @@ public final class Namespaces implements AutoCloseable {
         return namespaces;
     }
 
+    /// Clients may outlive the bridge, and would then follow the machine's default route. A route of low priority stops
+    /// them. A shell removes it just after this JVM, whose end closes the shell's input.
+    private void confine() {
+        var route = "unreachable 10.77." + net + ".0/24 metric 4000";
+        ip(("route replace " + route).split(" "));
+        try {
+            GUARDS.add(new ProcessBuilder("sh", "-c", "trap '' INT TERM; cat; sleep 2; ip route del " + route)
+                    .redirectErrorStream(true)
+                    .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                    .start());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
     private void build() {
+        confine();
         ip("link", "add", bridge, "type", "bridge");
         ip("addr", "add", bridgeAddress() + "/24", "dev", bridge);
         ip("link", "set", bridge, "up");
