@@ -97,10 +97,14 @@ class MembershipTest {
         var server = (RaftServer) field(field(leader, "node"), "server");
         var role = field(server.getDivision(server.getGroupIds().iterator().next()), "role");
         var state = ((AtomicReference<?>) field(role, "leaderState")).get();
+        var peer = RaftPeer.newBuilder()
+                .setId(Integer.toString(id))
+                .setAddress(address.toString())
+                .build();
+        server.getServerRpc().addRaftPeers(peer);
         var add = Objects.requireNonNull(state).getClass().getDeclaredMethod("addAndStartSenders", Collection.class);
         add.setAccessible(true);
-        var peer = RaftPeer.newBuilder().setId(Integer.toString(id)).setAddress(address.toString());
-        add.invoke(state, List.of(peer.build()));
+        add.invoke(state, List.of(peer));
     }
 
     private static Object field(Object owner, String name) throws ReflectiveOperationException {
