@@ -16,6 +16,7 @@
     <module>metadata-raft</module>
     <module>replication</module>
     <module>api/coordinator</module>
+    <module>api/schemas</module>
     <module>api/client</module>
     <module>api/server</module>
     <module>api/kafka</module>
@@ -65,6 +66,9 @@
     <re2j.version>1.8</re2j.version>
     <jose4j.version>0.9.6</jose4j.version>
     <aws-sdk.version>2.59.7</aws-sdk.version>
+    <avro.version>1.12.2</avro.version>
+    <wire.version>7.2.2</wire.version>
+    <json-schema-validator.version>2.0.8</json-schema-validator.version>
     <jspecify.version>1.0.0</jspecify.version>
 
     <!-- Tests and oracles. -->
@@ -122,6 +126,7 @@
       <dependency><groupId>io.weirlog</groupId><artifactId>weirlog-metadata-raft</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.weirlog</groupId><artifactId>weirlog-replication</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.weirlog</groupId><artifactId>weirlog-coordinator</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.weirlog</groupId><artifactId>weirlog-schemas</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.weirlog</groupId><artifactId>weirlog-client</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.weirlog</groupId><artifactId>weirlog-server</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.weirlog</groupId><artifactId>weirlog-kafka</artifactId><version>${project.version}</version></dependency>

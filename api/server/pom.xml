@@ -20,6 +20,7 @@
     <dependency><groupId>io.weirlog</groupId><artifactId>weirlog-metadata-raft</artifactId></dependency>
     <dependency><groupId>io.weirlog</groupId><artifactId>weirlog-replication</artifactId></dependency>
     <dependency><groupId>io.weirlog</groupId><artifactId>weirlog-coordinator</artifactId></dependency>
+    <dependency><groupId>io.weirlog</groupId><artifactId>weirlog-schemas</artifactId></dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-netty</artifactId></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-tcnative-boringssl-static</artifactId><classifier>linux-x86_64</classifier><scope>runtime</scope></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-tcnative-boringssl-static</artifactId><classifier>linux-aarch_64</classifier><scope>runtime</scope></dependency>

@@ -56,6 +56,7 @@ class LauncherTest {
                 "metadata-raft",
                 "replication",
                 "api/coordinator",
+                "api/schemas",
                 "api/client",
                 "api/server",
                 "api/kafka",

@@ -1,0 +1,35 @@
+package io.weirlog.schemas;
+
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Optional;
+
+/// A valid schema with its references. Immutable and thread-safe.
+public interface ParsedSchema {
+    /// Returns the text to store. Texts that differ only in white space have the same one, and it parses to itself.
+    String canonical();
+
+    /// Returns a canonical text that also ignores every order without meaning.
+    String normalized();
+
+    /// Returns the schema as a `FileDescriptorProto` in Base64, if it is Protobuf.
+    default Optional<String> serialized() {
+        return Optional.empty();
+    }
+
+    /// Returns why this schema cannot read all records of the writer, or nothing if it can. The list is bounded.
+    ///
+    /// @param writer has the same format
+    /// @throws SchemaException if the comparison exceeds [SchemaLimits#COMPARISON_STEPS_MAX]
+    List<Incompatibility> obstaclesToReading(ParsedSchema writer) throws SchemaException;
+
+    /// Returns a record as JSON on one line. Time and memory are proportional to the payload and to `charsMax`.
+    ///
+    /// @param payload the bytes after the schema's id; its position stays
+    String decode(ByteBuffer payload, int charsMax) throws SchemaException;
+
+    /// Returns the bytes after the schema's id. Accepts what [#decode] returns.
+    ///
+    /// @param message the name of a Protobuf message, by default the file's first
+    byte[] encode(String json, Optional<String> message) throws SchemaException;
+}

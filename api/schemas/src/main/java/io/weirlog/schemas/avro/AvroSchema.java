@@ -1,0 +1,13 @@
+package io.weirlog.schemas.avro;
+
+import io.weirlog.schemas.ParsedSchema;
+import io.weirlog.schemas.SchemaException;
+import io.weirlog.schemas.SchemaSource;
+
+public final class AvroSchema {
+    private AvroSchema() {}
+
+    public static ParsedSchema parse(SchemaSource source) throws SchemaException {
+        throw new SchemaException("the format is not supported");
+    }
+}

@@ -1,0 +1,5 @@
+/// JSON Schema.
+@NullMarked
+package io.weirlog.schemas.json;
+
+import org.jspecify.annotations.NullMarked;
