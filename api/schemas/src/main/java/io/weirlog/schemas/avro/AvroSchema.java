@@ -1,13 +1,79 @@
 package io.weirlog.schemas.avro;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import io.weirlog.schemas.Incompatibility;
 import io.weirlog.schemas.ParsedSchema;
 import io.weirlog.schemas.SchemaException;
+import io.weirlog.schemas.SchemaLimits;
 import io.weirlog.schemas.SchemaSource;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Optional;
 
-public final class AvroSchema {
-    private AvroSchema() {}
+/// An Avro schema. Its canonical text has the form that Avro's library prints, with referenced types as names.
+public final class AvroSchema implements ParsedSchema {
+    private final Types types;
+    private final String canonical;
+    private final String normalized;
+
+    private AvroSchema(Types types, JsonNode text) throws SchemaException {
+        this.types = types;
+        canonical = text.toString();
+        normalized = JsonText.normalized(text).toString();
+        // The stored text must parse again.
+        SchemaSource.of(canonical).checkSize();
+        if (!StandardCharsets.UTF_8.newEncoder().canEncode(canonical)) {
+            throw new SchemaException("the schema contains half of a surrogate pair");
+        }
+    }
 
     public static ParsedSchema parse(SchemaSource source) throws SchemaException {
-        throw new SchemaException("the format is not supported");
+        var parser = new TypeParser();
+        for (var reference : source.references()) {
+            try {
+                parser.parse(reference.text());
+            } catch (SchemaException e) {
+                throw new SchemaException("reference " + Refusal.quote(reference.name()) + ": " + e.getMessage(), e);
+            }
+        }
+        var root = parser.parse(source.text());
+        return new AvroSchema(new Types(root.schema(), parser.defaults()), root.text());
+    }
+
+    @Override
+    public String canonical() {
+        return canonical;
+    }
+
+    @Override
+    public String normalized() {
+        return normalized;
+    }
+
+    @Override
+    public List<Incompatibility> obstaclesToReading(ParsedSchema writer) throws SchemaException {
+        return new Resolution(types, ((AvroSchema) writer).types).obstacles();
+    }
+
+    @Override
+    public String decode(ByteBuffer payload, int charsMax) throws SchemaException {
+        try {
+            return new RecordDecoder(types, payload, Math.min(charsMax, SchemaLimits.JSON_CHARS_MAX)).decode();
+        } catch (Refusal e) {
+            throw e.at(types.root().getName());
+        }
+    }
+
+    @Override
+    public byte[] encode(String json, Optional<String> message) throws SchemaException {
+        if (message.isPresent()) {
+            throw new SchemaException("only Protobuf schemas have messages, and this schema is Avro");
+        }
+        try {
+            return new RecordEncoder(types).encode(JsonText.record(json));
+        } catch (Refusal e) {
+            throw e.at(types.root().getName());
+        }
     }
 }

@@ -1,0 +1,282 @@
+package io.weirlog.schemas.avro;
+
+import io.weirlog.schemas.Comparison;
+import io.weirlog.schemas.Incompatibility;
+import io.weirlog.schemas.SchemaException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.apache.avro.Schema;
+import org.apache.avro.Schema.Field;
+import org.apache.avro.SchemaCompatibility;
+import org.apache.avro.SchemaCompatibility.SchemaCompatibilityType;
+import org.jspecify.annotations.Nullable;
+
+/// Finds the obstacles between a reader and a writer: those of [SchemaCompatibility], and those on which the library's
+/// reader fails nevertheless.
+///
+/// A reader picks a union's branch by name, and never tries another. So every pair of types that meet must fit, and
+/// each pair is visited once, from a queue. Recursive types need no assumption that could later prove false.
+///
+/// A reader applies its aliases first, to all of the writer's types, wherever they occur.
+final class Resolution {
+    private static final int PATH_CHARS_MAX = 1000;
+
+    /// Each entry lists a reader's primitive type and a writer's that it reads.
+    private static final Set<List<Schema.Type>> PRIMITIVE_READS = primitiveReads();
+
+    private record Path(@Nullable Path parent, String step) {}
+
+    private record Pair(Schema reader, Schema writer, Path path) {}
+
+    private final Types readers;
+    private final Types writers;
+    private final Comparison comparison = new Comparison();
+    private final ArrayDeque<Pair> queue = new ArrayDeque<>();
+    private final IdentityHashMap<Schema, Set<Schema>> seen = new IdentityHashMap<>();
+    private final Map<String, String> typeAliases = new HashMap<>();
+    private final Map<String, Map<String, String>> fieldAliases = new HashMap<>();
+
+    Resolution(Types readers, Types writers) {
+        this.readers = readers;
+        this.writers = writers;
+    }
+
+    private static Set<List<Schema.Type>> primitiveReads() {
+        var types = List.of(
+                Schema.Type.NULL,
+                Schema.Type.BOOLEAN,
+                Schema.Type.INT,
+                Schema.Type.LONG,
+                Schema.Type.FLOAT,
+                Schema.Type.DOUBLE,
+                Schema.Type.BYTES,
+                Schema.Type.STRING);
+        var reads = new HashSet<List<Schema.Type>>();
+        for (var reader : types) {
+            for (var writer : types) {
+                var result = SchemaCompatibility.checkReaderWriterCompatibility(
+                        Schema.create(reader), Schema.create(writer));
+                if (result.getType() == SchemaCompatibilityType.COMPATIBLE) {
+                    reads.add(List.of(reader, writer));
+                }
+            }
+        }
+        return Set.copyOf(reads);
+    }
+
+    List<Incompatibility> obstacles() throws SchemaException {
+        collectAliases();
+        checkRenamedWriter();
+        meet(readers.root(), writers.root(), new Path(null, readers.root().getName()));
+        while (!queue.isEmpty()) {
+            compare(queue.remove());
+        }
+        return comparison.findings();
+    }
+
+    private void collectAliases() throws SchemaException {
+        comparison.spend(readers.all().size() + (long) writers.all().size());
+        var written = new HashSet<String>();
+        writers.all().stream().filter(Types::isNamed).forEach(type -> written.add(type.getFullName()));
+        for (var type : readers.all()) {
+            for (var alias : Types.isNamed(type) ? type.getAliases() : Set.<String>of()) {
+                if (typeAliases.put(alias, type.getFullName()) != null && written.contains(alias)) {
+                    ambiguous(new Path(null, type.getName()), "two of the reader's types have the alias " + alias);
+                }
+            }
+            for (var field : type.getType() == Schema.Type.RECORD ? type.getFields() : List.<Field>of()) {
+                for (var alias : field.aliases()) {
+                    // The last field with an alias gets it, as in the library.
+                    fieldAliases
+                            .computeIfAbsent(type.getFullName(), _ -> new HashMap<>())
+                            .put(alias, field.name());
+                }
+            }
+        }
+    }
+
+    /// Aliases that give two fields or branches one name break the reader, even in a type that it skips.
+    private void checkRenamedWriter() throws SchemaException {
+        for (var type : writers.all()) {
+            var names = new HashSet<String>();
+            if (type.isUnion() && !type.getTypes().stream().allMatch(branch -> names.add(renamed(branch)))) {
+                ambiguous(
+                        new Path(null, readers.root().getName()),
+                        "the reader's aliases give two branches of a writer's union the same name");
+            }
+            if (type.getType() == Schema.Type.RECORD
+                    && renamedFields(type).size() < type.getFields().size()) {
+                ambiguous(
+                        new Path(null, type.getName()),
+                        "the reader's aliases give two of the writer's fields the same name");
+            }
+        }
+    }
+
+    private String renamed(Schema writer) {
+        var name = writer.getFullName();
+        return Types.isNamed(writer) ? typeAliases.getOrDefault(name, name) : name;
+    }
+
+    private Map<String, Field> renamedFields(Schema writer) throws SchemaException {
+        comparison.spend(writer.getFields().size());
+        var aliases = fieldAliases.getOrDefault(renamed(writer), Map.of());
+        var fields = new HashMap<String, Field>();
+        writer.getFields().forEach(field -> fields.put(aliases.getOrDefault(field.name(), field.name()), field));
+        return fields;
+    }
+
+    private void meet(Schema reader, Schema writer, Path path) throws SchemaException {
+        comparison.spend(1);
+        // Only named types can recur. The others are reported at each field that has them.
+        if (!Types.isNamed(reader)
+                || !Types.isNamed(writer)
+                || seen.computeIfAbsent(reader, _ -> Collections.newSetFromMap(new IdentityHashMap<>(2)))
+                        .add(writer)) {
+            queue.add(new Pair(reader, writer, path));
+        }
+    }
+
+    private void compare(Pair pair) throws SchemaException {
+        var reader = pair.reader();
+        var writer = pair.writer();
+        var path = pair.path();
+        if (writer.isUnion()) {
+            for (var branch : writer.getTypes()) {
+                meet(reader, branch, path);
+            }
+        } else if (reader.isUnion()) {
+            chooseBranch(reader, writer, path);
+        } else if (reader.getType() != writer.getType()) {
+            if (!promotes(reader, writer)) {
+                add(
+                        path,
+                        "TYPE_MISMATCH",
+                        "the reader's " + describe(reader) + " cannot read the writer's " + describe(writer));
+            }
+        } else if (Types.isNamed(reader)) {
+            compareNamed(reader, writer, path);
+        } else if (reader.getType() == Schema.Type.ARRAY) {
+            meet(reader.getElementType(), writer.getElementType(), new Path(path, "[]"));
+        } else if (reader.getType() == Schema.Type.MAP) {
+            meet(reader.getValueType(), writer.getValueType(), new Path(path, "[]"));
+        }
+    }
+
+    private static boolean promotes(Schema reader, Schema writer) {
+        return PRIMITIVE_READS.contains(List.of(reader.getType(), writer.getType()));
+    }
+
+    private void chooseBranch(Schema union, Schema writer, Path path) throws SchemaException {
+        var exact = union.getIndexNamed(renamed(writer));
+        if (exact != null) {
+            meet(union.getTypes().get(exact), writer, path);
+            return;
+        }
+        comparison.spend(union.getTypes().size());
+        var name = Names.simple(renamed(writer));
+        boolean found = false;
+        for (var branch : union.getTypes()) {
+            // Only a record is found in another namespace. The reader may take any of several.
+            boolean moved = writer.getType() == Schema.Type.RECORD
+                    && branch.getType() == Schema.Type.RECORD
+                    && branch.getName().equals(name);
+            if (moved || promotes(branch, writer)) {
+                meet(branch, writer, path);
+                found = true;
+            }
+        }
+        if (!found) {
+            add(path, "MISSING_UNION_BRANCH", "the reader's union has no branch for the writer's " + describe(writer));
+        }
+    }
+
+    private void compareNamed(Schema reader, Schema writer, Path path) throws SchemaException {
+        comparison.spend(reader.getAliases().size());
+        if (!SchemaCompatibility.schemaNameEquals(reader, writer)
+                || !Names.simple(renamed(writer)).equals(reader.getName())) {
+            add(
+                    path,
+                    "NAME_MISMATCH",
+                    "the reader's " + describe(reader) + " is not the name or the only alias of the writer's "
+                            + writer.getFullName());
+        } else if (reader.getType() == Schema.Type.RECORD) {
+            var fields = renamedFields(writer);
+            for (var field : reader.getFields()) {
+                compareField(field, fields.get(field.name()), writer, new Path(path, "." + field.name()));
+            }
+        } else if (reader.getType() == Schema.Type.ENUM) {
+            comparison.spend(writer.getEnumSymbols().size());
+            var missing = writer.getEnumSymbols().stream()
+                    .filter(s -> !reader.hasEnumSymbol(s))
+                    .limit(10)
+                    .toList();
+            if (!missing.isEmpty() && reader.getEnumDefault() == null) {
+                add(
+                        path,
+                        "MISSING_ENUM_SYMBOLS",
+                        "the reader's " + describe(reader) + " has no default and lacks the writer's " + missing);
+            }
+        } else if (reader.getFixedSize() != writer.getFixedSize()) {
+            add(
+                    path,
+                    "FIXED_SIZE_MISMATCH",
+                    "the reader expects " + reader.getFixedSize() + " bytes, and the writer " + writer.getFixedSize());
+        }
+    }
+
+    /// @param source the field that the library's reader takes; it ignores aliases in a record that changed namespace
+    private void compareField(Field field, @Nullable Field source, Schema writer, Path path) throws SchemaException {
+        comparison.spend(1L + field.aliases().size());
+        var names = new ArrayList<>(field.aliases());
+        names.add(field.name());
+        var candidates = names.stream()
+                .distinct()
+                .filter(name -> writer.getField(name) != null)
+                .toList();
+        if (candidates.size() > 1) {
+            ambiguous(path, "the reader's field matches several of the writer's by its aliases");
+        } else if (candidates.size() == 1 && (source == null || !source.name().equals(candidates.getFirst()))) {
+            meet(field.schema(), writer.getField(candidates.getFirst()).schema(), path);
+        }
+        if (source != null) {
+            meet(field.schema(), source.schema(), path);
+        }
+        if (source != null && !candidates.isEmpty()) {
+            return;
+        }
+        if (readers.defaultOf(field) == null) {
+            add(path, "FIELD_WITHOUT_DEFAULT", "the reader's field has no default, and the writer lacks it");
+        } else if (readers.hasUnreliableDefault(field)) {
+            add(
+                    path,
+                    "DEFAULT_NOT_IN_FIRST_BRANCH",
+                    "the writer lacks the field, and the reader's default does not fit the first branch of its union");
+        }
+    }
+
+    private static String describe(Schema type) {
+        return type.getType().getName() + (Types.isNamed(type) ? " " + type.getFullName() : "");
+    }
+
+    private void ambiguous(Path path, String detail) throws SchemaException {
+        add(path, "AMBIGUOUS_ALIAS", detail);
+    }
+
+    private void add(Path path, String rule, String detail) throws SchemaException {
+        var text = new StringBuilder();
+        var at = path;
+        for (; at != null && text.length() < PATH_CHARS_MAX; at = at.parent()) {
+            comparison.spend(1);
+            text.insert(0, at.step());
+        }
+        comparison.add((at == null ? "" : "..") + text, rule, detail);
+    }
+}

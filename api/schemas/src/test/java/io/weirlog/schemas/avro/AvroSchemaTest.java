@@ -1,0 +1,233 @@
+package io.weirlog.schemas.avro;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.weirlog.schemas.ParsedSchema;
+import io.weirlog.schemas.SchemaException;
+import io.weirlog.schemas.SchemaSource;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.IntFunction;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.apache.avro.Schema;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
+
+/// Examples and bad input. Single quotes stand for double ones.
+class AvroSchemaTest {
+    private static String json(String text) {
+        return text.replace('\'', '"');
+    }
+
+    private static ParsedSchema parse(String text, String... references) throws SchemaException {
+        return AvroSchema.parse(new SchemaSource(
+                json(text),
+                IntStream.range(0, references.length)
+                        .mapToObj(i -> new SchemaSource.Reference("r" + i, json(references[i])))
+                        .toList()));
+    }
+
+    private static String record(String name, String... fields) {
+        return "{'type':'record','name':'" + name + "','fields':[" + String.join(",", fields) + "]}";
+    }
+
+    private static String field(String name, String type) {
+        return "{'name':'" + name + "','type':" + type + "}";
+    }
+
+    /// Returns a union of T0 to Tn, which nests by names and not in its text.
+    private static String chain(int last, IntFunction<String> fields) {
+        return IntStream.rangeClosed(1, last)
+                .mapToObj(i -> record("T" + i, fields.apply(i - 1)))
+                .collect(Collectors.joining(",", "[" + record("T0") + ",", "]"));
+    }
+
+    private static String decode(ParsedSchema schema, String hex) throws SchemaException {
+        return schema.decode(ByteBuffer.wrap(HexFormat.of().parseHex(hex)), 1 << 24);
+    }
+
+    private static String encode(ParsedSchema schema, String text) throws SchemaException {
+        return HexFormat.of().formatHex(schema.encode(json(text), Optional.empty()));
+    }
+
+    private static List<String> obstacles(String reader, String writer) throws SchemaException {
+        return parse(reader).obstaclesToReading(parse(writer)).stream()
+                .map(o -> o.path() + " " + o.rule())
+                .toList();
+    }
+
+    private static void refused(String words, Executable call) {
+        var message = String.valueOf(assertThrows(SchemaException.class, call).getMessage());
+        assertTrue(message.contains(words), message);
+    }
+
+    private static void form(String type, String hex, String text) throws SchemaException {
+        assertEquals(json(text), decode(parse(type), hex));
+        assertEquals(hex, encode(parse(type), text));
+    }
+
+    @Test
+    void theCanonicalTextIsTheLibrarys() throws Exception {
+        var text = """
+                { 'fields': [{'z': 1, 'aliases': ['y', 'x'], 'default': 'A', 'order': 'ignore', 'name': 'e', 'doc': 'd',
+                   'type': {'name': 'E', 'type': 'enum', 'symbols': ['A'], 'default': 'A', 'namespace': 'a'}},
+                  {'name': 'f', 'type': ['a.E', {'type': 'string'}, {'java-class': 'no.Such', 'type': 'bytes'}]},
+                  {'name': 'g', 'type': {'type': 'fixed', 'size': 1, 'name': 'F', 'namespace': ''}}],
+                  'aliases': ['a.Old', 'b.Older'], 'p': {'b': 1, 'a': 2}, 'doc': 'é', 'name': 'a.R', 'type': 'record'}""";
+        assertEquals(
+                new Schema.Parser().parse(json(text)).toString(), parse(text).canonical());
+        var reordered = text.replace("'y', 'x'", "'x', 'y'").replace("'b': 1, 'a': 2", "'a': 2, 'b': 1");
+        assertEquals(parse(text).normalized(), parse(reordered).normalized());
+        assertEquals(json("'int'"), parse("{'type': 'int'}").canonical());
+    }
+
+    @Test
+    void referencesStayNamesAndMayShareAType() throws Exception {
+        var shared = record("s.S", field("n", "'int'"));
+        var left = record("a.L", field("s", shared));
+        var union = parse("[ 'a.L', 'a.R' ]", left, record("a.R", field("s", shared)));
+        assertEquals(json("['a.L','a.R']"), union.canonical());
+        assertEquals(json("{'a.R':{'s':{'n':1}}}"), decode(union, "0202"));
+        refused("s.S has another definition", () -> parse("'a.L'", left, shared.replace("int", "long")));
+        refused("neither defined", () -> parse(record("R", field("a", "'a.L'"))));
+    }
+
+    @Test
+    void obstaclesNameTheFieldAndTheRule() throws Exception {
+        var items = "{'type':'array','items':" + record("Item", field("price", "'int'")) + "}";
+        var old = record("Order", field("items", items));
+        assertEquals(List.of(), obstacles(old.replace("int", "double"), old));
+        assertEquals(List.of("Order.items[].price TYPE_MISMATCH"), obstacles(old, old.replace("int", "long")));
+        assertEquals(List.of("Order.items FIELD_WITHOUT_DEFAULT"), obstacles(old, record("Order")));
+        assertEquals(List.of("Order NAME_MISMATCH"), obstacles(old, record("Other")));
+        assertEquals(List.of("union MISSING_UNION_BRANCH"), obstacles("['null','int']", "'long'"));
+        var symbols = "{'type':'enum','name':'E','symbols':['A','B']}";
+        assertEquals(List.of("E MISSING_ENUM_SYMBOLS"), obstacles(symbols.replace(",'B'", ""), symbols));
+        assertEquals(List.of(), obstacles(symbols.replace(",'B']", "],'default':'A'"), symbols));
+    }
+
+    @Test
+    void theBranchWithTheWritersNameDecides() throws Exception {
+        var writer = record("a.R", field("next", "['null','a.R']"), field("n", "'long'"));
+        var reader = "[" + writer.replace("long", "int") + "," + writer.replace("a.R", "b.R") + "]";
+        assertEquals(List.of("union.n TYPE_MISMATCH"), obstacles(reader, writer));
+    }
+
+    @Test
+    void valuesAreReadable() throws Exception {
+        form("['null','string']", "020261", "'a'");
+        form("['null','int','long']", "0402", "{'long':1}");
+        form("['string','float']", "020000c07f", "{'float':'NaN'}");
+        form("'long'", "feffffffffffffffff01", "9223372036854775807");
+        form("'bytes'", "0400ff", "'AP8='");
+        form("{'type':'int','logicalType':'date'}", "01", "'1969-12-31'");
+        form("{'type':'int','logicalType':'time-millis'}", "01", "-1");
+        form("{'type':'long','logicalType':'timestamp-micros'}", "02", "'1970-01-01T00:00:00.000001Z'");
+        form("{'type':'fixed','name':'D','size':2,'logicalType':'decimal','precision':4,'scale':2}", "fffb", "'-0.05'");
+        assertEquals("[1,2]", decode(parse("{'type':'array','items':'int'}"), "0304020400"));
+    }
+
+    @Test
+    void encodingFillsDefaultsAndNamesTheField() throws Exception {
+        var schema = parse(record(
+                "R",
+                field("a", "{'type':'array','items':['null','int']}"),
+                field("b", "['string','null'],'default':null"),
+                field("c", "'bytes','default':'ÿ'")));
+        assertEquals("020202000202ff", encode(schema, "{'a':[{'int':1}]}"));
+        refused("R.a[1]: expected an int", () -> encode(schema, "{'a':[1,2147483648]}"));
+        refused("R.a: the field is missing", () -> encode(schema, "{}"));
+        refused("R has no field", () -> encode(schema, "{'a':[],'x':1}"));
+        refused("not JSON", () -> encode(schema, "{'a':[]} 1"));
+        var decimal = parse("{'type':'bytes','logicalType':'decimal','precision':4,'scale':2}");
+        refused("2 digits before", () -> encode(decimal, "'1e999999999'"));
+        refused("2 after", () -> encode(decimal, "0.001"));
+    }
+
+    @Test
+    void malformedSchemasAreRefused() {
+        for (var text : List.of(
+                "",
+                "{",
+                "1",
+                "null",
+                "{}",
+                "'int' 1",
+                "[['int']]",
+                "['int','int']",
+                "{'type':'array'}",
+                "{'type':'fixed','name':'F','size':2147483647}",
+                "{'type':'enum','name':'E','symbols':['A','A']}",
+                "{'type':'enum','name':'E','symbols':[],'default':'A'}",
+                "{'type':'int','p':1e999}",
+                "{'type':'int','p':'\\ud800'}",
+                record("a-b.R"),
+                record("int"),
+                record(""),
+                record("R", "1"),
+                record("R", field("", "'int'")),
+                record("R", field("a", "'int'"), field("a", "'int'")),
+                record("R", field("a", "'float','default':'x'")),
+                record("R", field("a", record("R"))))) {
+            assertThrows(SchemaException.class, () -> parse(text), text);
+        }
+        refused("default of R.a: expected a string", () -> parse(record("R", field("a", "'string','default':null"))));
+    }
+
+    @Test
+    void schemasBeyondTheLimitsAreRefused() {
+        refused("(100)", () -> parse("{'type':'array','items':".repeat(10_000)));
+        refused("limit of 500 characters", () -> parse(record("a".repeat(501))));
+        refused("without end", () -> parse(record("R", field("a", "['R']"))));
+        refused("limit of 100 levels", () -> parse(chain(200, i -> field("a", "'T" + i + "'"))));
+        refused(
+                "limit of 500000 values",
+                () -> parse(chain(60, i -> field("a", "'T" + i + "'") + "," + field("b", "'T" + i + "'"))));
+        refused("limit of 100 levels", () -> parse(record("R", field("a", "['R','null'],'default':{}"))));
+        IntFunction<String> type = i -> "['T" + i + "','null'],'default':{}";
+        refused(
+                "limit of 500000 values",
+                () -> parse(chain(45, i -> field("a", type.apply(i)) + "," + field("b", type.apply(i)))));
+    }
+
+    @Test
+    void comparisonsAreBounded() throws Exception {
+        var deep = chain(1000, i -> field("a", "['null','T" + i + "']") + "," + field("b", "['null','T" + i + "']"));
+        assertEquals(List.of(), obstacles(deep, deep));
+        refused("limit is 1000000 steps", () -> obstacles(deep, deep.replace("'T", "'U")));
+    }
+
+    @Test
+    void recordsBeyondTheLimitsAreRefused() throws Exception {
+        var billion = "80a8d6b907";
+        refused("claims 1000000000 bytes", () -> decode(parse("'string'"), billion));
+        refused("claims -1 bytes", () -> decode(parse("'bytes'"), "01"));
+        var nulls = parse("{'type':'array','items':'null'}");
+        refused("limit of 500000 values", () -> decode(nulls, billion + "00"));
+        refused("limit of 500000 values", () -> decode(nulls, "ffffffffffffffffff0100"));
+        var empties = parse("{'type':'array','items':" + record("E") + "}");
+        refused("limit of 500000 values", () -> decode(empties, "80897a".repeat(1000)));
+        refused("limit of 500000 values", () -> decode(empties, "fe7f".repeat(1000)));
+        refused("limit of 9 characters", () -> nulls.decode(ByteBuffer.wrap(new byte[] {4, 0}), 9));
+        refused("1 bytes follow", () -> decode(nulls, "0000"));
+        var list = parse(record("R", field("next", "['null','R']")));
+        var deepest = "02".repeat(99) + "00";
+        assertEquals(deepest, encode(list, decode(list, deepest)));
+        var endless = new byte[1 << 20];
+        Arrays.fill(endless, (byte) 2);
+        refused("limit of 100 levels", () -> list.decode(ByteBuffer.wrap(endless), 1 << 24));
+        refused("(100)", () -> encode(list, "{'next':".repeat(10_000)));
+    }
+
+    /// All tests of this package run without the library that only Avro's files need.
+    @Test
+    void commonsCompressIsAbsent() {
+        assertThrows(ClassNotFoundException.class, () -> Class.forName("org.apache.commons.compress.utils.IOUtils"));
+    }
+}
