@@ -1,13 +1,118 @@
 package io.weirlog.schemas.protobuf;
 
+import com.google.protobuf.Descriptors.DescriptorValidationException;
+import com.google.protobuf.Descriptors.FileDescriptor;
+import io.weirlog.schemas.Incompatibility;
 import io.weirlog.schemas.ParsedSchema;
 import io.weirlog.schemas.SchemaException;
 import io.weirlog.schemas.SchemaSource;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.Base64;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 
-public final class ProtobufSchema {
-    private ProtobufSchema() {}
+/// A Protobuf file, given as `.proto` text or as a `FileDescriptorProto` in Base64. Both forms have the same canonical
+/// text, which therefore has neither comments nor the file's name.
+public final class ProtobufSchema implements ParsedSchema {
+    /// Clients name a descriptor themselves, but some need a name to begin with.
+    private static final String FILE_NAME = "default";
+
+    private static final int MESSAGE_CHARS_MAX = 1_000;
+
+    private final FileDescriptor file;
+    private final List<FileDescriptor> files;
+    private final String canonical;
+    private final String normalized;
+    private final Records records;
+
+    private ProtobufSchema(FileDescriptor file, Linker linker) throws SchemaException, IOException {
+        this.file = file;
+        this.files = Stream.concat(linker.imported().stream(), Stream.of(file)).toList();
+        var options = linker.options(file);
+        this.canonical = Printer.print(file, options, false);
+        var sorted = Printer.print(file, options, true);
+        this.normalized = sorted.equals(canonical) ? canonical : sorted;
+        this.records = new Records(file, files);
+        // The stored text must pass the limits when it is parsed again.
+        var _ = new ProtoText(canonical);
+    }
 
     public static ParsedSchema parse(SchemaSource source) throws SchemaException {
-        throw new SchemaException("the format is not supported");
+        if (source.text().isBlank()) {
+            throw new SchemaException("the schema is empty");
+        }
+        var linker = new Linker();
+        for (var reference : source.references()) {
+            try {
+                linker.addReference(reference.name(), reference.text());
+            } catch (SchemaException | IOException | DescriptorValidationException | RuntimeException e) {
+                throw refusal("the reference " + reference.name() + " is invalid: ", e);
+            }
+        }
+        ProtobufSchema schema;
+        try {
+            schema = new ProtobufSchema(linker.link(FILE_NAME, source.text()), linker);
+        } catch (SchemaException | IOException | DescriptorValidationException | RuntimeException e) {
+            throw refusal("", e);
+        }
+        // The text is what is stored, so a descriptor must behave as its text does.
+        return Linker.isDescriptor(source.text())
+                ? parse(new SchemaSource(schema.canonical, source.references()))
+                : schema;
+    }
+
+    @Override
+    public String canonical() {
+        return canonical;
+    }
+
+    @Override
+    public String normalized() {
+        return normalized;
+    }
+
+    @Override
+    public Optional<String> serialized() {
+        return Optional.of(Base64.getEncoder().encodeToString(file.toProto().toByteArray()));
+    }
+
+    @Override
+    public List<Incompatibility> obstaclesToReading(ParsedSchema writer) throws SchemaException {
+        var other = (ProtobufSchema) writer;
+        return new Compatibility(files, other.files).obstacles(file, other.file);
+    }
+
+    @Override
+    public String decode(ByteBuffer payload, int charsMax) throws SchemaException {
+        try {
+            return records.decode(payload, charsMax);
+        } catch (IOException | RuntimeException e) {
+            throw refusal("the record cannot be decoded: ", e);
+        }
+    }
+
+    @Override
+    public byte[] encode(String json, Optional<String> message) throws SchemaException {
+        try {
+            return records.encode(json, message);
+        } catch (IOException | RuntimeException e) {
+            throw refusal("the JSON cannot be encoded: ", e);
+        }
+    }
+
+    FileDescriptor descriptor() {
+        return file;
+    }
+
+    /// The libraries report bad input with unchecked exceptions too, and quote it at any length.
+    private static SchemaException refusal(String context, Exception cause) {
+        var message = cause.getMessage() == null ? cause.toString() : cause.getMessage();
+        return new SchemaException(brief(context + message), cause);
+    }
+
+    static String brief(String text) {
+        return text.length() > MESSAGE_CHARS_MAX ? text.substring(0, MESSAGE_CHARS_MAX) + "…" : text;
     }
 }

@@ -1,0 +1,175 @@
+package io.weirlog.schemas.protobuf;
+
+import com.google.gson.Strictness;
+import com.google.gson.stream.JsonReader;
+import com.google.gson.stream.JsonToken;
+import com.google.protobuf.ByteString;
+import com.google.protobuf.CodedOutputStream;
+import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Descriptors.FileDescriptor;
+import com.google.protobuf.DynamicMessage;
+import com.google.protobuf.ExtensionRegistry;
+import com.google.protobuf.Message;
+import com.google.protobuf.util.JsonFormat;
+import io.weirlog.schemas.SchemaException;
+import io.weirlog.schemas.SchemaLimits;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.StringReader;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// Translates the records of one schema to and from Protobuf's JSON form.
+final class Records {
+    private final FileDescriptor file;
+    private final JsonFormat.TypeRegistry types;
+    private final int weightMax;
+
+    /// @param files the schema's file and all that it imports
+    Records(FileDescriptor file, List<FileDescriptor> files) {
+        this.file = file;
+        var messages =
+                files.stream().flatMap(each -> Linker.messages(each).stream()).toList();
+        this.types = JsonFormat.TypeRegistry.newBuilder().add(messages).build();
+        this.weightMax = messages.stream().mapToInt(RecordBounds::weight).max().orElse(1);
+    }
+
+    String decode(ByteBuffer payload, int charsMax) throws SchemaException, IOException {
+        var bytes = ByteString.copyFrom(payload.duplicate());
+        var in = bytes.newCodedInput();
+        var type = MessageIndexes.read(file, in);
+        var message = parse(type, bytes.substring(in.getTotalBytesRead()), 1, newBounds());
+        var json = new BoundedText(Math.min(charsMax, SchemaLimits.JSON_CHARS_MAX));
+        JsonFormat.printer()
+                .usingTypeRegistry(types)
+                .preservingProtoFieldNames()
+                .omittingInsignificantWhitespace()
+                .appendTo(message, json);
+        return json.text.toString();
+    }
+
+    private static RecordBounds newBounds() {
+        return new RecordBounds(ExtensionRegistry.getEmptyRegistry());
+    }
+
+    private Message parse(Descriptor type, ByteString bytes, int depth, RecordBounds bounds)
+            throws SchemaException, IOException {
+        bounds.check(type, bytes, depth);
+        var message = DynamicMessage.parseFrom(type, bytes);
+        checkPacked(message, depth, bounds);
+        return message;
+    }
+
+    /// The printer unpacks each `Any` without a bound, so its content counts here.
+    private void checkPacked(Message message, int depth, RecordBounds bounds) throws SchemaException, IOException {
+        var type = message.getDescriptorForType();
+        if (type.getFullName().equals("google.protobuf.Any")
+                && message.getField(type.findFieldByName("type_url")) instanceof String url
+                && message.getField(type.findFieldByName("value")) instanceof ByteString content) {
+            var packed = types.find(url.substring(url.lastIndexOf('/') + 1));
+            if (packed != null) {
+                // Each level holds a copy of its content.
+                bounds.spend(content.size() / 32);
+                parse(packed, content, depth + 1, bounds);
+            } else if (!url.isEmpty()) {
+                throw new SchemaException(
+                        "the schema does not import the type of an Any: " + ProtobufSchema.brief(url));
+            }
+            return;
+        }
+        for (var value : message.getAllFields().values()) {
+            for (var element : value instanceof List<?> list ? list : List.of(value)) {
+                if (element instanceof Message nested) {
+                    checkPacked(nested, depth + 1, bounds);
+                }
+            }
+        }
+    }
+
+    byte[] encode(String json, Optional<String> name) throws SchemaException, IOException {
+        var type = find(name);
+        checkJson(json);
+        var builder = DynamicMessage.newBuilder(type);
+        JsonFormat.parser().usingTypeRegistry(types).merge(json, builder);
+        var message = builder.build().toByteString();
+        // A record that is written here must be readable here.
+        parse(type, message, 1, newBounds());
+        var bytes = new ByteArrayOutputStream();
+        var out = CodedOutputStream.newInstance(bytes);
+        MessageIndexes.write(type, out);
+        out.flush();
+        message.writeTo(bytes);
+        return bytes.toByteArray();
+    }
+
+    private Descriptor find(Optional<String> name) throws SchemaException {
+        var messages = MessageIndexes.withoutEntries(Linker.messages(file));
+        if (name.isEmpty()) {
+            return messages.stream().findFirst().orElseThrow(() -> new SchemaException("the schema has no message"));
+        }
+        return Stream.of(name.get().replaceFirst("^\\.", ""), FileRules.join(file.getPackage(), name.get()))
+                .flatMap(full -> messages.stream()
+                        .filter(message -> message.getFullName().equals(full)))
+                .findFirst()
+                .orElseThrow(() -> new SchemaException("the schema has no message " + name.get()));
+    }
+
+    /// The library's own reader is lenient, and ignores all text after the first value.
+    private void checkJson(String json) throws SchemaException, IOException {
+        if (json.length() > SchemaLimits.JSON_CHARS_MAX) {
+            throw new SchemaException(
+                    "the JSON is too long: the limit is " + SchemaLimits.JSON_CHARS_MAX + " characters");
+        }
+        var bounds = newBounds();
+        var reader = new JsonReader(new StringReader(json));
+        reader.setStrictness(Strictness.STRICT);
+        int depth = 0;
+        for (var token = reader.peek(); token != JsonToken.END_DOCUMENT; token = reader.peek()) {
+            switch (token) {
+                case BEGIN_OBJECT -> reader.beginObject();
+                case BEGIN_ARRAY -> reader.beginArray();
+                case END_OBJECT -> reader.endObject();
+                case END_ARRAY -> reader.endArray();
+                default -> reader.skipValue();
+            }
+            boolean begins = token == JsonToken.BEGIN_OBJECT || token == JsonToken.BEGIN_ARRAY;
+            boolean ends = token == JsonToken.END_OBJECT || token == JsonToken.END_ARRAY;
+            depth += begins ? 1 : ends ? -1 : 0;
+            // A repeated message takes two levels of JSON.
+            if (depth > 2 * SchemaLimits.DEPTH_MAX) {
+                throw RecordBounds.tooDeep();
+            }
+            bounds.spend(token == JsonToken.BEGIN_OBJECT ? weightMax : ends || token == JsonToken.NAME ? 0 : 1);
+        }
+    }
+
+    private static final class BoundedText implements Appendable {
+        private final StringBuilder text = new StringBuilder();
+        private final int charsMax;
+
+        BoundedText(int charsMax) {
+            this.charsMax = charsMax;
+        }
+
+        @Override
+        public Appendable append(CharSequence chars) throws IOException {
+            return append(chars, 0, chars.length());
+        }
+
+        @Override
+        public Appendable append(char c) throws IOException {
+            return append(String.valueOf(c));
+        }
+
+        @Override
+        public Appendable append(CharSequence chars, int start, int end) throws IOException {
+            if (end - start > charsMax - text.length()) {
+                throw new IOException("the record is too long as JSON: the limit is " + charsMax + " characters");
+            }
+            text.append(chars, start, end);
+            return this;
+        }
+    }
+}
