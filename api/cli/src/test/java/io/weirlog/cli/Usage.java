@@ -82,7 +82,8 @@ final class Usage {
             ConfigKeys.RECOVERY_THREADS,
             ConfigKeys.SHARDS,
             ConfigKeys.REQUEST_MEMORY_BYTES,
-            ConfigKeys.COORDINATOR_MEMORY_BYTES);
+            ConfigKeys.COORDINATOR_MEMORY_BYTES,
+            ConfigKeys.SCHEMAS_MAX_BYTES);
 
     private final SortedSet<String> lines = new TreeSet<>();
 

@@ -172,6 +172,8 @@ record RetryPolicy(Backoff backoff) {
                     ERROR_REASON_INVALID_QUEUE,
                     ERROR_REASON_STALE_RECEIPT,
                     ERROR_REASON_INVALID_RECEIPT,
+                    ERROR_REASON_UNKNOWN_SCHEMA,
+                    ERROR_REASON_SCHEMA_REFUSED,
                     ERROR_REASON_INVALID_RULE,
                     ERROR_REASON_INVALID_QUOTA,
                     ERROR_REASON_QUOTA_FULL,

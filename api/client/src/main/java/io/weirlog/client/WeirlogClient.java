@@ -90,6 +90,11 @@ public final class WeirlogClient implements AutoCloseable {
         return new Rebalances(calls);
     }
 
+    /// Returns the API of the schema registry.
+    public Schemas schemas() {
+        return new Schemas(calls);
+    }
+
     /// Returns the API for backups and for restores from the archive.
     public Backups backups() {
         return new Backups(calls);

@@ -28,6 +28,8 @@ public final class InternalTopicRules {
     public static final Compaction OF_TRANSACTIONS = new Compaction(4 << 20, 60_000);
     /// This topic is compacted sooner, because each lease and each settlement of a job rewrites a key.
     public static final Compaction OF_QUEUES = new Compaction(8 << 20, 60_000);
+    /// Few keys of this topic are ever rewritten.
+    public static final Compaction OF_SCHEMAS = new Compaction(32 << 20, 600_000);
 
     /// Older versions created `__offsets` and `__transactions` with this size, and without `delete.retention.ms`.
     private static final String FORMER_SEGMENT_BYTES = Integer.toString(32 << 20);

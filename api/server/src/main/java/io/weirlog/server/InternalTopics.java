@@ -20,6 +20,9 @@ public final class InternalTopics {
     /// Delayed records that are not due yet. The topic has the same feature level as [#QUEUES].
     public static final String DELAYED = ReservedTopics.DELAYED;
 
+    /// The state of the schema registry. The topic is internal only from the feature level of the registry on.
+    public static final String SCHEMAS = ReservedTopics.SCHEMAS;
+
     private InternalTopics() {}
 
     /// Whether the name is that of an internal topic, at any feature level.
@@ -32,6 +35,7 @@ public final class InternalTopics {
             case OFFSETS -> true;
             case TRANSACTIONS -> Feature.TRANSACTIONS.isIn(featureLevel);
             case QUEUES, DELAYED -> Feature.QUEUES.isIn(featureLevel);
+            case SCHEMAS -> Feature.SCHEMAS.isIn(featureLevel);
             default -> false;
         };
     }

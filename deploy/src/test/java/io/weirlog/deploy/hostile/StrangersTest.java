@@ -26,6 +26,7 @@ import io.weirlog.v1.ProducerServiceGrpc;
 import io.weirlog.v1.QueueServiceGrpc;
 import io.weirlog.v1.QuorumServiceGrpc;
 import io.weirlog.v1.RecoveryServiceGrpc;
+import io.weirlog.v1.SchemaServiceGrpc;
 import io.weirlog.v1.SettingsServiceGrpc;
 import io.weirlog.v1.TransactionServiceGrpc;
 import java.net.InetAddress;
@@ -71,6 +72,7 @@ class StrangersTest {
             QueueServiceGrpc.getServiceDescriptor(),
             QuorumServiceGrpc.getServiceDescriptor(),
             RecoveryServiceGrpc.getServiceDescriptor(),
+            SchemaServiceGrpc.getServiceDescriptor(),
             SettingsServiceGrpc.getServiceDescriptor(),
             ServerReflectionGrpc.getServiceDescriptor(),
             TransactionServiceGrpc.getServiceDescriptor());

@@ -11,7 +11,7 @@ public sealed interface CapacitySubject extends Comparable<CapacitySubject> {
     record Topics(String prefix) implements CapacitySubject {
         /// Internal topics are exempt: the groups and transactions of all users depend on them.
         public boolean includes(String topic) {
-            return topic.startsWith(prefix) && !ReservedTopics.contains(topic);
+            return topic.startsWith(prefix) && !ReservedTopics.AT_EVERY_LEVEL.contains(topic);
         }
 
         /// Returns the form that commands take: `shop-*`.

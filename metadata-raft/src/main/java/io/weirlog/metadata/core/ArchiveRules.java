@@ -202,7 +202,8 @@ final class ArchiveRules {
                     "%s: the cluster has no archive; set archive.url on its brokers, and check that they reach it",
                     TopicConfigs.REMOTE_STORAGE_ENABLE);
         }
-        if (is.isArchived() && ReservedTopics.ALL.contains(topic)) {
+        var internal = state.has(Feature.SCHEMAS) ? ReservedTopics.ALL : ReservedTopics.AT_EVERY_LEVEL;
+        if (is.isArchived() && internal.contains(topic)) {
             problems.add(
                     RejectReason.INVALID_CONFIG,
                     "%s: an internal topic cannot be archived",

@@ -5,6 +5,7 @@ import io.weirlog.metadata.access.CapacityKey;
 import io.weirlog.metadata.access.CapacityQuota;
 import io.weirlog.metadata.access.CapacityQuotas;
 import io.weirlog.metadata.access.CapacitySubject;
+import io.weirlog.metadata.access.ReservedTopics;
 import io.weirlog.metadata.command.AccessRequest;
 import io.weirlog.metadata.command.RejectReason;
 import java.util.ArrayList;
@@ -86,7 +87,7 @@ final class CapacityRules {
     /// A request with another problem is not checked. Programs that create their topics at each start must learn
     /// that the topic exists, and nothing else.
     static void checkPartitions(MetadataState state, String topic, int added, CommandProblems problems) {
-        if (!problems.isEmpty()) {
+        if (!problems.isEmpty() || (state.has(Feature.SCHEMAS) && topic.equals(ReservedTopics.SCHEMAS))) {
             return;
         }
         for (var limit : state.access().capacity().topicLimits(CapacityKey.PARTITIONS)) {

@@ -131,6 +131,8 @@ public enum Feature {
     /// election can name the partition epoch for which they were compared. Partitions record power failures.
     ELECTIONS_COMPARE_LOGS(
             4, "A topic that allows unclean elections gets the replica with the most complete log, not the first one."),
+    /// Brokers coordinate the schema registry, and own the topic `__schemas`.
+    SCHEMAS(4, "Brokers with schemas.port serve a schema registry."),
     /// A committed offset also stores where the group began to read its leader epoch.
     COMMITS_LOCATE_EPOCHS(
             4, "A group notices that an unclean election has lost a whole leader epoch while it was away.");

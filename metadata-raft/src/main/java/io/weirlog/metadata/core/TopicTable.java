@@ -122,7 +122,8 @@ public final class TopicTable {
     public long partitionCount(CapacitySubject.Topics subject) {
         if (subject.prefix().isEmpty()) {
             // This runs for each new topic. Avoid a scan of all topics, which would make bulk creation quadratic.
-            return partitionCount - partitionsOf(ReservedTopics.ALL.stream().flatMap(name -> byName(name).stream()));
+            return partitionCount
+                    - partitionsOf(ReservedTopics.AT_EVERY_LEVEL.stream().flatMap(name -> byName(name).stream()));
         }
         return partitionsOf(of(subject));
     }

@@ -108,6 +108,12 @@ public final class ConfigKeys {
             "true",
             "Brokers: whether http.port serves the console, and what it shows of the cluster. Users and"
                     + " changes also need http.records.enable. With tls.mode=on the console needs http.tls.");
+    public static final ConfigKey<OptionalInt> SCHEMAS_PORT = key(
+            "schemas.port",
+            ConfigTypes.portOrOff(),
+            "off",
+            "Brokers: the port of the schema registry, on client.host; or 'off', with which the broker also refuses"
+                    + " the registry's gRPC calls.");
     public static final ConfigKey<OptionalInt> KAFKA_PORT = key(
             "kafka.port",
             ConfigTypes.portOrOff(),
@@ -338,6 +344,12 @@ public final class ConfigKeys {
             Units.showBytes(Math.max(MIB, Runtime.getRuntime().maxMemory() / 4 / MIB * MIB)),
             "The heap for the state of coordinators, half for groups and half for transactions; by default a quarter"
                     + " of the heap. Queues may take another half. Each user gets a share.");
+    public static final ConfigKey<Long> SCHEMAS_MAX_BYTES = key(
+            "schemas.max.bytes",
+            ConfigTypes.bytesLong(MIB, 1024 * GIB),
+            Units.showBytes(Math.max(MIB, Runtime.getRuntime().maxMemory() / 8 / MIB * MIB)),
+            "The heap for all schemas and versions; by default an eighth of the heap. The value of the broker that"
+                    + " coordinates the registry counts, even if its schemas.port is off.");
     public static final ConfigKey<Durability> QUEUE_DURABILITY = key(
             "queue.durability",
             ConfigTypes.durability(),

@@ -261,12 +261,19 @@ public record NodeConfig(
             Duration topicCheckInterval,
             Durability queueDurability,
             GroupLimits groups,
-            TransactionLimits transactions) {
+            TransactionLimits transactions,
+            Schemas schemas) {
         /// Returns the heap limit that groups, transactions and queues each get.
         public long memoryBytesPerKind() {
             return memoryBytes / 2;
         }
     }
+
+    /// The schema registry.
+    ///
+    /// @param port absent: this broker does not serve it; 0: any free one
+    /// @param bytesMax the limit on its state while this broker coordinates it
+    public record Schemas(OptionalInt port, long bytesMax) {}
 
     /// Bounds on each consumer group.
     public record GroupLimits(int membersMax, int sessionMillisMin, int sessionMillisMax, Duration offsetsRetention) {}

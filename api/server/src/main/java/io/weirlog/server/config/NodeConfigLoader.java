@@ -116,6 +116,7 @@ public final class NodeConfigLoader {
             ports.put(key, value(settings, key));
         }
         value(settings, ConfigKeys.HTTP_PORT).ifPresent(port -> ports.put(ConfigKeys.HTTP_PORT, port));
+        value(settings, ConfigKeys.SCHEMAS_PORT).ifPresent(port -> ports.put(ConfigKeys.SCHEMAS_PORT, port));
         ports.putAll(ListenerSettings.ports(settings));
         var taken = new HashMap<Integer, ConfigKey<?>>();
         ports.forEach((key, port) -> {
@@ -294,7 +295,9 @@ public final class NodeConfigLoader {
                 new NodeConfig.TransactionLimits(
                         value(settings, ConfigKeys.TRANSACTION_MAX_TIMEOUT_MS),
                         value(settings, ConfigKeys.TRANSACTIONAL_ID_MIN_IDLE_MS),
-                        value(settings, ConfigKeys.TRANSACTIONAL_ID_EXPIRATION_MS)));
+                        value(settings, ConfigKeys.TRANSACTIONAL_ID_EXPIRATION_MS)),
+                new NodeConfig.Schemas(
+                        value(settings, ConfigKeys.SCHEMAS_PORT), value(settings, ConfigKeys.SCHEMAS_MAX_BYTES)));
     }
 
     private static Optional<NodeConfig.KafkaPort> kafka(Map<String, Setting> settings) {

@@ -41,6 +41,7 @@ public final class RpcTable {
     private static final List<Rpc> TABLE = Stream.of(
                     DataRpcs.ROWS.stream(),
                     QueueRights.ROWS.stream(),
+                    SchemaRights.ROWS.stream(),
                     topics(),
                     cluster(),
                     balance(),

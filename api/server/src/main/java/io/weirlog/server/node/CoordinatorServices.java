@@ -9,6 +9,7 @@ import io.weirlog.server.group.OffsetsTopic;
 import io.weirlog.server.group.TransactionEnds;
 import io.weirlog.server.grpc.group.GroupServices;
 import io.weirlog.server.grpc.queue.QueueServices;
+import io.weirlog.server.grpc.schema.SchemaServices;
 import io.weirlog.server.grpc.transaction.TransactionApi;
 import io.weirlog.server.mover.MoverServices;
 import io.weirlog.server.queue.QueueTransactions;
@@ -19,11 +20,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Wires groups, queues, their share in transactions, and the movers of delayed jobs and dead letters.
+/// Wires groups, queues, their share in transactions, the movers of delayed jobs and dead letters, and the registry.
 final class CoordinatorServices implements BrokerPart {
     final DelayedCounts delayed;
     final GroupServices groups;
     final QueueServices queues;
+    final SchemaServices schemas;
     final TransactionApi transactionApi;
     final MoverServices movers;
     private final DataServices data;
@@ -57,6 +59,7 @@ final class CoordinatorServices implements BrokerPart {
                 groups.api(),
                 broker.streams,
                 data.unread));
+        schemas = schemas(broker);
         var receipts = new QueueTransactions(topics, queues.queues(), queues.coordinators(), open, broker.executor);
         var offsets = new TransactionEnds(groups.coordinators(), broker.topics);
         data.markers.add(
@@ -68,6 +71,18 @@ final class CoordinatorServices implements BrokerPart {
         movers = movers(broker, data, logs, delayed);
         // Queues and their mover need each other: a dead letter and its settlement share one transaction.
         queues.servedBy(movers.deadLetters(queues.records(), broker.access.authorizer()));
+    }
+
+    private static SchemaServices schemas(BrokerContext broker) {
+        var parts = new SchemaServices.Broker(
+                broker.topics,
+                broker.partitions,
+                broker.metadata.requests(),
+                broker.openings,
+                broker.relay,
+                broker.executor);
+        return broker.resources.opened(
+                new SchemaServices(broker.config.coordination().schemas(), parts, broker.registry));
     }
 
     private static MoverServices movers(
@@ -109,12 +124,15 @@ final class CoordinatorServices implements BrokerPart {
         return List.of(
                 data.consumer.definition(Optional.of(groups.port())),
                 groups.api().definition(),
-                transactionApi.definition());
+                transactionApi.definition(),
+                schemas.definition());
     }
 
     @Override
     public List<ServerServiceDefinition> relayed() {
-        return Stream.concat(Stream.of(groups.api().relayedDefinition()), queues.relayedDefinitions().stream())
+        return Stream.concat(
+                        Stream.of(groups.api().relayedDefinition(), schemas.relayedDefinition()),
+                        queues.relayedDefinitions().stream())
                 .toList();
     }
 
@@ -123,6 +141,7 @@ final class CoordinatorServices implements BrokerPart {
         var listeners = new ArrayList<MetadataListener>();
         listeners.add(groups.coordinators());
         listeners.addAll(queues.listeners());
+        listeners.addAll(schemas.listeners());
         listeners.add(movers.follower());
         return listeners;
     }

@@ -18,7 +18,8 @@ public enum RelayedRpc {
     /// `Take` calls that wait for jobs. They must leave room for settlements.
     QUEUE_WAITS,
     /// Counted separately because queue calls wait for offers.
-    QUEUE_OFFERS;
+    QUEUE_OFFERS,
+    SCHEMAS;
 
     /// Returns the label value used in metrics.
     String tag() {

@@ -24,7 +24,7 @@ final class BackupTopics {
     /// Prefers an existing topic to a deleted one.
     static TopicImage require(MetadataImage image, String nameOrId) {
         return image.topic(nameOrId)
-                .filter(topic -> !InternalTopics.isReserved(topic.name()))
+                .filter(topic -> !InternalTopics.isInternal(topic.name(), image.featureLevel()))
                 .or(() -> findDeleted(image, nameOrId))
                 .orElseThrow(() -> unknown(nameOrId, "the backup has no topic '%s'"));
     }

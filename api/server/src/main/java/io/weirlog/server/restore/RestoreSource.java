@@ -239,7 +239,8 @@ record RestoreSource(
         }
         var names = former.stream().map(TopicImage::name).collect(Collectors.toSet());
         var others = image.topics().stream()
-                .filter(topic -> !InternalTopics.isReserved(topic.name()) && !names.contains(topic.name()));
+                .filter(topic -> !InternalTopics.isInternal(topic.name(), image.featureLevel())
+                        && !names.contains(topic.name()));
         return Stream.concat(former.stream(), others).toList();
     }
 

@@ -33,7 +33,9 @@ final class ConfigurationPage {
             ConfigKeys.REQUEST_MEMORY_BYTES,
             "heap / 8",
             ConfigKeys.COORDINATOR_MEMORY_BYTES,
-            "heap / 4");
+            "heap / 4",
+            ConfigKeys.SCHEMAS_MAX_BYTES,
+            "heap / 8");
 
     private final StringBuilder text = new StringBuilder();
 

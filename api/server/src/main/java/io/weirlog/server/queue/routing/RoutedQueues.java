@@ -224,7 +224,7 @@ public final class RoutedQueues implements Queues {
 
     /// Validates early, so that a refused request creates no topic.
     private QueueSettings changed(AlterQueueRequest change, QueueSettings before) {
-        SettingsMessages.check(change);
+        SettingsMessages.check(change, topics.image().featureLevel());
         var after = SettingsMessages.apply(change, before);
         ProblemException.throwIfPresent(after.problem().map(ServerProblems::invalidRequest));
         if (after.needsControls() && !before.needsControls()) {

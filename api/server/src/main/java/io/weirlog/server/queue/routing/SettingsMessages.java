@@ -24,7 +24,7 @@ public final class SettingsMessages {
     private SettingsMessages() {}
 
     /// Refuses the changes that [#apply] cannot represent.
-    static void check(AlterQueueRequest change) {
+    static void check(AlterQueueRequest change, int featureLevel) {
         var settings = change.getSettings();
         if (settings.getStart().hasOffset()) {
             throw ProblemException.invalid("`start` cannot be an offset: use SeekQueue for single partitions");
@@ -39,7 +39,7 @@ public final class SettingsMessages {
             throw ProblemException.invalid("a queue has at most " + QueueLimits.TOPICS_MAX + " topics");
         }
         namedTopics(change).stream()
-                .filter(InternalTopics::isReserved)
+                .filter(topic -> InternalTopics.isInternal(topic, featureLevel))
                 .findFirst()
                 .ifPresent(topic -> {
                     throw new ProblemException(ServerProblems.internalTopic(topic));

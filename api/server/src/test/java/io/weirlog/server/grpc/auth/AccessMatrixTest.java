@@ -38,6 +38,7 @@ import io.weirlog.v1.ProducerServiceGrpc;
 import io.weirlog.v1.QueueServiceGrpc;
 import io.weirlog.v1.QuorumServiceGrpc;
 import io.weirlog.v1.RecoveryServiceGrpc;
+import io.weirlog.v1.SchemaServiceGrpc;
 import io.weirlog.v1.SettingsServiceGrpc;
 import io.weirlog.v1.TransactionServiceGrpc;
 import io.weirlog.wire.Problems;
@@ -84,6 +85,7 @@ class AccessMatrixTest {
                     QueueServiceGrpc.getServiceDescriptor(),
                     QuorumServiceGrpc.getServiceDescriptor(),
                     RecoveryServiceGrpc.getServiceDescriptor(),
+                    SchemaServiceGrpc.getServiceDescriptor(),
                     SettingsServiceGrpc.getServiceDescriptor(),
                     AccessServiceGrpc.getServiceDescriptor(),
                     ExplainServiceGrpc.getServiceDescriptor(),

@@ -18,6 +18,7 @@ final class SomeRequest {
             "name",
             "group_id",
             "queue",
+            "subject",
             "dead_topic",
             "transactional_id",
             "user",

@@ -1,0 +1,110 @@
+package io.weirlog.coordinator.schemas;
+
+import com.google.protobuf.ByteString;
+import io.weirlog.coordinator.schemas.SchemaRequests.Registration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/// Decides on new versions. It returns records and changes nothing.
+final class Registrations {
+    private final SchemaStore store;
+    private final SchemaQueries queries;
+    private final long bytesMax;
+
+    Registrations(SchemaStore store, SchemaQueries queries, long bytesMax) {
+        this.store = store;
+        this.queries = queries;
+        this.bytesMax = bytesMax;
+    }
+
+    /// Returns the version that already satisfies the request.
+    Optional<SchemaRecord.Version> existing(Registration request, ByteString fingerprint) {
+        if (request.id().isEmpty()) {
+            return queries.find(request.subject(), fingerprint, false);
+        }
+        var found = request.version().isPresent()
+                ? store.versions(true)
+                        .get(new VersionKey(request.subject(), request.version().getAsInt()))
+                : store.versions(false).use(request.id().getAsInt(), request.subject());
+        return found.filter(version -> version.id() == request.id().getAsInt()
+                && store.id(version.id()).orElseThrow().fingerprint().equals(fingerprint));
+    }
+
+    void checkMode(Registration request) {
+        var subject = request.subject();
+        store.checkWritable(subject);
+        var imports = store.effectiveSettings(subject).is(Policy.Mode.IMPORT);
+        if (imports && request.id().isEmpty()) {
+            throw SchemaRefusal.notPermitted("the subject '" + subject + "' is in mode IMPORT, which needs an id");
+        }
+        if (!imports && (request.id().isPresent() || request.version().isPresent())) {
+            throw SchemaRefusal.notPermitted(
+                    "an id or a version needs mode IMPORT, and the subject '" + subject + "' is not in it");
+        }
+    }
+
+    /// The last record is the version.
+    List<SchemaRecord> records(Registration request, ByteString fingerprint) {
+        var key = key(request);
+        int id = id(request, fingerprint);
+        var records = new ArrayList<SchemaRecord>();
+        long bytes = SchemaStore.bytes(key);
+        if (id >= store.nextId()) {
+            records.add(new SchemaRecord.Counter(id + 1L));
+        }
+        var former = store.id(id);
+        if (former.flatMap(SchemaRecord.Id::schema).isEmpty()) {
+            var stored = new SchemaRecord.Id(id, fingerprint, Optional.of(request.schema()));
+            records.add(stored);
+            bytes += SchemaStore.bytes(stored) - former.map(SchemaStore::bytes).orElse(0L);
+        }
+        store.checkRoom(bytes, bytesMax);
+        records.add(new SchemaRecord.Version(key, id, false));
+        return records;
+    }
+
+    private VersionKey key(Registration request) {
+        var subject = request.subject();
+        int latest = store.versions(true)
+                .latest(subject)
+                .map(version -> version.key().version())
+                .orElse(0);
+        if (store.versionCount(subject) >= SchemaChecks.VERSIONS_MAX
+                || (latest == Integer.MAX_VALUE && request.version().isEmpty())) {
+            throw new SchemaRefusal(
+                    SchemaRefusal.Reason.FULL,
+                    "the subject '%s' has its limit of %d versions, or the highest number: delete some permanently"
+                            .formatted(subject, SchemaChecks.VERSIONS_MAX));
+        }
+        var key = new VersionKey(
+                subject,
+                request.version().isPresent()
+                        ? SchemaChecks.version(request.version().getAsInt())
+                        : latest + 1);
+        if (store.versions(true).get(key).isPresent()) {
+            throw SchemaRefusal.notPermitted(key + " exists with another schema or id");
+        }
+        return key;
+    }
+
+    private int id(Registration request, ByteString fingerprint) {
+        if (request.id().isPresent()) {
+            if (request.id().getAsInt() < 0) {
+                throw SchemaRefusal.notPermitted("an id is not negative");
+            }
+            if (store.id(request.id().getAsInt())
+                    .filter(former -> !former.fingerprint().equals(fingerprint))
+                    .isPresent()) {
+                throw SchemaRefusal.notPermitted(
+                        "the id " + request.id().getAsInt() + " names another schema, or named one that was deleted");
+            }
+            return request.id().getAsInt();
+        }
+        var former = store.idsOf(fingerprint);
+        if (former.isEmpty() && store.nextId() > Integer.MAX_VALUE) {
+            throw new SchemaRefusal(SchemaRefusal.Reason.FULL, "the highest id, " + Integer.MAX_VALUE + ", is taken");
+        }
+        return former.isEmpty() ? (int) store.nextId() : former.getFirst().id();
+    }
+}

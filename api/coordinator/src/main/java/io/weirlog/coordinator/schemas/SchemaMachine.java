@@ -1,0 +1,151 @@
+package io.weirlog.coordinator.schemas;
+
+import io.weirlog.coordinator.schemas.SchemaAnswers.Described;
+import io.weirlog.coordinator.schemas.SchemaRequests.Alteration;
+import io.weirlog.coordinator.schemas.SchemaRequests.Deletion;
+import io.weirlog.coordinator.schemas.SchemaRequests.Registration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/// The schema registry: a pure state machine that keeps the invariants S1 to S4. Used by one thread at a time.
+///
+/// | A version | Request | Result |
+/// |---|---|---|
+/// | absent | add | live |
+/// | live | delete | soft-deleted: it keeps its number, and its schema stays readable by id |
+/// | soft-deleted | delete permanently | absent; an id without versions keeps only its fingerprint |
+///
+/// A change returns the records that it has applied. They must be appended atomically, and committed before any later
+/// answer is sent. A refusal is a [SchemaRefusal], and changes nothing.
+public final class SchemaMachine {
+    private final SchemaStore store = new SchemaStore();
+    private final SchemaQueries queries = new SchemaQueries(store);
+    private final SchemaLists lists = new SchemaLists(store, queries);
+    private final Deletions deletions = new Deletions(store, queries);
+    private final Registrations registrations;
+    private final long bytesMax;
+
+    public record Decided<A>(List<SchemaRecord> records, A answer) {}
+
+    /// The outcome of [#add].
+    public sealed interface Addition {
+        record Done(Described version, boolean created) implements Addition {}
+
+        /// The caller must check the schema against these versions, and ask again.
+        record Unchecked(Predecessors predecessors) implements Addition {}
+
+        /// The caller must parse the schema again.
+        record ReferencesChanged() implements Addition {}
+    }
+
+    /// @param bytesMax limits growth only, so a larger log is still loaded
+    public SchemaMachine(long bytesMax) {
+        this.bytesMax = bytesMax;
+        this.registrations = new Registrations(store, queries, bytesMax);
+    }
+
+    public void replay(SchemaRecord record) {
+        store.apply(record);
+    }
+
+    public SchemaQueries queries() {
+        return queries;
+    }
+
+    public SchemaLists lists() {
+        return lists;
+    }
+
+    /// Returns an estimate of the state's heap.
+    public long bytes() {
+        return store.bytes();
+    }
+
+    public int schemas() {
+        return store.schemas();
+    }
+
+    /// Adds a version if the caller has checked it against the present state (S3). The comparison is by value, so
+    /// it holds across changes of the coordinator.
+    ///
+    /// @param referenceIds the id of each direct reference with which the caller has parsed the text
+    /// @param checked the versions that the caller has found compatible
+    public Decided<Addition> add(Registration request, List<Integer> referenceIds, Predecessors checked) {
+        SchemaChecks.subject(request.subject());
+        SchemaChecks.definition(request.schema());
+        if (!queries.referenceIds(request.schema(), false).equals(Optional.of(referenceIds))) {
+            return new Decided<>(List.of(), new Addition.ReferencesChanged());
+        }
+        var fingerprint = Fingerprints.of(request.schema(), referenceIds);
+        var existing = registrations.existing(request, fingerprint);
+        if (existing.isPresent()) {
+            return new Decided<>(List.of(), done(existing.get(), false));
+        }
+        registrations.checkMode(request);
+        if (request.id().isEmpty()) {
+            var predecessors = queries.predecessors(request.subject());
+            if (!predecessors.versions().isEmpty() && !predecessors.equals(checked)) {
+                return new Decided<>(List.of(), new Addition.Unchecked(predecessors));
+            }
+        }
+        var records = registrations.records(request, fingerprint);
+        records.forEach(store::apply);
+        return new Decided<>(records, done((SchemaRecord.Version) records.getLast(), true));
+    }
+
+    private Addition done(SchemaRecord.Version version, boolean created) {
+        return new Addition.Done(queries.described(version), created);
+    }
+
+    /// Returns the numbers of the deleted versions.
+    public Decided<List<Integer>> delete(Deletion request) {
+        var earlier = store.receipt(request.request());
+        if (earlier.isPresent()) {
+            return new Decided<>(List.of(), earlier.get().versions());
+        }
+        var versions = deletions.select(request);
+        var numbers = versions.stream().map(version -> version.key().version()).toList();
+        var receipt = new SchemaRecord.Receipt(store.nextReceipt(), request.request(), numbers, Policy.NONE);
+        return apply(deletions.records(request, versions), receipt, numbers);
+    }
+
+    /// Returns the former settings.
+    public Decided<Policy> alter(Alteration request) {
+        var earlier = store.receipt(request.request());
+        if (earlier.isPresent()) {
+            return new Decided<>(List.of(), earlier.get().previous());
+        }
+        var subject = request.subject();
+        var previous = queries.ownSettings(subject);
+        if (request.setsLevel()) {
+            store.checkWritable(subject);
+        }
+        if (request.setsMode() && request.values().is(Policy.Mode.IMPORT) && !request.force()) {
+            checkMayImport(subject);
+        }
+        var next = new Policy(
+                (request.setsLevel() ? request.values() : previous).level(),
+                (request.setsMode() ? request.values() : previous).mode());
+        if (previous.equals(Policy.NONE) && !next.equals(Policy.NONE) && !subject.isEmpty()) {
+            store.checkRoom(SchemaStore.settingsBytes(subject), bytesMax);
+        }
+        var receipt = new SchemaRecord.Receipt(store.nextReceipt(), request.request(), List.of(), previous);
+        return apply(List.of(new SchemaRecord.Settings(subject, next)), receipt, previous);
+    }
+
+    private void checkMayImport(String subject) {
+        var live = store.versions(false);
+        if (!store.effectiveSettings(subject).is(Policy.Mode.IMPORT)
+                && (subject.isEmpty() ? !live.isEmpty() : live.latest(subject).isPresent())) {
+            throw SchemaRefusal.notPermitted("there are versions already, so mode IMPORT needs `force`");
+        }
+    }
+
+    private <A> Decided<A> apply(List<SchemaRecord> changes, SchemaRecord.Receipt receipt, A answer) {
+        var records = new ArrayList<>(changes);
+        records.add(receipt);
+        records.forEach(store::apply);
+        return new Decided<>(records, answer);
+    }
+}

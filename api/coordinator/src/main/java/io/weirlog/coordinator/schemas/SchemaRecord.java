@@ -1,0 +1,37 @@
+package io.weirlog.coordinator.schemas;
+
+import com.google.protobuf.ByteString;
+import java.util.List;
+import java.util.Optional;
+
+/// A record of `__schemas`. Each one has the whole value of its key and needs no other record, so the latest records of
+/// all keys restore the state in any order.
+public sealed interface SchemaRecord {
+    /// No id below `nextId` is given to a new schema, except by an import.
+    record Counter(long nextId) implements SchemaRecord {}
+
+    /// An id. Its fingerprint stays for ever (S1).
+    ///
+    /// @param schema empty while no version has the id
+    record Id(int id, ByteString fingerprint, Optional<Definition> schema) implements SchemaRecord {}
+
+    record Version(VersionKey key, int id, boolean deleted) implements SchemaRecord {}
+
+    /// The tombstone of a [Version].
+    record VersionRemoved(VersionKey key) implements SchemaRecord {}
+
+    /// @param subject empty for the registry
+    /// @param settings a tombstone if no field is set
+    record Settings(String subject, Policy settings) implements SchemaRecord {}
+
+    /// The answer to a request that must not take effect twice. A later receipt takes over its slot.
+    ///
+    /// @param request the hash of the request, with its id
+    record Receipt(long sequence, ByteString request, List<Integer> versions, Policy previous) implements SchemaRecord {
+        static final int SLOTS = 256;
+
+        public int slot() {
+            return (int) (sequence % SLOTS);
+        }
+    }
+}

@@ -1,0 +1,29 @@
+package io.weirlog.coordinator.schemas;
+
+import com.google.protobuf.ByteString;
+import java.util.OptionalInt;
+
+/// The arguments of the machine's larger calls.
+public final class SchemaRequests {
+    private SchemaRequests() {}
+
+    /// @param schema has the text to store, and references with version numbers
+    /// @param id present for an import
+    public record Registration(String subject, Definition schema, OptionalInt id, OptionalInt version) {}
+
+    /// @param request identifies the request and its repetitions
+    /// @param version empty for the latest, or for the whole subject
+    public record Deletion(
+            ByteString request, String subject, boolean wholeSubject, OptionalInt version, boolean permanent) {}
+
+    /// @param request identifies the request and its repetitions
+    /// @param subject empty for the registry
+    /// @param values those that are set; an empty one is removed
+    public record Alteration(
+            ByteString request, String subject, boolean setsLevel, boolean setsMode, Policy values, boolean force) {}
+
+    /// Selects the versions with an id, or else those of the subjects that begin with `name`.
+    ///
+    /// @param exact whether `name` is the whole subject
+    public record Selection(String name, boolean exact, OptionalInt id, boolean withDeleted, boolean latestOnly) {}
+}

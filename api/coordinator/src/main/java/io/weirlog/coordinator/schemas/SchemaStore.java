@@ -1,0 +1,207 @@
+package io.weirlog.coordinator.schemas;
+
+import com.google.protobuf.ByteString;
+import io.weirlog.common.Invariant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/// The state that the records make, with its indexes. Only [#apply] changes it.
+final class SchemaStore {
+    // Estimates of the heap that an entry takes with its indexes, without its texts.
+    private static final long ID_BYTES = 256;
+    private static final long SCHEMA_BYTES = 128;
+    private static final long REFERENCE_BYTES = 224;
+    private static final long VERSION_BYTES = 320;
+    private static final long SETTINGS_BYTES = 160;
+
+    private final NavigableMap<Integer, SchemaRecord.Id> ids = new TreeMap<>();
+    /// Only an import gives one fingerprint several ids.
+    private final NavigableSet<SchemaRecord.Id> byFingerprint = new TreeSet<>(
+            Comparator.comparing(SchemaRecord.Id::fingerprint, ByteString.unsignedLexicographicalComparator())
+                    .thenComparingInt(SchemaRecord.Id::id));
+
+    private final NavigableSet<Referrer> referrers =
+            new TreeSet<>(Comparator.comparing(Referrer::target).thenComparingInt(Referrer::id));
+    private final VersionIndex all = new VersionIndex();
+    private final VersionIndex live = new VersionIndex();
+    private final Map<String, Integer> versionCounts = new HashMap<>();
+    private final NavigableMap<String, Policy> settings = new TreeMap<>();
+    private final NavigableMap<Integer, SchemaRecord.Receipt> receipts = new TreeMap<>();
+    private long nextId = 1;
+    private long nextReceipt;
+    private long bytes;
+    private int schemas;
+
+    private record Referrer(VersionKey target, int id) {}
+
+    void apply(SchemaRecord record) {
+        switch (record) {
+            case SchemaRecord.Counter(var next) -> nextId = Math.max(nextId, next);
+            case SchemaRecord.Id id -> put(id);
+            case SchemaRecord.Version version -> {
+                remove(version.key());
+                all.add(version);
+                if (!version.deleted()) {
+                    live.add(version);
+                }
+                versionCounts.merge(version.key().subject(), 1, Integer::sum);
+                bytes += bytes(version.key());
+            }
+            case SchemaRecord.VersionRemoved(var key) -> remove(key);
+            case SchemaRecord.Settings(var subject, var values) -> {
+                bytes -= settings.remove(subject) == null ? 0 : settingsBytes(subject);
+                if (!values.equals(Policy.NONE)) {
+                    settings.put(subject, values);
+                    bytes += settingsBytes(subject);
+                }
+            }
+            case SchemaRecord.Receipt receipt -> {
+                receipts.put(receipt.slot(), receipt);
+                nextReceipt = Math.max(nextReceipt, receipt.sequence() + 1);
+            }
+        }
+    }
+
+    private void put(SchemaRecord.Id id) {
+        var former = ids.put(id.id(), id);
+        if (former != null) {
+            Invariant.check(former.fingerprint().equals(id.fingerprint()), "S1: the id %s has two schemas", id.id());
+            byFingerprint.remove(former);
+            referrers(former).forEach(referrers::remove);
+            bytes -= bytes(former);
+            schemas -= former.schema().isPresent() ? 1 : 0;
+        }
+        byFingerprint.add(id);
+        referrers.addAll(referrers(id));
+        bytes += bytes(id);
+        schemas += id.schema().isPresent() ? 1 : 0;
+        nextId = Math.max(nextId, id.id() + 1L);
+    }
+
+    private static List<Referrer> referrers(SchemaRecord.Id id) {
+        return id.schema().map(Definition::references).orElse(List.of()).stream()
+                .map(reference -> new Referrer(reference.target(), id.id()))
+                .toList();
+    }
+
+    private void remove(VersionKey key) {
+        if (all.remove(key)) {
+            live.remove(key);
+            versionCounts.computeIfPresent(key.subject(), (_, count) -> count == 1 ? null : count - 1);
+            bytes -= bytes(key);
+        }
+    }
+
+    static long bytes(SchemaRecord.Id id) {
+        return ID_BYTES
+                + id.schema()
+                        .map(schema -> SCHEMA_BYTES
+                                + schema.bytes()
+                                + REFERENCE_BYTES * schema.references().size())
+                        .orElse(0L);
+    }
+
+    static long bytes(VersionKey key) {
+        return VERSION_BYTES + SchemaChecks.bytes(key.subject());
+    }
+
+    static long settingsBytes(String subject) {
+        return SETTINGS_BYTES + SchemaChecks.bytes(subject);
+    }
+
+    /// Leaves out the receipts, whose number is fixed.
+    long bytes() {
+        return bytes;
+    }
+
+    int schemas() {
+        return schemas;
+    }
+
+    long nextId() {
+        return nextId;
+    }
+
+    long nextReceipt() {
+        return nextReceipt;
+    }
+
+    VersionIndex versions(boolean withDeleted) {
+        return withDeleted ? all : live;
+    }
+
+    int versionCount(String subject) {
+        return versionCounts.getOrDefault(subject, 0);
+    }
+
+    Optional<SchemaRecord.Id> id(int id) {
+        return Optional.ofNullable(ids.get(id));
+    }
+
+    /// Returns the schema of an id that a version has.
+    Definition schema(int id) {
+        var schema = id(id).flatMap(SchemaRecord.Id::schema);
+        Invariant.check(schema.isPresent(), "S2: a version has the id %s, which has no schema", id);
+        return schema.orElseThrow();
+    }
+
+    /// Returns the ids whose fingerprints begin with these bytes, the lowest first.
+    List<SchemaRecord.Id> idsOf(ByteString fingerprint) {
+        var found = new ArrayList<SchemaRecord.Id>();
+        var next = byFingerprint.ceiling(new SchemaRecord.Id(Integer.MIN_VALUE, fingerprint, Optional.empty()));
+        while (next != null && next.fingerprint().startsWith(fingerprint)) {
+            found.add(next);
+            next = byFingerprint.higher(next);
+        }
+        return found;
+    }
+
+    /// Returns the next id whose schema references the version directly.
+    Optional<Integer> referrerAfter(VersionKey target, int id) {
+        return Optional.ofNullable(referrers.higher(new Referrer(target, id)))
+                .filter(found -> found.target().equals(target))
+                .map(Referrer::id);
+    }
+
+    Policy settings(String subject) {
+        return settings.getOrDefault(subject, Policy.NONE);
+    }
+
+    Policy effectiveSettings(String subject) {
+        var global = settings("");
+        var effective = settings(subject).or(global).or(Policy.DEFAULT);
+        return global.is(Policy.Mode.READONLY_OVERRIDE) ? new Policy(effective.level(), global.mode()) : effective;
+    }
+
+    void checkWritable(String subject) {
+        var policy = effectiveSettings(subject);
+        if (policy.is(Policy.Mode.READONLY) || policy.is(Policy.Mode.READONLY_OVERRIDE)) {
+            throw SchemaRefusal.notPermitted(
+                    (subject.isEmpty() ? "the registry" : "the subject '" + subject + "'") + " is in read-only mode");
+        }
+    }
+
+    void checkRoom(long moreBytes, long bytesMax) {
+        if (bytes + moreBytes > bytesMax) {
+            throw new SchemaRefusal(
+                    SchemaRefusal.Reason.FULL,
+                    ("the registry holds %d bytes, and %d more exceed its limit of %d: delete schemas permanently, or"
+                                    + " raise schemas.max.bytes")
+                            .formatted(bytes, moreBytes, bytesMax));
+        }
+    }
+
+    Optional<SchemaRecord.Receipt> receipt(ByteString request) {
+        return receipts.values().stream()
+                .filter(receipt -> receipt.request().equals(request))
+                .findFirst();
+    }
+}

@@ -1,0 +1,156 @@
+package io.weirlog.server.grpc.schema;
+
+import io.grpc.ServerServiceDefinition;
+import io.grpc.Status;
+import io.weirlog.internal.v1.AskRegistryResponse;
+import io.weirlog.server.request.ProblemException;
+import io.weirlog.server.request.ServiceBuilder;
+import io.weirlog.server.schema.SchemaCache;
+import io.weirlog.server.schema.SchemaCalls;
+import io.weirlog.server.schema.SchemaMessages;
+import io.weirlog.server.schema.SchemaProblems;
+import io.weirlog.server.schema.SchemaRegistry;
+import io.weirlog.server.schema.Subjects;
+import io.weirlog.server.security.CallRights;
+import io.weirlog.v1.ErrorReason;
+import io.weirlog.v1.GetSchemaRequest;
+import io.weirlog.v1.GetSchemaResponse;
+import io.weirlog.v1.GetSchemaSettingsRequest;
+import io.weirlog.v1.GetSchemaSettingsResponse;
+import io.weirlog.v1.GetSchemaVersionRequest;
+import io.weirlog.v1.GetSchemaVersionResponse;
+import io.weirlog.v1.ListSchemaReferrersRequest;
+import io.weirlog.v1.ListSchemaReferrersResponse;
+import io.weirlog.v1.ListSchemaVersionsRequest;
+import io.weirlog.v1.ListSchemaVersionsResponse;
+import io.weirlog.v1.ListSubjectsRequest;
+import io.weirlog.v1.ListSubjectsResponse;
+import io.weirlog.v1.SchemaServiceGrpc;
+import io.weirlog.wire.Problems;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/// Implements `weirlog.v1.SchemaService`. It leaves out the subjects that the caller may not describe.
+final class SchemaApi {
+    private final boolean isOn;
+    private final SchemaCalls calls;
+    private final SchemaRegistry registry;
+
+    SchemaApi(boolean isOn, SchemaCalls calls, SchemaRegistry registry) {
+        this.isOn = isOn;
+        this.calls = calls;
+        this.registry = registry;
+    }
+
+    ServerServiceDefinition definition() {
+        return new ServiceBuilder(SchemaServiceGrpc.getServiceDescriptor())
+                .async(SchemaServiceGrpc.getRegisterSchemaMethod(), ifOn(registry::register))
+                .async(SchemaServiceGrpc.getLookUpSchemaMethod(), ifOn(registry::lookUp))
+                .async(SchemaServiceGrpc.getGetSchemaMethod(), ifOn(this::get))
+                .async(SchemaServiceGrpc.getGetSchemaVersionMethod(), ifOn(this::version))
+                .async(SchemaServiceGrpc.getListSubjectsMethod(), ifOn(list -> subjects(list, CallRights.current())))
+                .async(
+                        SchemaServiceGrpc.getListSchemaVersionsMethod(),
+                        ifOn(list -> versions(list, CallRights.current())))
+                .async(SchemaServiceGrpc.getListSchemaReferrersMethod(), ifOn(this::referrers))
+                .async(SchemaServiceGrpc.getCheckCompatibilityMethod(), ifOn(registry::check))
+                .async(SchemaServiceGrpc.getDeleteSchemasMethod(), ifOn(registry::delete))
+                .async(SchemaServiceGrpc.getGetSchemaSettingsMethod(), ifOn(this::settings))
+                .async(SchemaServiceGrpc.getAlterSchemaSettingsMethod(), ifOn(registry::alter))
+                .build();
+    }
+
+    private <Q, R> Function<Q, CompletableFuture<R>> ifOn(Function<Q, CompletableFuture<R>> answer) {
+        return isOn ? answer : _ -> ProblemException.failed(SchemaProblems.off());
+    }
+
+    private CompletableFuture<GetSchemaResponse> get(GetSchemaRequest request) {
+        var rights = CallRights.current();
+        return registry.get(request)
+                .thenCompose(known -> visible(known, rights))
+                .thenCompose(found -> registry.shown(found.getId(), found.getSchema(), request.getSerialized())
+                        .thenApply(schema -> {
+                            var response = found.toBuilder().setSchema(schema);
+                            return (request.getIncludeDependencies() ? response : response.clearDependencies()).build();
+                        }));
+    }
+
+    /// The cached subjects may be incomplete, so only the coordinator's list can refuse.
+    private CompletableFuture<GetSchemaResponse> visible(SchemaCache.Known known, CallRights rights) {
+        if (known.subjects().stream().anyMatch(subject -> sees(rights, subject))) {
+            return CompletableFuture.completedFuture(known.schema());
+        }
+        int id = known.schema().getId();
+        var uses = ListSchemaVersionsRequest.newBuilder().setId(id).setIncludeDeleted(true);
+        return versions(uses.build(), rights).thenApply(page -> {
+            if (page.getVersionsCount() == 0) {
+                throw new ProblemException(Problems.problem(
+                        Status.Code.PERMISSION_DENIED,
+                        ErrorReason.ERROR_REASON_NOT_ALLOWED,
+                        "the schema with the id " + id + " needs DESCRIBE on the topic of one of its subjects",
+                        Map.of("operation", "DESCRIBE", "resource_type", "TOPIC")));
+            }
+            return known.schema();
+        });
+    }
+
+    private CompletableFuture<GetSchemaVersionResponse> version(GetSchemaVersionRequest request) {
+        return calls.ask(call -> call.setGetVersion(request)).thenCompose(answer -> {
+            var version = answer.getVersion().getVersion();
+            return registry.shown(version.getId(), version.getSchema(), request.getSerialized())
+                    .thenApply(schema -> answer.getVersion().toBuilder()
+                            .setVersion(version.toBuilder().setSchema(schema))
+                            .build());
+        });
+    }
+
+    /// Skips pages without a visible subject, because a token names the last subject of its page.
+    private CompletableFuture<ListSubjectsResponse> subjects(ListSubjectsRequest request, CallRights rights) {
+        return calls.ask(call -> call.setListSubjects(request)).thenCompose(answer -> {
+            var token = answer.getSubjects().getNextPageToken();
+            var visible = answer.getSubjects().getSubjectsList().stream()
+                    .filter(subject -> sees(rights, subject))
+                    .toList();
+            if (visible.isEmpty() && !token.isEmpty()) {
+                return subjects(request.toBuilder().setPageToken(token).build(), rights);
+            }
+            return CompletableFuture.completedFuture(ListSubjectsResponse.newBuilder()
+                    .addAllSubjects(visible)
+                    .setNextPageToken(token.isEmpty() ? "" : visible.getLast())
+                    .build());
+        });
+    }
+
+    /// Skips pages as [#subjects] does.
+    private CompletableFuture<ListSchemaVersionsResponse> versions(
+            ListSchemaVersionsRequest request, CallRights rights) {
+        return calls.ask(call -> call.setListVersions(request)).thenCompose(answer -> {
+            var token = answer.getVersions().getNextPageToken();
+            var visible = answer.getVersions().getVersionsList().stream()
+                    .filter(version -> sees(rights, version.getSubject()))
+                    .toList();
+            if (visible.isEmpty() && !token.isEmpty()) {
+                return versions(request.toBuilder().setPageToken(token).build(), rights);
+            }
+            var page = ListSchemaVersionsResponse.newBuilder().addAllVersions(visible);
+            if (!token.isEmpty()) {
+                var last = visible.getLast();
+                page.setNextPageToken(SchemaMessages.pageToken(last.getSubject(), last.getVersion()));
+            }
+            return CompletableFuture.completedFuture(page.build());
+        });
+    }
+
+    private CompletableFuture<ListSchemaReferrersResponse> referrers(ListSchemaReferrersRequest request) {
+        return calls.ask(call -> call.setListReferrers(request)).thenApply(AskRegistryResponse::getReferrers);
+    }
+
+    private CompletableFuture<GetSchemaSettingsResponse> settings(GetSchemaSettingsRequest request) {
+        return calls.ask(call -> call.setGetSettings(request)).thenApply(AskRegistryResponse::getSettings);
+    }
+
+    private static boolean sees(CallRights rights, String subject) {
+        return rights.seesTopic(Subjects.resource(subject));
+    }
+}

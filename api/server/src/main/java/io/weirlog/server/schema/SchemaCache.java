@@ -1,0 +1,176 @@
+package io.weirlog.server.schema;
+
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
+import io.weirlog.schemas.ParsedSchema;
+import io.weirlog.server.request.ProblemException;
+import io.weirlog.v1.GetSchemaRequest;
+import io.weirlog.v1.GetSchemaResponse;
+import io.weirlog.v1.SchemaError;
+import io.weirlog.v1.SchemaVersion;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+
+/// This broker's knowledge of schemas by id. An id never names another schema (S1), so only a deletion makes an entry
+/// wrong. Entries are therefore confirmed once a minute, and stay in use while the coordinator cannot be reached. No
+/// absence is cached (S2).
+///
+/// The methods check no rights and never block. Their futures are complete on a hit, and fail with a
+/// [ProblemException]. Thread-safe.
+public final class SchemaCache {
+    private static final long FRESH_NANOS = TimeUnit.MINUTES.toNanos(1);
+    private static final long CONFIRM_MILLIS = 1_000;
+    private static final int ENTRY_BYTES = 512;
+    /// An estimate of the heap that a parsed schema takes for each byte of its texts.
+    private static final int PARSED_BYTES_PER_BYTE = 12;
+
+    private final SchemaCalls calls;
+    private final SchemaWork work;
+    private final Cache<Integer, Entry> schemas;
+    private final Cache<Integer, Parsed> parsed;
+    private final Cache<Use, Confirmation> uses;
+
+    /// @param schema has its dependencies
+    /// @param subjects some of those that have the id
+    public record Known(GetSchemaResponse schema, List<String> subjects) {}
+
+    private record Entry(Known known, Confirmation confirmation) {}
+
+    private record Parsed(ParsedSchema schema, int bytes) {}
+
+    private record Use(int id, String subject) {}
+
+    private static final class Confirmation {
+        private final AtomicLong atNanos = new AtomicLong(System.nanoTime());
+
+        /// Returns true to one caller a minute, which then asks the coordinator.
+        boolean claim() {
+            long at = atNanos.get();
+            long now = System.nanoTime();
+            return now - at > FRESH_NANOS && atNanos.compareAndSet(at, now);
+        }
+    }
+
+    public SchemaCache(SchemaCalls calls, SchemaWork work, long bytesMax) {
+        this.calls = calls;
+        this.work = work;
+        schemas = bounded(bytesMax / 2)
+                .weigher((Integer _, Entry entry) -> ENTRY_BYTES
+                        + entry.known().schema().getSerializedSize()
+                        + entry.known().subjects().stream()
+                                .mapToInt(subject -> 64 + subject.length())
+                                .sum())
+                .build();
+        parsed = bounded(bytesMax * 3 / 8)
+                .weigher((Integer _, Parsed entry) -> entry.bytes())
+                .build();
+        uses = bounded(bytesMax / 8)
+                .weigher((Use use, Confirmation _) ->
+                        ENTRY_BYTES / 2 + use.subject().length())
+                .build();
+    }
+
+    /// One segment lets a large schema use the whole bound. Reads take no lock.
+    private static CacheBuilder<Object, Object> bounded(long bytesMax) {
+        return CacheBuilder.newBuilder().concurrencyLevel(1).maximumWeight(bytesMax);
+    }
+
+    /// Fails with `SCHEMA_NOT_FOUND` if no schema has the id.
+    public CompletableFuture<Known> get(int id) {
+        var entry = schemas.getIfPresent(id);
+        var request = GetSchemaRequest.newBuilder().setId(id);
+        if (entry == null) {
+            return fetch(request, SchemaCalls.SEARCH_MILLIS);
+        }
+        if (!entry.confirmation().claim()) {
+            return CompletableFuture.completedFuture(entry.known());
+        }
+        return fetch(request, CONFIRM_MILLIS).exceptionallyCompose(failure -> {
+            if (!SchemaProblems.is(failure, SchemaError.SCHEMA_ERROR_SCHEMA_NOT_FOUND)) {
+                return CompletableFuture.completedFuture(entry.known());
+            }
+            schemas.invalidate(id);
+            return CompletableFuture.failedFuture(failure);
+        });
+    }
+
+    /// Always asks the coordinator.
+    CompletableFuture<Known> fetch(GetSchemaRequest.Builder request, long waitMillisMax) {
+        return calls.ask(call -> call.setGet(request.setIncludeDependencies(true)), waitMillisMax)
+                .thenApply(answer -> {
+                    var known = new Known(
+                            answer.getSchema().getSchema(), answer.getSchema().getSubjectsList());
+                    schemas.put(known.schema().getId(), new Entry(known, new Confirmation()));
+                    return known;
+                });
+    }
+
+    /// Returns the schema with which records of that id are decoded. Fails as [#get] does, and with `UNSUPPORTED` if
+    /// the registry is off on this broker.
+    public CompletableFuture<ParsedSchema> parsed(int id) {
+        if (!work.isOn()) {
+            return ProblemException.failed(SchemaProblems.off());
+        }
+        return get(id).thenCompose(known -> {
+            var hit = parsed.getIfPresent(id);
+            return hit != null
+                    ? CompletableFuture.completedFuture(hit.schema())
+                    : work.submit(known.schema().getSerializedSize(), () -> parse(known.schema()));
+        });
+    }
+
+    /// Must run within a task of [SchemaWork].
+    ParsedSchema parse(GetSchemaResponse schema) {
+        var entry = parsed.getIfPresent(schema.getId());
+        if (entry == null) {
+            entry = new Parsed(
+                    work.parse(schema.getSchema(), schema.getDependenciesList()),
+                    4 * ENTRY_BYTES + PARSED_BYTES_PER_BYTE * schema.getSerializedSize());
+            parsed.put(schema.getId(), entry);
+        }
+        return entry.schema();
+    }
+
+    /// Returns true if [#isRegistered] is known to be true. It never waits, not even to confirm its answer.
+    public boolean isKnownAsRegistered(int id, String subject) {
+        var use = new Use(id, subject);
+        var confirmation = uses.getIfPresent(use);
+        if (confirmation != null && confirmation.claim()) {
+            var _ = ask(use);
+        }
+        return confirmation != null;
+    }
+
+    /// Returns whether a version of the subject that is not deleted has the id. It needs no parser, so it also works
+    /// where the registry is off, and creates no topic.
+    public CompletableFuture<Boolean> isRegistered(int id, String subject) {
+        if (isKnownAsRegistered(id, subject)) {
+            return CompletableFuture.completedFuture(true);
+        }
+        return calls.hasTopic()
+                .thenCompose(exists -> exists ? ask(new Use(id, subject)) : CompletableFuture.completedFuture(false));
+    }
+
+    private CompletableFuture<Boolean> ask(Use use) {
+        var version = SchemaVersion.newBuilder().setId(use.id()).setSubject(use.subject());
+        return calls.ask(call -> call.setIsRegistered(version)).thenApply(answer -> {
+            if (answer.getRegistered()) {
+                uses.put(use, new Confirmation());
+            } else {
+                uses.invalidate(use);
+            }
+            return answer.getRegistered();
+        });
+    }
+
+    /// Lets a deletion show at once on the broker that made it.
+    void deleted(String subject) {
+        uses.asMap().keySet().removeIf(use -> use.subject().equals(subject));
+        schemas.asMap()
+                .values()
+                .removeIf(entry -> entry.known().subjects().contains(subject)
+                        || entry.known().subjects().size() == SchemaReads.SUBJECTS_MAX);
+    }
+}

@@ -1,0 +1,106 @@
+package io.weirlog.server.schema;
+
+import io.weirlog.common.Futures;
+import io.weirlog.internal.v1.AskRegistryRequest;
+import io.weirlog.internal.v1.AskRegistryResponse;
+import io.weirlog.internal.v1.SchemaCoordinatorServiceGrpc;
+import io.weirlog.metadata.core.Feature;
+import io.weirlog.server.InternalTopics;
+import io.weirlog.server.ServerProblems;
+import io.weirlog.server.coordinator.CoordinatorCall;
+import io.weirlog.server.coordinator.CoordinatorCalls;
+import io.weirlog.server.partition.TopicLookup;
+import io.weirlog.server.request.ProblemException;
+import io.weirlog.v1.Routing;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.UnaryOperator;
+
+/// Routes calls to the registry's coordinator. The first call creates `__schemas`. Thread-safe.
+public final class SchemaCalls implements AutoCloseable {
+    public static final CoordinatorCall<
+                    AskRegistryRequest, AskRegistryResponse, AskRegistryRequest, AskRegistryResponse>
+            ASK = new CoordinatorCall<>(
+                    SchemaCoordinatorServiceGrpc.getAskRegistryMethod(),
+                    _ -> InternalTopics.SCHEMAS,
+                    _ -> Routing.ROUTING_UNSPECIFIED,
+                    (request, _) -> new CoordinatorCall.Read.Request<>(request),
+                    (_, reply, _, _) -> reply);
+
+    /// How long a call looks for the coordinator. This is enough for the election of a new one.
+    static final long SEARCH_MILLIS = 10_000;
+
+    private final TopicLookup topics;
+    private final CoordinatorCalls<AskRegistryRequest, AskRegistryResponse> calls;
+    private final Map<Object, CompletableFuture<?>> inFlight = new ConcurrentHashMap<>();
+    private volatile boolean closed;
+
+    public SchemaCalls(TopicLookup topics, CoordinatorCalls<AskRegistryRequest, AskRegistryResponse> calls) {
+        this.topics = topics;
+        this.calls = calls;
+    }
+
+    /// Fails with a [ProblemException].
+    public CompletableFuture<AskRegistryResponse> ask(UnaryOperator<AskRegistryRequest.Builder> call) {
+        return ask(call, SEARCH_MILLIS);
+    }
+
+    CompletableFuture<AskRegistryResponse> ask(UnaryOperator<AskRegistryRequest.Builder> call, long waitMillisMax) {
+        var request = call.apply(AskRegistryRequest.newBuilder()).build();
+        if (Feature.SCHEMAS.isIn(topics.image().featureLevel())) {
+            return send(request, waitMillisMax);
+        }
+        return topics.newest().thenCompose(_ -> {
+            int level = topics.image().featureLevel();
+            return Feature.SCHEMAS.isIn(level)
+                    ? send(request, waitMillisMax)
+                    : ProblemException.failed(SchemaProblems.unsupported(level));
+        });
+    }
+
+    /// As [#ask], but blocks.
+    AskRegistryResponse await(UnaryOperator<AskRegistryRequest.Builder> call) {
+        return await(ask(call));
+    }
+
+    /// Waits for a future that depends only on calls, which all have deadlines.
+    static <T> T await(CompletableFuture<T> future) {
+        try {
+            return future.join();
+        } catch (CompletionException e) {
+            throw Futures.cause(e) instanceof RuntimeException cause ? cause : e;
+        }
+    }
+
+    /// Completes with false if the cluster has no registry yet.
+    CompletableFuture<Boolean> hasTopic() {
+        return SchemaKind.TOPIC.in(topics.image()).isPresent()
+                ? CompletableFuture.completedFuture(true)
+                : topics.newest()
+                        .thenApply(_ -> SchemaKind.TOPIC.in(topics.image()).isPresent());
+    }
+
+    private CompletableFuture<AskRegistryResponse> send(AskRegistryRequest request, long waitMillisMax) {
+        var answer = calls.call(ASK, request, waitMillisMax);
+        var key = new Object();
+        inFlight.put(key, answer);
+        var _ = answer.whenComplete((_, _) -> inFlight.remove(key));
+        if (closed) {
+            fail(answer);
+        }
+        return answer;
+    }
+
+    private static void fail(CompletableFuture<?> answer) {
+        answer.completeExceptionally(new ProblemException(ServerProblems.shuttingDown()));
+    }
+
+    /// Fails the calls in flight. A stopping node drops their retries, so their threads would wait for ever.
+    @Override
+    public void close() {
+        closed = true;
+        inFlight.values().forEach(SchemaCalls::fail);
+    }
+}

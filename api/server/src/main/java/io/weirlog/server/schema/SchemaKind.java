@@ -1,0 +1,96 @@
+package io.weirlog.server.schema;
+
+import io.weirlog.coordinator.MemoryBudget;
+import io.weirlog.coordinator.schemas.SchemaMachine;
+import io.weirlog.internal.v1.AskRegistryRequest;
+import io.weirlog.internal.v1.AskRegistryResponse;
+import io.weirlog.server.InternalTopicRules;
+import io.weirlog.server.InternalTopics;
+import io.weirlog.server.ServerProblems;
+import io.weirlog.server.coordinator.CoordinatorKind;
+import io.weirlog.server.coordinator.CoordinatorMachine;
+import io.weirlog.server.coordinator.CoordinatorTopic;
+import io.weirlog.v1.ErrorReason;
+import io.weirlog.v1.Problem;
+import java.time.Duration;
+import java.util.Optional;
+
+/// Plugs the registry's coordinator into the generic coordinator runtime.
+public final class SchemaKind implements CoordinatorKind<AskRegistryRequest, AskRegistryResponse> {
+    /// One partition orders all ids.
+    public static final CoordinatorTopic TOPIC =
+            new CoordinatorTopic(InternalTopics.SCHEMAS, 1, InternalTopicRules.OF_SCHEMAS.configs());
+
+    private static final Subject SUBJECT = new Subject("schema registry", "schemas", "topic");
+
+    private final long bytesMax;
+    private volatile long bytes;
+    private volatile int schemas;
+
+    public SchemaKind(long bytesMax) {
+        this.bytesMax = bytesMax;
+    }
+
+    /// Returns the size of the state when this broker last coordinated it.
+    public long bytes() {
+        return bytes;
+    }
+
+    /// As [#bytes].
+    public int schemas() {
+        return schemas;
+    }
+
+    @Override
+    public CoordinatorTopic topic() {
+        return TOPIC;
+    }
+
+    @Override
+    public Subject subject() {
+        return SUBJECT;
+    }
+
+    @Override
+    public CoordinatorMachine<AskRegistryRequest, AskRegistryResponse> newMachine(MemoryBudget memory) {
+        return new SchemaMachineAdapter(new SchemaMachine(bytesMax), machine -> {
+            bytes = machine.bytes();
+            schemas = machine.schemas();
+        });
+    }
+
+    @Override
+    public AskRegistryResponse loading(Duration since, String why) {
+        return refused(ServerProblems.unavailable(
+                ErrorReason.ERROR_REASON_COORDINATOR_LOADING,
+                "the schema registry has been loading for %d ms: %s; try again".formatted(since.toMillis(), why)));
+    }
+
+    @Override
+    public AskRegistryResponse busy(int requestsMax) {
+        return refused(ServerProblems.overloaded(requestsMax + " requests to the schema registry"));
+    }
+
+    /// An addition counts even if its schema exists. [SchemaRegistry] therefore looks the schema up first.
+    @Override
+    public boolean needsCommit(AskRegistryRequest request) {
+        return request.hasAdd() || request.hasDelete() || request.hasAlterSettings();
+    }
+
+    @Override
+    public AskRegistryResponse cannotCommit() {
+        return refused(ServerProblems.unavailable(
+                ErrorReason.ERROR_REASON_COORDINATOR_LOADING,
+                "nothing can be committed: too few replicas of " + InternalTopics.SCHEMAS
+                        + " are in sync, or one of them is slow; try again"));
+    }
+
+    @Override
+    public Optional<Problem> refusal(AskRegistryResponse reply, String id) {
+        return reply.hasRefusal() ? Optional.of(reply.getRefusal()) : Optional.empty();
+    }
+
+    static AskRegistryResponse refused(Problem problem) {
+        return AskRegistryResponse.newBuilder().setRefusal(problem).build();
+    }
+}

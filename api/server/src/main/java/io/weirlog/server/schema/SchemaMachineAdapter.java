@@ -1,0 +1,145 @@
+package io.weirlog.server.schema;
+
+import com.google.common.hash.Hashing;
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
+import io.weirlog.coordinator.Decision;
+import io.weirlog.coordinator.KeyedRecord;
+import io.weirlog.coordinator.schemas.SchemaMachine;
+import io.weirlog.coordinator.schemas.SchemaRefusal;
+import io.weirlog.coordinator.schemas.SchemaRequests.Alteration;
+import io.weirlog.coordinator.schemas.SchemaRequests.Deletion;
+import io.weirlog.coordinator.schemas.SchemaRequests.Registration;
+import io.weirlog.internal.v1.AskRegistryRequest;
+import io.weirlog.internal.v1.AskRegistryResponse;
+import io.weirlog.internal.v1.SchemaAddition;
+import io.weirlog.metadata.codec.MalformedRecordException;
+import io.weirlog.server.ServerProblems;
+import io.weirlog.server.coordinator.CoordinatorEvent;
+import io.weirlog.server.coordinator.CoordinatorMachine;
+import io.weirlog.server.request.ProblemException;
+import io.weirlog.v1.AlterSchemaSettingsRequest;
+import io.weirlog.v1.AlterSchemaSettingsResponse;
+import io.weirlog.v1.DeleteSchemasRequest;
+import io.weirlog.v1.DeleteSchemasResponse;
+import io.weirlog.v1.RegisterSchemaResponse;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.function.Consumer;
+
+/// Runs a [SchemaMachine] in a coordinator: translates its calls, and encodes its records.
+final class SchemaMachineAdapter implements CoordinatorMachine<AskRegistryRequest, AskRegistryResponse> {
+    private final SchemaMachine machine;
+    private final SchemaReads reads;
+    private final Consumer<SchemaMachine> observer;
+
+    /// @param observer sees the machine after each step
+    SchemaMachineAdapter(SchemaMachine machine, Consumer<SchemaMachine> observer) {
+        this.machine = machine;
+        this.reads = new SchemaReads(machine);
+        this.observer = observer;
+    }
+
+    @Override
+    public void replay(KeyedRecord record) throws MalformedRecordException {
+        machine.replay(SchemaRecordCodec.decode(record));
+    }
+
+    @Override
+    public Decision<AskRegistryResponse> step(CoordinatorEvent<AskRegistryRequest> event) {
+        var records = new ArrayList<KeyedRecord>();
+        var replies = new ArrayList<Decision.Reply<AskRegistryResponse>>();
+        if (event instanceof CoordinatorEvent.Requested<AskRegistryRequest>(var _, var number, var request)) {
+            try {
+                replies.add(
+                        new Decision.Reply<>(number, answer(request, records).build()));
+            } catch (SchemaRefusal refusal) {
+                replies.add(new Decision.Reply<>(number, SchemaKind.refused(SchemaProblems.of(refusal))));
+            } catch (ProblemException malformed) {
+                replies.add(new Decision.Reply<>(number, SchemaKind.refused(malformed.problem())));
+            }
+        }
+        observer.accept(machine);
+        return new Decision<>(records.isEmpty() ? List.of() : List.of(records), replies);
+    }
+
+    private AskRegistryResponse.Builder answer(AskRegistryRequest request, List<KeyedRecord> records) {
+        var answer = AskRegistryResponse.newBuilder();
+        return switch (request.getCallCase()) {
+            case ADD -> add(request.getAdd(), records);
+            case DELETE -> answer.setDeleted(delete(request.getDelete(), records));
+            case ALTER_SETTINGS -> answer.setAltered(alter(request.getAlterSettings(), records));
+            case LOOK_UP -> answer.setFound(reads.lookUp(request.getLookUp()));
+            case GET -> answer.setSchema(reads.get(request.getGet()));
+            case GET_VERSION -> answer.setVersion(reads.version(request.getGetVersion()));
+            case LIST_SUBJECTS -> answer.setSubjects(reads.subjects(request.getListSubjects()));
+            case LIST_VERSIONS -> answer.setVersions(reads.versions(request.getListVersions()));
+            case LIST_REFERRERS -> answer.setReferrers(reads.referrers(request.getListReferrers()));
+            case PREDECESSORS -> answer.setPredecessors(reads.predecessors(request.getPredecessors()));
+            case GET_SETTINGS ->
+                answer.setSettings(reads.settings(request.getGetSettings().getSubject()));
+            case RESOLVE -> answer.setResolved(reads.resolve(request.getResolve()));
+            case IS_REGISTERED -> {
+                var use = request.getIsRegistered();
+                yield answer.setRegistered(machine.queries().isRegistered(use.getId(), use.getSubject()));
+            }
+            case CALL_NOT_SET ->
+                answer.setRefusal(ServerProblems.unsupported("the registry's coordinator does not know this call"));
+        };
+    }
+
+    private AskRegistryResponse.Builder add(SchemaAddition addition, List<KeyedRecord> records) {
+        var request = addition.getRequest();
+        var registration = new Registration(
+                request.getSubject(),
+                SchemaMessages.definition(request.getSchema()),
+                SchemaMessages.given(request.hasId(), request.getId()),
+                SchemaMessages.given(request.hasVersion(), request.getVersion()));
+        var checked = SchemaMessages.predecessors(addition.getChecked());
+        var answer = AskRegistryResponse.newBuilder();
+        return switch (written(machine.add(registration, addition.getReferenceIdsList(), checked), records)) {
+            case SchemaMachine.Addition.Done(var version, var created) ->
+                answer.setAdded(RegisterSchemaResponse.newBuilder()
+                        .setVersion(SchemaMessages.message(version, true))
+                        .setCreated(created));
+            case SchemaMachine.Addition.Unchecked(var predecessors) ->
+                answer.setPredecessors(SchemaMessages.message(predecessors));
+            case SchemaMachine.Addition.ReferencesChanged() -> answer.setReferencesChanged(true);
+        };
+    }
+
+    private DeleteSchemasResponse.Builder delete(DeleteSchemasRequest request, List<KeyedRecord> records) {
+        if (!request.getWholeSubject() && !request.getLatest() && !request.hasVersion()) {
+            throw ProblemException.invalid("the request does not say what to delete");
+        }
+        var version = SchemaMessages.given(request.hasVersion(), request.getVersion());
+        var deletion = new Deletion(
+                hash(request), request.getSubject(), request.getWholeSubject(), version, request.getPermanent());
+        return DeleteSchemasResponse.newBuilder().addAllVersions(written(machine.delete(deletion), records));
+    }
+
+    private AlterSchemaSettingsResponse.Builder alter(AlterSchemaSettingsRequest request, List<KeyedRecord> records) {
+        var values = SchemaMessages.policy(request.getLevel(), request.getMode());
+        var alteration = new Alteration(
+                hash(request), request.getSubject(), request.hasLevel(), request.hasMode(), values, request.getForce());
+        return AlterSchemaSettingsResponse.newBuilder()
+                .setPrevious(SchemaMessages.message(written(machine.alter(alteration), records)));
+    }
+
+    /// Covers the whole request, so that another request under the same id is no repetition.
+    private static ByteString hash(Message request) {
+        return ByteString.copyFrom(
+                Hashing.sha256().hashBytes(request.toByteArray()).asBytes());
+    }
+
+    private static <A> A written(SchemaMachine.Decided<A> decided, List<KeyedRecord> records) {
+        decided.records().forEach(record -> records.add(SchemaRecordCodec.encode(record)));
+        return decided.answer();
+    }
+
+    @Override
+    public OptionalLong nextTickMillis() {
+        return OptionalLong.empty();
+    }
+}

@@ -1,0 +1,72 @@
+package io.weirlog.server.schema;
+
+import com.google.protobuf.ByteString;
+import io.grpc.Status;
+import io.weirlog.common.Futures;
+import io.weirlog.coordinator.schemas.SchemaRefusal;
+import io.weirlog.metadata.core.Feature;
+import io.weirlog.server.ServerProblems;
+import io.weirlog.server.request.ProblemException;
+import io.weirlog.v1.ErrorReason;
+import io.weirlog.v1.Problem;
+import io.weirlog.v1.SchemaError;
+import io.weirlog.wire.Problems;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// The errors of the registry, as `weirlog/v1/schemas.proto` describes them.
+public final class SchemaProblems {
+    private static final String ERROR_KEY = "schema_error";
+    private static final int NOT_FOUND_STATUS = 404;
+    /// A message travels in HTTP/2's trailers, twice and escaped, and clients limit those to 8 KiB.
+    private static final int MESSAGE_BYTES_MAX = 1_200;
+
+    private SchemaProblems() {}
+
+    public static Problem of(SchemaRefusal refusal) {
+        var error = SchemaError.valueOf("SCHEMA_ERROR_" + refusal.error().name());
+        var message = shortened(String.valueOf(refusal.getMessage()));
+        var metadata = Map.of(ERROR_KEY, error.name());
+        if (error.getNumber() / 100 == NOT_FOUND_STATUS) {
+            return Problems.problem(Status.Code.NOT_FOUND, ErrorReason.ERROR_REASON_UNKNOWN_SCHEMA, message, metadata);
+        }
+        var code = error.name().contains("INVALID") ? Status.Code.INVALID_ARGUMENT : Status.Code.FAILED_PRECONDITION;
+        return Problems.problem(code, ErrorReason.ERROR_REASON_SCHEMA_REFUSED, message, metadata);
+    }
+
+    private static String shortened(String message) {
+        var bytes = ByteString.copyFromUtf8(message);
+        return bytes.size() <= MESSAGE_BYTES_MAX
+                ? message
+                : bytes.substring(0, MESSAGE_BYTES_MAX).toStringUtf8() + "...";
+    }
+
+    /// Returns the registry's own error, whose number is Confluent's code. Other problems have none.
+    public static Optional<SchemaError> error(Problem problem) {
+        var name = problem.getMetadataOrDefault(ERROR_KEY, "");
+        return Stream.of(SchemaError.values())
+                .filter(error ->
+                        error != SchemaError.UNRECOGNIZED && error.name().equals(name))
+                .findFirst();
+    }
+
+    static boolean is(Throwable failure, SchemaError error) {
+        return Futures.cause(failure) instanceof ProblemException refused
+                && error(refused.problem()).equals(Optional.of(error));
+    }
+
+    public static Problem off() {
+        return ServerProblems.unsupported("the schema registry is off on this broker: set schemas.port");
+    }
+
+    static Problem unsupported(int featureLevel) {
+        return ServerProblems.unsupported(
+                "the schema registry needs feature level %d, and the cluster is at %d: run weirlog cluster upgrade"
+                        .formatted(Feature.SCHEMAS.since(), featureLevel));
+    }
+
+    static Problem timedOut(String message) {
+        return ServerProblems.unavailable(ErrorReason.ERROR_REASON_TIMED_OUT, message);
+    }
+}

@@ -1,0 +1,120 @@
+package io.weirlog.server.schema;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Message;
+import io.weirlog.coordinator.KeyedRecord;
+import io.weirlog.coordinator.schemas.Policy;
+import io.weirlog.coordinator.schemas.SchemaRecord;
+import io.weirlog.coordinator.schemas.SchemaRefusal;
+import io.weirlog.coordinator.schemas.VersionKey;
+import io.weirlog.metadata.codec.MalformedRecordException;
+import io.weirlog.storage.v1.SchemaCounterRecord;
+import io.weirlog.storage.v1.SchemaIdRecord;
+import io.weirlog.storage.v1.SchemaKeyRecord;
+import io.weirlog.storage.v1.SchemaReceiptRecord;
+import io.weirlog.storage.v1.SchemaVersionKeyRecord;
+import io.weirlog.storage.v1.SchemaVersionRecord;
+import io.weirlog.v1.SchemaSettings;
+import java.util.Optional;
+
+/// Encodes the records of `__schemas` as keys and values (`weirlog/storage/v1/schemas.proto`).
+final class SchemaRecordCodec {
+    private static final int FINGERPRINT_BYTES = 32;
+
+    private SchemaRecordCodec() {}
+
+    static KeyedRecord encode(SchemaRecord record) {
+        var key = SchemaKeyRecord.newBuilder();
+        return switch (record) {
+            case SchemaRecord.Counter(var next) ->
+                keyed(key.setCounter(true), SchemaCounterRecord.newBuilder().setNextId(next));
+            case SchemaRecord.Id(var id, var fingerprint, var schema) -> {
+                var value = SchemaIdRecord.newBuilder().setFingerprint(fingerprint);
+                schema.map(SchemaMessages::message).ifPresent(value::setSchema);
+                yield keyed(key.setId(id), value);
+            }
+            case SchemaRecord.Version(var version, var id, var deleted) ->
+                keyed(key(version), SchemaVersionRecord.newBuilder().setId(id).setDeleted(deleted));
+            case SchemaRecord.VersionRemoved(var version) -> tombstone(key(version));
+            case SchemaRecord.Settings(var subject, var settings) ->
+                settings.equals(Policy.NONE)
+                        ? tombstone(key.setSettings(subject))
+                        : keyed(key.setSettings(subject), SchemaMessages.message(settings).toBuilder());
+            case SchemaRecord.Receipt receipt ->
+                keyed(
+                        key.setReceiptSlot(receipt.slot()),
+                        SchemaReceiptRecord.newBuilder()
+                                .setSequence(receipt.sequence())
+                                .setRequest(receipt.request())
+                                .addAllVersions(receipt.versions())
+                                .setPrevious(SchemaMessages.message(receipt.previous())));
+        };
+    }
+
+    private static SchemaKeyRecord.Builder key(VersionKey key) {
+        return SchemaKeyRecord.newBuilder()
+                .setVersion(SchemaVersionKeyRecord.newBuilder()
+                        .setSubject(key.subject())
+                        .setVersion(key.version()));
+    }
+
+    private static KeyedRecord keyed(SchemaKeyRecord.Builder key, Message.Builder value) {
+        return new KeyedRecord(
+                key.build().toByteString(), Optional.of(value.build().toByteString()));
+    }
+
+    private static KeyedRecord tombstone(SchemaKeyRecord.Builder key) {
+        return new KeyedRecord(key.build().toByteString(), Optional.empty());
+    }
+
+    static SchemaRecord decode(KeyedRecord record) throws MalformedRecordException {
+        try {
+            var key = SchemaKeyRecord.parseFrom(record.key());
+            require(record.value().isPresent() || key.hasVersion() || key.hasSettings(), "a tombstone of that key");
+            var value = record.value().orElse(ByteString.EMPTY);
+            return switch (key.getKeyCase()) {
+                case COUNTER ->
+                    new SchemaRecord.Counter(
+                            SchemaCounterRecord.parseFrom(value).getNextId());
+                case ID -> id(key.getId(), SchemaIdRecord.parseFrom(value));
+                case VERSION -> {
+                    var version = new VersionKey(
+                            key.getVersion().getSubject(), key.getVersion().getVersion());
+                    var stored = SchemaVersionRecord.parseFrom(value);
+                    yield record.value().isEmpty()
+                            ? new SchemaRecord.VersionRemoved(version)
+                            : new SchemaRecord.Version(version, stored.getId(), stored.getDeleted());
+                }
+                case SETTINGS ->
+                    new SchemaRecord.Settings(
+                            key.getSettings(), SchemaMessages.policy(SchemaSettings.parseFrom(value)));
+                case RECEIPT_SLOT -> {
+                    var stored = SchemaReceiptRecord.parseFrom(value);
+                    yield new SchemaRecord.Receipt(
+                            stored.getSequence(),
+                            stored.getRequest(),
+                            stored.getVersionsList(),
+                            SchemaMessages.policy(stored.getPrevious()));
+                }
+                case KEY_NOT_SET -> throw new MalformedRecordException("a record of the registry has an unknown key");
+            };
+        } catch (InvalidProtocolBufferException | SchemaRefusal e) {
+            throw new MalformedRecordException("a record of the registry is malformed", e);
+        }
+    }
+
+    private static SchemaRecord id(int id, SchemaIdRecord stored) throws MalformedRecordException {
+        require(stored.getFingerprint().size() == FINGERPRINT_BYTES, "a fingerprint of that size");
+        return new SchemaRecord.Id(
+                id,
+                stored.getFingerprint(),
+                stored.hasSchema() ? Optional.of(SchemaMessages.definition(stored.getSchema())) : Optional.empty());
+    }
+
+    private static void require(boolean condition, String what) throws MalformedRecordException {
+        if (!condition) {
+            throw new MalformedRecordException("the registry does not know " + what);
+        }
+    }
+}

@@ -1,0 +1,245 @@
+package io.weirlog.server.schema;
+
+import com.google.protobuf.ByteString;
+import io.weirlog.coordinator.schemas.SchemaChecks;
+import io.weirlog.coordinator.schemas.SchemaRefusal;
+import io.weirlog.internal.v1.AskRegistryResponse;
+import io.weirlog.internal.v1.SchemaAddition;
+import io.weirlog.schemas.ParsedSchema;
+import io.weirlog.server.ServerProblems;
+import io.weirlog.server.Uuids;
+import io.weirlog.server.request.ProblemException;
+import io.weirlog.v1.AlterSchemaSettingsRequest;
+import io.weirlog.v1.AlterSchemaSettingsResponse;
+import io.weirlog.v1.CheckCompatibilityRequest;
+import io.weirlog.v1.CheckCompatibilityResponse;
+import io.weirlog.v1.CompatibilityLevel;
+import io.weirlog.v1.DeleteSchemasRequest;
+import io.weirlog.v1.DeleteSchemasResponse;
+import io.weirlog.v1.ErrorReason;
+import io.weirlog.v1.GetSchemaRequest;
+import io.weirlog.v1.LookUpSchemaRequest;
+import io.weirlog.v1.LookUpSchemaResponse;
+import io.weirlog.v1.RegisterSchemaRequest;
+import io.weirlog.v1.RegisterSchemaResponse;
+import io.weirlog.v1.SchemaDefinition;
+import io.weirlog.v1.SchemaDependency;
+import io.weirlog.v1.SchemaError;
+import io.weirlog.v1.SchemaIncompatibility;
+import io.weirlog.v1.SchemaType;
+import io.weirlog.v1.SchemaVersion;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/// The calls that need a parser or the cache. This broker parses and compares, and the coordinator then adds a version
+/// only if its predecessors and references are still the same (S3).
+///
+/// The methods check no rights and never block. Their futures fail with a [ProblemException]. Thread-safe.
+public final class SchemaRegistry {
+    /// The time for the comparisons and lost races of one call.
+    private static final long CHECK_NANOS_MAX = TimeUnit.SECONDS.toNanos(20);
+
+    private final SchemaCalls calls;
+    private final SchemaWork work;
+    private final SchemaCache cache;
+
+    /// A client's schema.
+    ///
+    /// @param given has a type, and a version number in each reference
+    private record Candidate(SchemaDefinition given, List<Integer> referenceIds, ParsedSchema parsed) {
+        SchemaDefinition stored(boolean normalize) {
+            return given.toBuilder()
+                    .setText(normalize ? parsed.normalized() : parsed.canonical())
+                    .build();
+        }
+    }
+
+    public SchemaRegistry(SchemaCalls calls, SchemaWork work, SchemaCache cache) {
+        this.calls = calls;
+        this.work = work;
+        this.cache = cache;
+    }
+
+    public CompletableFuture<RegisterSchemaResponse> register(RegisterSchemaRequest request) {
+        return work.submit(request.getSerializedSize(), () -> {
+            long deadlineNanos = System.nanoTime() + CHECK_NANOS_MAX;
+            do {
+                var added = tryToAdd(request, candidate(request.getSubject(), request.getSchema()), deadlineNanos);
+                if (added.isPresent()) {
+                    return added.get();
+                }
+            } while (System.nanoTime() - deadlineNanos < 0);
+            throw new ProblemException(SchemaProblems.timedOut("the references kept changing: try again"));
+        });
+    }
+
+    /// Returns empty if a reference has changed.
+    private Optional<RegisterSchemaResponse> tryToAdd(
+            RegisterSchemaRequest request, Candidate candidate, long deadlineNanos) {
+        // Producers register at each start. A lookup serves them even while nothing can be committed.
+        var existing = request.hasId()
+                ? Optional.<SchemaVersion>empty()
+                : existing(request.getSubject(), request.getNormalize(), candidate);
+        if (existing.isPresent()) {
+            return Optional.of(RegisterSchemaResponse.newBuilder()
+                    .setVersion(existing.get())
+                    .build());
+        }
+        var addition = SchemaAddition.newBuilder()
+                .setRequest(request.toBuilder().setSchema(candidate.stored(request.getNormalize())))
+                .addAllReferenceIds(candidate.referenceIds());
+        var check = check(candidate, deadlineNanos);
+        while (true) {
+            var answer = calls.await(call -> call.setAdd(addition));
+            if (!answer.hasPredecessors()) {
+                return answer.hasAdded() ? Optional.of(answer.getAdded()) : Optional.empty();
+            }
+            var found = check.against(answer.getPredecessors());
+            if (!found.isEmpty()) {
+                throw incompatible(answer.getPredecessors().getLevel(), found);
+            }
+            addition.setChecked(answer.getPredecessors());
+        }
+    }
+
+    private Optional<SchemaVersion> existing(String subject, boolean normalize, Candidate candidate) {
+        try {
+            var request = LookUpSchemaRequest.newBuilder().setSubject(subject).setNormalize(normalize);
+            return Optional.of(find(request.build(), candidate));
+        } catch (ProblemException e) {
+            if (e.problem().getReason() != ErrorReason.ERROR_REASON_UNKNOWN_SCHEMA) {
+                throw e;
+            }
+            return Optional.empty();
+        }
+    }
+
+    private static SchemaRefusal incompatible(CompatibilityLevel level, List<SchemaIncompatibility> found) {
+        var reasons = found.stream().map(SchemaIncompatibility::getMessage).collect(Collectors.joining(" "));
+        return new SchemaRefusal(
+                SchemaRefusal.Reason.INCOMPATIBLE,
+                "the schema is incompatible at the level %s: %s"
+                        .formatted(level.name().substring("COMPATIBILITY_LEVEL_".length()), reasons));
+    }
+
+    public CompletableFuture<LookUpSchemaResponse> lookUp(LookUpSchemaRequest request) {
+        return work.submit(request.getSerializedSize(), () -> {
+            var candidate = candidate(request.getSubject(), request.getSchema());
+            var version = find(request, candidate).toBuilder();
+            if (request.getSerialized()) {
+                candidate.parsed().serialized().ifPresent(version.getSchemaBuilder()::setText);
+            }
+            return LookUpSchemaResponse.newBuilder().setVersion(version).build();
+        });
+    }
+
+    /// Also tries the other of the two texts: the version may have been registered with or without normalization.
+    private SchemaVersion find(LookUpSchemaRequest request, Candidate candidate) {
+        var first = candidate.stored(request.getNormalize());
+        try {
+            return find(request, first);
+        } catch (ProblemException e) {
+            var second = candidate.stored(!request.getNormalize());
+            if (!SchemaProblems.is(e, SchemaError.SCHEMA_ERROR_SCHEMA_NOT_FOUND) || second.equals(first)) {
+                throw e;
+            }
+            return find(request, second);
+        }
+    }
+
+    private SchemaVersion find(LookUpSchemaRequest request, SchemaDefinition stored) {
+        return calls.await(call -> call.setLookUp(request.toBuilder().setSchema(stored)))
+                .getFound()
+                .getVersion();
+    }
+
+    public CompletableFuture<CheckCompatibilityResponse> check(CheckCompatibilityRequest request) {
+        return work.submit(request.getSerializedSize(), () -> {
+            var candidate = candidate(request.getSubject(), request.getSchema());
+            var predecessors = calls.await(
+                            call -> call.setPredecessors(request.toBuilder().clearSchema()))
+                    .getPredecessors();
+            var found = check(candidate, System.nanoTime() + CHECK_NANOS_MAX).against(predecessors);
+            return CheckCompatibilityResponse.newBuilder()
+                    .setCompatible(found.isEmpty())
+                    .setLevel(predecessors.getLevel())
+                    .addAllIncompatibilities(found)
+                    .build();
+        });
+    }
+
+    private CompatibilityCheck check(Candidate candidate, long deadlineNanos) {
+        return new CompatibilityCheck(cache, work, candidate.given().getType(), candidate.parsed(), deadlineNanos);
+    }
+
+    private Candidate candidate(String subject, SchemaDefinition given) {
+        SchemaChecks.subject(subject);
+        var schema = given.toBuilder();
+        if (given.getType() == SchemaType.SCHEMA_TYPE_UNSPECIFIED) {
+            schema.setType(SchemaType.SCHEMA_TYPE_AVRO);
+        }
+        SchemaChecks.definition(SchemaMessages.definition(schema.build()));
+        var dependencies = given.getReferencesCount() == 0
+                ? List.<SchemaDependency>of()
+                : calls.await(call -> call.setResolve(schema.clone().clearText()))
+                        .getResolved()
+                        .getDependenciesList();
+        var byName = dependencies.stream()
+                .collect(Collectors.toMap(one -> one.getReference().getName(), Function.identity()));
+        var ids = new ArrayList<Integer>();
+        for (int i = 0; i < given.getReferencesCount(); i++) {
+            var resolved =
+                    Objects.requireNonNull(byName.get(given.getReferences(i).getName()));
+            schema.setReferences(i, resolved.getReference());
+            ids.add(resolved.getId());
+        }
+        return new Candidate(schema.build(), ids, work.parse(schema.build(), dependencies));
+    }
+
+    /// Returns the schema that the request names, whatever its options.
+    public CompletableFuture<SchemaCache.Known> get(GetSchemaRequest request) {
+        return switch (request.getKeyCase()) {
+            case ID -> cache.get(request.getId());
+            case GUID -> cache.fetch(request.toBuilder(), SchemaCalls.SEARCH_MILLIS);
+            case KEY_NOT_SET -> ProblemException.failed(ServerProblems.invalidRequest("the request names no schema"));
+        };
+    }
+
+    /// Returns the schema with a descriptor for its text, if it is Protobuf and that is wanted.
+    public CompletableFuture<SchemaDefinition> shown(int id, SchemaDefinition schema, boolean serialized) {
+        if (!serialized || schema.getType() != SchemaType.SCHEMA_TYPE_PROTOBUF) {
+            return CompletableFuture.completedFuture(schema);
+        }
+        return cache.parsed(id)
+                .thenApply(parsed -> schema.toBuilder()
+                        .setText(parsed.serialized().orElse(schema.getText()))
+                        .build());
+    }
+
+    public CompletableFuture<DeleteSchemasResponse> delete(DeleteSchemasRequest request) {
+        var identified = request.toBuilder().setRequestId(requestId(request.getRequestId()));
+        return calls.ask(call -> call.setDelete(identified)).thenApply(answer -> {
+            cache.deleted(request.getSubject());
+            return answer.getDeleted();
+        });
+    }
+
+    public CompletableFuture<AlterSchemaSettingsResponse> alter(AlterSchemaSettingsRequest request) {
+        var identified = request.toBuilder().setRequestId(requestId(request.getRequestId()));
+        return calls.ask(call -> call.setAlterSettings(identified)).thenApply(AskRegistryResponse::getAltered);
+    }
+
+    private static ByteString requestId(ByteString given) {
+        if (!given.isEmpty() && Uuids.uuid(given).isEmpty()) {
+            throw ProblemException.invalid("`request_id` has 16 bytes, or none");
+        }
+        return given.isEmpty() ? Uuids.bytes(UUID.randomUUID()) : given;
+    }
+}

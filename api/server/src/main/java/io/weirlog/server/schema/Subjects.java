@@ -1,0 +1,20 @@
+package io.weirlog.server.schema;
+
+import java.util.List;
+
+/// Relates subjects to topics.
+public final class Subjects {
+    private static final List<String> SUFFIXES = List.of("-key", "-value");
+
+    private Subjects() {}
+
+    /// Returns the topic name whose access rules apply: `T` for `T-key` and `T-value`, and otherwise the subject.
+    public static String resource(String subject) {
+        for (var suffix : SUFFIXES) {
+            if (subject.endsWith(suffix) && subject.length() > suffix.length()) {
+                return subject.substring(0, subject.length() - suffix.length());
+            }
+        }
+        return subject;
+    }
+}
