@@ -90,6 +90,9 @@ final class SchemaReads {
         if (request.hasId() && request.getLatestOnly()) {
             throw ProblemException.invalid("`latest_only` does not go with `id`");
         }
+        if (request.hasSubject() && (request.hasId() || request.hasSubjectPrefix())) {
+            throw ProblemException.invalid("`subject` does not go with `id` or `subject_prefix`");
+        }
         var selection = new Selection(
                 request.hasSubject() ? request.getSubject() : request.getSubjectPrefix(),
                 request.hasSubject(),

@@ -1,0 +1,308 @@
+package io.weirlog.coordinator.schemas;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.protobuf.ByteString;
+import io.weirlog.coordinator.schemas.SchemaAnswers.Dependency;
+import io.weirlog.coordinator.schemas.SchemaRequests.Alteration;
+import io.weirlog.coordinator.schemas.SchemaRequests.Deletion;
+import io.weirlog.coordinator.schemas.SchemaRequests.Registration;
+import io.weirlog.coordinator.schemas.SchemaRequests.Selection;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
+
+/// Runs seeded requests against the machine and a model of plain lists. The machine is often replaced by one that has
+/// replayed a partly compacted log.
+class SchemaMachineTest {
+    private static final List<String> SUBJECTS = List.of("a", "ab", "b");
+    private static final Predecessors UNCHECKED = new Predecessors(Policy.Level.NONE, List.of());
+
+    private record Row(VersionKey key, int id, boolean deleted) {}
+
+    private record Content(Definition schema, List<Integer> referenceIds) {}
+
+    private final List<SchemaRecord> log = new ArrayList<>();
+    private final List<Row> rows = new ArrayList<>();
+    private final TreeMap<Integer, Content> everGiven = new TreeMap<>();
+    private final Map<String, Policy> policies = new HashMap<>();
+    private final Set<String> outcomes = new TreeSet<>();
+    private SchemaMachine machine = new SchemaMachine(Long.MAX_VALUE);
+    private SplittableRandom random = new SplittableRandom(0);
+    private int requests;
+
+    @Test
+    void agreesWithTheModel() {
+        for (int seed = 0; seed < 30; seed++) {
+            random = new SplittableRandom(seed);
+            machine = new SchemaMachine(Long.MAX_VALUE);
+            List.of(log, rows).forEach(List::clear);
+            List.of(everGiven, policies).forEach(Map::clear);
+            for (int step = 0; step < 200; step++) {
+                var subject = SUBJECTS.get(random.nextInt(SUBJECTS.size()));
+                switch (random.nextInt(10)) {
+                    case 0 -> alter(subject);
+                    case 1 -> reload();
+                    case 2, 3, 4, 5 -> delete(subject);
+                    default -> add(subject);
+                }
+                compare("seed " + seed + ", step " + step);
+            }
+        }
+        var wanted = Set.of("added", "imported", "revived", "removed", "NOT_PERMITTED", "STILL_REFERENCED");
+        assertTrue(outcomes.containsAll(wanted), outcomes::toString);
+    }
+
+    @Test
+    void aFullRegistryRefusesUntilSchemasAreDeletedPermanently() {
+        machine = new SchemaMachine(3_000);
+        var none = OptionalInt.empty();
+        Function<String, Registration> large = name ->
+                new Registration(name, new Definition(Definition.Type.AVRO, name.repeat(1_500), List.of()), none, none);
+        var _ = machine.add(large.apply("a"), List.of(), UNCHECKED);
+        assertRefused(SchemaRefusal.Reason.FULL, () -> machine.add(large.apply("b"), List.of(), UNCHECKED));
+        var _ = machine.delete(new Deletion(requestId(), "a", true, none, false));
+        var _ = machine.delete(new Deletion(requestId(), "a", true, none, true));
+        var _ = machine.add(large.apply("b"), List.of(), UNCHECKED);
+        assertEquals(2, machine.queries().version("b", none, false).schema().id());
+    }
+
+    private void add(String subject) {
+        var target = rows(row -> !row.deleted()).stream()
+                .skip(random.nextInt(8))
+                .limit(1)
+                .toList();
+        var references = target.stream()
+                .map(row -> new Definition.Reference(row.key().toString() + row.id(), row.key()))
+                .toList();
+        var content = new Content(
+                new Definition(Definition.Type.AVRO, "text " + random.nextInt(4), references),
+                target.stream().map(Row::id).toList());
+        boolean imports = random.nextInt(10) < (policy(subject).is(Policy.Mode.IMPORT) ? 9 : 1);
+        var id = imports ? OptionalInt.of(1 + random.nextInt(everGiven.size() + 5)) : OptionalInt.empty();
+        var request = new Registration(subject, content.schema(), id, OptionalInt.empty());
+        Function<Predecessors, SchemaMachine.Addition> add =
+                checked -> logged(machine.add(request, content.referenceIds(), checked));
+        if (!target.isEmpty()) {
+            assertEquals(
+                    new SchemaMachine.Addition.ReferencesChanged(),
+                    logged(machine.add(request, List.of(-1), UNCHECKED)));
+        }
+        var live = rows(row -> row.key().subject().equals(subject) && !row.deleted());
+        var same = live.stream()
+                .filter(row -> content.equals(everGiven.get(row.id())) && id.orElse(row.id()) == row.id())
+                .toList();
+        if (!same.isEmpty()) {
+            assertDone(same.getLast(), false, add.apply(UNCHECKED));
+        } else if (!policy(subject).is(imports ? Policy.Mode.IMPORT : Policy.Mode.READWRITE)
+                || (imports && !everGiven.getOrDefault(id.getAsInt(), content).equals(content))) {
+            assertRefused(SchemaRefusal.Reason.NOT_PERMITTED, () -> add.apply(UNCHECKED));
+        } else {
+            var level = policy(subject).level().orElseThrow();
+            var due = live.reversed().stream()
+                    .limit(
+                            imports || level == Policy.Level.NONE
+                                    ? 0
+                                    : level.name().endsWith("TRANSITIVE") ? live.size() : 1)
+                    .map(row -> new Predecessors.Entry(row.key().version(), row.id()))
+                    .toList();
+            var checked = new Predecessors(level, due);
+            if (!due.isEmpty()) {
+                var stale = new Predecessors(level, due.subList(1, due.size()));
+                assertEquals(new SchemaMachine.Addition.Unchecked(checked), add.apply(stale));
+            }
+            var row = added(subject, content, id);
+            assertDone(row, true, add.apply(checked));
+            assertDone(row, false, add.apply(checked));
+        }
+    }
+
+    private Row added(String subject, Content content, OptionalInt imported) {
+        int id = imported.orElseGet(() -> everGiven.keySet().stream()
+                .filter(former -> content.equals(everGiven.get(former)))
+                .findFirst()
+                .orElse(everGiven.isEmpty() ? 1 : everGiven.lastKey() + 1));
+        var revived = everGiven.containsKey(id) && rows(row -> row.id() == id).isEmpty();
+        outcomes.add(imported.isPresent() ? "imported" : revived ? "revived" : "added");
+        var own = rows(row -> row.key().subject().equals(subject));
+        rows.add(new Row(
+                new VersionKey(subject, own.isEmpty() ? 1 : own.getLast().key().version() + 1), id, false));
+        everGiven.put(id, content);
+        return rows.getLast();
+    }
+
+    private void delete(String subject) {
+        boolean whole = random.nextInt(3) == 0;
+        boolean permanent = random.nextBoolean();
+        var version = whole || random.nextBoolean() ? OptionalInt.empty() : OptionalInt.of(1 + random.nextInt(4));
+        var request = new Deletion(requestId(), subject, whole, version, permanent);
+        var named = rows(row -> row.key().subject().equals(subject)
+                && version.orElse(row.key().version()) == row.key().version()
+                && (permanent || version.isPresent() || !row.deleted()));
+        var doomed = whole || named.isEmpty() ? named : List.of(named.getLast());
+        var keys = doomed.stream().map(Row::key).toList();
+        var referenced = rows(row -> !doomed.contains(row) && (permanent || !row.deleted())).stream()
+                .flatMap(row -> content(row).schema().references().stream())
+                .anyMatch(reference -> keys.contains(reference.target()));
+        if (doomed.isEmpty() || doomed.stream().anyMatch(row -> row.deleted() != permanent)) {
+            var error = assertThrows(SchemaRefusal.class, () -> machine.delete(request))
+                    .error();
+            assertTrue(error.name().endsWith("NOT_FOUND") || error.name().endsWith("SOFT_DELETED"), error::name);
+        } else if (isReadOnly(subject) || referenced) {
+            assertRefused(
+                    isReadOnly(subject) ? SchemaRefusal.Reason.NOT_PERMITTED : SchemaRefusal.Reason.STILL_REFERENCED,
+                    () -> machine.delete(request));
+        } else {
+            rows.removeAll(doomed);
+            doomed.stream().filter(_ -> !permanent).forEach(row -> rows.add(new Row(row.key(), row.id(), true)));
+            policies.keySet().removeIf(name -> whole && name.equals(subject));
+            outcomes.add(permanent ? "removed" : "deleted");
+            var numbers = keys.stream().map(VersionKey::version).toList();
+            assertEquals(numbers, logged(machine.delete(request)));
+            reload();
+            assertEquals(new SchemaMachine.Decided<>(List.of(), numbers), machine.delete(request));
+        }
+    }
+
+    private void alter(String subject) {
+        var name = random.nextInt(4) == 0 ? "" : subject;
+        var former = policies.getOrDefault(name, Policy.NONE);
+        boolean setsLevel = random.nextBoolean();
+        var values = new Policy(
+                Stream.of(Policy.Level.values()).skip(random.nextInt(9)).findFirst(),
+                Stream.of(Policy.Mode.values()).skip(random.nextInt(9)).findFirst());
+        var request = new Alteration(requestId(), name, setsLevel, !setsLevel, values, true);
+        if (setsLevel && isReadOnly(name)) {
+            assertRefused(SchemaRefusal.Reason.NOT_PERMITTED, () -> machine.alter(request));
+            return;
+        }
+        policies.put(
+                name,
+                setsLevel ? new Policy(values.level(), former.mode()) : new Policy(former.level(), values.mode()));
+        assertEquals(former, logged(machine.alter(request)));
+        assertEquals(new SchemaMachine.Decided<>(List.of(), former), machine.alter(request));
+    }
+
+    /// Compacts the log up to a random point, as the cleaner does, and replays it.
+    private void reload() {
+        int point = random.nextInt(log.size() + 1);
+        var latest = new LinkedHashMap<Object, SchemaRecord>();
+        for (var record : log.subList(0, point)) {
+            Object key = switch (record) {
+                case SchemaRecord.Counter _ -> SchemaRecord.Counter.class;
+                case SchemaRecord.Id id -> id.id();
+                case SchemaRecord.Version version -> version.key();
+                case SchemaRecord.VersionRemoved removed -> removed.key();
+                case SchemaRecord.Settings settings -> settings.subject();
+                case SchemaRecord.Receipt receipt -> List.of(receipt.slot());
+            };
+            latest.remove(key);
+            if (!(record instanceof SchemaRecord.VersionRemoved)) {
+                latest.put(key, record);
+            }
+        }
+        log.subList(0, point).clear();
+        log.addAll(0, latest.values());
+        long bytes = machine.bytes();
+        machine = new SchemaMachine(Long.MAX_VALUE);
+        log.forEach(machine::replay);
+        assertEquals(bytes, machine.bytes());
+    }
+
+    private void compare(String where) {
+        boolean withDeleted = random.nextBoolean();
+        var prefix = random.nextBoolean() ? "" : "a";
+        var listed = new ArrayList<Row>();
+        var selection = new Selection(prefix, false, OptionalInt.empty(), withDeleted, false);
+        for (var after = Optional.of(VersionKey.before("")); after.isPresent(); ) {
+            var page = machine.lists().versions(selection, after.get(), 3, true);
+            page.items()
+                    .forEach(one -> listed.add(new Row(one.key(), one.schema().id(), one.deleted())));
+            after = page.next();
+        }
+        var expected = rows(
+                row -> (withDeleted || !row.deleted()) && row.key().subject().startsWith(prefix));
+        assertEquals(expected, listed, where);
+        assertEquals(
+                expected.stream().map(row -> row.key().subject()).distinct().toList(),
+                machine.lists().subjects(prefix, withDeleted, "", 0).items(),
+                where);
+        assertEquals(rows.stream().map(Row::id).distinct().count(), machine.schemas(), where);
+        for (var row : rows) {
+            var schema = machine.queries().schema(row.id()).definition();
+            assertEquals(content(row).schema(), schema, where);
+            var ids = machine.queries().dependencies(schema, true).stream()
+                    .map(Dependency::id)
+                    .toList();
+            assertTrue(ids.containsAll(content(row).referenceIds()), where);
+        }
+    }
+
+    private Content content(Row row) {
+        return Objects.requireNonNull(everGiven.get(row.id()));
+    }
+
+    private Policy policy(String subject) {
+        var global = policies.getOrDefault("", Policy.NONE);
+        var own = policies.getOrDefault(subject, Policy.NONE);
+        return new Policy(
+                Optional.of(own.level().orElse(global.level().orElse(Policy.Level.BACKWARD))),
+                global.is(Policy.Mode.READONLY_OVERRIDE)
+                        ? global.mode()
+                        : Optional.of(own.mode().orElse(global.mode().orElse(Policy.Mode.READWRITE))));
+    }
+
+    private boolean isReadOnly(String subject) {
+        return policy(subject).mode().orElseThrow().name().startsWith("READONLY");
+    }
+
+    private List<Row> rows(Predicate<Row> filter) {
+        return rows.stream()
+                .filter(filter)
+                .sorted(Comparator.comparing(Row::key))
+                .toList();
+    }
+
+    private ByteString requestId() {
+        return ByteString.copyFromUtf8("request " + requests++);
+    }
+
+    private <A> A logged(SchemaMachine.Decided<A> decided) {
+        log.addAll(decided.records());
+        return decided.answer();
+    }
+
+    private void assertRefused(SchemaRefusal.Reason reason, Executable call) {
+        assertEquals(reason, assertThrows(SchemaRefusal.class, call).error());
+        outcomes.add(reason.name());
+    }
+
+    private static void assertDone(Row row, boolean created, SchemaMachine.Addition addition) {
+        var done = assertInstanceOf(SchemaMachine.Addition.Done.class, addition);
+        assertEquals(
+                row,
+                new Row(
+                        done.version().key(),
+                        done.version().schema().id(),
+                        done.version().deleted()));
+        assertEquals(created, done.created());
+    }
+}

@@ -1,0 +1,206 @@
+package io.weirlog.server.grpc.schema;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.weirlog.client.Schemas;
+import io.weirlog.client.WeirlogException;
+import io.weirlog.coordinator.schemas.Policy;
+import io.weirlog.server.InternalTopics;
+import io.weirlog.server.fixture.NodeSetup;
+import io.weirlog.server.fixture.TestCluster;
+import io.weirlog.server.fixture.TestNode;
+import io.weirlog.v1.CompatibilityLevel;
+import io.weirlog.v1.ErrorReason;
+import io.weirlog.v1.GetSchemaRequest;
+import io.weirlog.v1.RegisterSchemaRequest;
+import io.weirlog.v1.SchemaDefinition;
+import io.weirlog.v1.SchemaError;
+import io.weirlog.v1.SchemaMode;
+import io.weirlog.v1.SchemaReference;
+import io.weirlog.v1.SchemaServiceGrpc;
+import io.weirlog.v1.SchemaType;
+import io.weirlog.v1.SchemaVersion;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalInt;
+import java.util.concurrent.Callable;
+import java.util.concurrent.Executors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.api.io.TempDir;
+
+@Timeout(180)
+class SchemaServiceTest {
+    private static final OptionalInt NONE = OptionalInt.empty();
+    private static final String A = "{'name':'a','type':'int'}";
+    private static final String B = "{'name':'b','type':'int'}";
+    private static final String B_WITH_DEFAULT = "{'name':'b','type':'int','default':0}";
+
+    @TempDir
+    private Path folder;
+
+    private static SchemaDefinition record(String name, String... fields) {
+        var text = "{'type':'record','name':'" + name + "','fields':[" + String.join(",", fields) + "]}";
+        return SchemaDefinition.newBuilder().setText(text.replace('\'', '"')).build();
+    }
+
+    private static String refused(SchemaError error, Executable call) {
+        var refusal = assertThrows(WeirlogException.class, call);
+        assertEquals(error.name(), refusal.metadata().get("schema_error"), refusal::getMessage);
+        return refusal.getMessage();
+    }
+
+    @Test
+    void oneNodeKeepsItsRulesAcrossARestart() throws Exception {
+        var setup = NodeSetup.in(folder).withSchemas();
+        SchemaVersion deleted;
+        try (var node = setup.start()) {
+            checkLevels(node.client().schemas());
+            checkDescriptors(node);
+            deleted = checkReferencesAndDeletion(node.client().schemas());
+        }
+        try (var node = setup.start()) {
+            var schemas = node.client().schemas();
+            assertEquals(List.of("levels", "proto"), schemas.subjects("", true));
+            assertEquals(
+                    deleted.getId() + 1, schemas.register("new", record("New")).getId());
+            var imported = RegisterSchemaRequest.newBuilder()
+                    .setSubject("old")
+                    .setSchema(record("Old"))
+                    .setVersion(7);
+            refused(
+                    SchemaError.SCHEMA_ERROR_NOT_PERMITTED,
+                    () -> schemas.register(imported.setId(90).build()));
+            schemas.setMode("old", SchemaMode.SCHEMA_MODE_IMPORT, false);
+            refused(
+                    SchemaError.SCHEMA_ERROR_NOT_PERMITTED,
+                    () -> schemas.register(imported.setId(deleted.getId()).build()));
+            assertEquals(
+                    7, schemas.register(imported.setId(90).build()).getVersion().getVersion());
+            assertEquals(91, schemas.register("newer", record("Newer")).getId());
+        }
+    }
+
+    private static void checkLevels(Schemas schemas) {
+        var first = schemas.register("levels", record("R", A));
+        assertEquals(first, schemas.register("levels", record("R", " " + A)));
+        var message =
+                refused(SchemaError.SCHEMA_ERROR_INCOMPATIBLE, () -> schemas.register("levels", record("R", A, B)));
+        assertTrue(message.contains("R.b") && message.contains("version 1"), message);
+        assertEquals(
+                2, schemas.register("levels", record("R", A, B_WITH_DEFAULT)).getVersion());
+        // The first reads only version 2, and both versions read it. The second reads both, and neither reads it.
+        Map.of(
+                        record("R", A, B),
+                        "NONE BACKWARD FORWARD FORWARD_TRANSITIVE FULL",
+                        record("R"),
+                        "NONE BACKWARD BACKWARD_TRANSITIVE")
+                .forEach((schema, expected) -> {
+                    var passed = new ArrayList<String>();
+                    for (var level : Policy.Level.values()) {
+                        schemas.setLevel("levels", CompatibilityLevel.valueOf("COMPATIBILITY_LEVEL_" + level));
+                        if (schemas.check("levels", schema, NONE).getCompatible()) {
+                            passed.add(level.name());
+                        }
+                    }
+                    assertEquals(expected, String.join(" ", passed));
+                });
+        assertEquals(first, schemas.lookUp("levels", record("R", A)));
+        refused(SchemaError.SCHEMA_ERROR_SCHEMA_NOT_FOUND, () -> schemas.lookUp("levels", record("R")));
+        refused(SchemaError.SCHEMA_ERROR_VERSION_NOT_FOUND, () -> schemas.get("levels", OptionalInt.of(3)));
+        refused(SchemaError.SCHEMA_ERROR_INVALID_SCHEMA, () -> schemas.register("bad", record("R", "{")));
+        refused(SchemaError.SCHEMA_ERROR_INVALID_SUBJECT, () -> schemas.register(":.context:s", record("R")));
+    }
+
+    private static void checkDescriptors(TestNode node) {
+        var text = SchemaDefinition.newBuilder()
+                .setType(SchemaType.SCHEMA_TYPE_PROTOBUF)
+                .setText("syntax = \"proto3\"; message M { int32 a = 1; }");
+        var version = node.client().schemas().register("proto", text.build());
+        var descriptor = SchemaServiceGrpc.newBlockingStub(node.channel)
+                .getSchema(GetSchemaRequest.newBuilder()
+                        .setGuid(version.getGuid())
+                        .setSerialized(true)
+                        .build())
+                .getSchema();
+        assertNotEquals(version.getSchema(), descriptor);
+        assertEquals(version, node.client().schemas().register("proto", descriptor));
+    }
+
+    private static SchemaVersion checkReferencesAndDeletion(Schemas schemas) {
+        var reference = SchemaReference.newBuilder()
+                .setName("Money")
+                .setSubject("money")
+                .setVersion(-1);
+        var order = record("Order", "{'name':'price','type':'Money'}").toBuilder()
+                .addReferences(reference)
+                .build();
+        refused(SchemaError.SCHEMA_ERROR_INVALID_SCHEMA, () -> schemas.register("order", order));
+        var money = schemas.register("money", record("Money", A));
+        var version = schemas.register("order", order);
+        assertEquals(
+                money.getId(), schemas.get(version.getId()).getDependencies(0).getId());
+        assertEquals(List.of(version.getId()), schemas.referrers("money", 1));
+        refused(SchemaError.SCHEMA_ERROR_STILL_REFERENCED, () -> schemas.delete("money", NONE, false));
+        refused(SchemaError.SCHEMA_ERROR_SUBJECT_NOT_SOFT_DELETED, () -> schemas.delete("order", NONE, true));
+        for (boolean permanent : List.of(false, true)) {
+            assertEquals(version.getSchema(), schemas.get(version.getId()).getSchema());
+            assertEquals(List.of(1), schemas.delete("order", NONE, permanent));
+            assertEquals(List.of(1), schemas.delete("money", OptionalInt.of(1), permanent));
+        }
+        refused(SchemaError.SCHEMA_ERROR_SCHEMA_NOT_FOUND, () -> schemas.get(version.getId()));
+        return version;
+    }
+
+    @Test
+    @Tag("long")
+    void brokersAgreeOnIdsAndSurviveTheCoordinator() throws Exception {
+        try (var cluster =
+                        new TestCluster(folder, 3, 3, dir -> NodeSetup.in(dir).withSchemas()).startAll();
+                var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            var calls = IntStream.range(0, 18)
+                    .<Callable<SchemaVersion>>mapToObj(i -> () -> cluster.node(1 + i % 3)
+                            .client()
+                            .schemas()
+                            .register("s", record("R", "{'name':'f" + i / 2 + "','type':'int','default':0}")));
+            var versions = new HashSet<SchemaVersion>();
+            for (var answer : threads.invokeAll(calls.toList())) {
+                versions.add(answer.get());
+            }
+            assertEquals(9, versions.size());
+            assertEquals(
+                    9, versions.stream().map(SchemaVersion::getId).distinct().count());
+            for (int stopped = 1; stopped <= 3; stopped++) {
+                cluster.stop(stopped);
+                var schemas = cluster.node(1 + stopped % 3).client().schemas();
+                versions.forEach(version -> assertEquals(
+                        version.getSchema(), schemas.get(version.getId()).getSchema()));
+                assertEquals(
+                        9 + stopped,
+                        schemas.register("t" + stopped, record("T" + stopped)).getId());
+                cluster.start(stopped);
+            }
+        }
+    }
+
+    @Test
+    void aBrokerWithoutThePortRefusesAndCreatesNoTopic() throws Exception {
+        try (var node = NodeSetup.in(folder).start()) {
+            var refusal = assertThrows(
+                    WeirlogException.class, () -> node.client().schemas().subjects("", false));
+            assertTrue(refusal.getMessage().contains("schemas.port"), refusal::getMessage);
+            var absent = assertThrows(
+                    WeirlogException.class, () -> node.client().admin().describeTopic(InternalTopics.SCHEMAS));
+            assertEquals(ErrorReason.ERROR_REASON_UNKNOWN_TOPIC, absent.reason());
+        }
+    }
+}
