@@ -21,8 +21,9 @@ public final class AvroSchema implements ParsedSchema {
         this.types = types;
         canonical = text.toString();
         normalized = JsonText.normalized(text).toString();
-        // The stored text must parse again.
+        // Either text may be stored, and must parse again.
         SchemaSource.of(canonical).checkSize();
+        SchemaSource.of(normalized).checkSize();
         if (!StandardCharsets.UTF_8.newEncoder().canEncode(canonical)) {
             throw new SchemaException("the schema contains half of a surrogate pair");
         }
@@ -38,7 +39,7 @@ public final class AvroSchema implements ParsedSchema {
             }
         }
         var root = parser.parse(source.text());
-        return new AvroSchema(new Types(root.schema(), parser.defaults()), root.text());
+        return new AvroSchema(new Types(root.schema(), parser.named(), parser.defaults()), root.text());
     }
 
     @Override
@@ -61,7 +62,7 @@ public final class AvroSchema implements ParsedSchema {
         try {
             return new RecordDecoder(types, payload, Math.min(charsMax, SchemaLimits.JSON_CHARS_MAX)).decode();
         } catch (Refusal e) {
-            throw e.at(types.root().getName());
+            throw e.at(types.rootName());
         }
     }
 
@@ -73,7 +74,7 @@ public final class AvroSchema implements ParsedSchema {
         try {
             return new RecordEncoder(types).encode(JsonText.record(json));
         } catch (Refusal e) {
-            throw e.at(types.root().getName());
+            throw e.at(types.rootName());
         }
     }
 }

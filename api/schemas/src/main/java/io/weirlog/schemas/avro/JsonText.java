@@ -4,28 +4,31 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonFactoryBuilder;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.StreamReadConstraints;
-import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.core.exc.StreamConstraintsException;
 import com.fasterxml.jackson.core.json.JsonReadFeature;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.DoubleNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.weirlog.schemas.SchemaException;
 import io.weirlog.schemas.SchemaLimits;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /// Reads the JSON of schemas and records within the limits, and sorts it.
 final class JsonText {
+    static final List<String> FIELD_KEYS = List.of("name", "type", "doc", "default", "order", "aliases");
+
     /// A value has at most a name, a beginning and an end.
     private static final int TOKENS_MAX = 3 * Types.VALUES_MAX;
 
     private static final ObjectMapper RECORDS = mapper(new JsonFactoryBuilder());
-    private static final ObjectMapper SCHEMAS = mapper(new JsonFactoryBuilder()
-            .enable(JsonReadFeature.ALLOW_JAVA_COMMENTS)
-            .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION));
+    private static final ObjectMapper SCHEMAS =
+            mapper(new JsonFactoryBuilder().enable(JsonReadFeature.ALLOW_JAVA_COMMENTS));
 
     private JsonText() {}
 
@@ -79,6 +82,18 @@ final class JsonText {
         }
     }
 
+    /// Returns the keys of a type that are not free properties, in canonical order.
+    static List<String> keysOf(String kind) {
+        return switch (kind) {
+            case "record", "error" -> List.of("type", "name", "namespace", "doc", "fields", "aliases");
+            case "enum" -> List.of("type", "name", "namespace", "doc", "symbols", "default", "aliases");
+            case "fixed" -> List.of("type", "name", "namespace", "doc", "size", "aliases");
+            case "array" -> List.of("type", "items");
+            case "map" -> List.of("type", "values");
+            default -> List.of("type");
+        };
+    }
+
     /// Sorts the properties and aliases of a canonical type or field, and the keys within its values.
     static JsonNode normalized(JsonNode type) {
         if (type.isArray()) {
@@ -92,7 +107,7 @@ final class JsonText {
         var kind = type.path("type").asText();
         // Only a field begins with its name.
         boolean field = type.fieldNames().next().equals("name");
-        var known = field ? TypeParser.FIELD_KEYS : TypeParser.keysOf(kind);
+        var known = field ? FIELD_KEYS : keysOf(kind);
         var result = object.objectNode();
         for (var key : known) {
             var value = type.get(key);
@@ -106,6 +121,7 @@ final class JsonText {
                                         .addAll(value.valueStream()
                                                 .sorted(Comparator.comparing(JsonNode::asText))
                                                 .toList());
+                            case "default" -> normalizedDefault(type.path("type"), value);
                             default -> sorted(value);
                         });
             }
@@ -117,7 +133,18 @@ final class JsonText {
         return result;
     }
 
-    static JsonNode sorted(JsonNode value) {
+    /// JavaScript prints 1.0 as 1. The two differ only where an int or a long could take the default.
+    private static JsonNode normalizedDefault(JsonNode type, JsonNode value) {
+        var kinds = (type.isArray() ? type.valueStream() : Stream.of(type))
+                .map(branch -> branch.path("type").asText(branch.asText()))
+                .toList();
+        boolean floating = value.isNumber() && !kinds.contains("int") && !kinds.contains("long");
+        return floating && Double.isFinite(value.doubleValue())
+                ? DoubleNode.valueOf(value.doubleValue())
+                : sorted(value);
+    }
+
+    private static JsonNode sorted(JsonNode value) {
         if (value.isArray()) {
             var items = JsonNodeFactory.instance.arrayNode();
             value.forEach(item -> items.add(sorted(item)));

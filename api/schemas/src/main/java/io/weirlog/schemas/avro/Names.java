@@ -45,9 +45,13 @@ final class Names {
         return name;
     }
 
+    /// A namespace may have hyphens and leading digits. Debezium makes it from the names of topics and databases, and
+    /// Avro's library before 1.12 does not check it.
     static String checkFull(String fullName) throws SchemaException {
-        for (var part : checkLength(fullName).split("\\.", -1)) {
-            var result = NameValidator.UTF_VALIDATOR.validate(part);
+        var parts = checkLength(fullName).split("\\.", -1);
+        for (int i = 0; i < parts.length; i++) {
+            boolean inSpace = i < parts.length - 1 && !parts[i].isEmpty();
+            var result = NameValidator.UTF_VALIDATOR.validate(inSpace ? "_" + parts[i].replace('-', '_') : parts[i]);
             if (!result.isOK()) {
                 throw new SchemaException("the name " + Refusal.quote(fullName) + " is invalid: " + result.getErrors());
             }

@@ -219,6 +219,7 @@ final class RecordEncoder {
         int start = size;
         for (int i = 0; i < type.getTypes().size(); i++) {
             var branch = type.getTypes().get(i);
+            boolean reliableBefore = reliable;
             try {
                 varint(i);
                 value(branch, node, Form.DEFAULT, depth);
@@ -229,11 +230,20 @@ final class RecordEncoder {
                 }
             }
             size = start;
-            // The library's reader skips a branch only by a rough look at the value.
-            boolean primitive = !Types.isNamed(branch) && Types.children(branch).isEmpty();
-            reliable &= branch.getType() == Schema.Type.NULL || (primitive && node.isNull());
+            reliable = reliableBefore && !attracts(branch, node);
         }
         throw Refusal.of("the value fits no branch of the union");
+    }
+
+    /// The library's reader takes the first branch that passes this rough look at a default.
+    private static boolean attracts(Schema branch, JsonNode node) {
+        return switch (branch.getType()) {
+            case NULL -> node.isNull();
+            case BOOLEAN -> node.isBoolean();
+            case INT, LONG, FLOAT, DOUBLE -> node.isNumber();
+            case STRING, BYTES, FIXED -> node.isTextual();
+            case ENUM, ARRAY, MAP, RECORD, UNION -> true;
+        };
     }
 
     private void string(String text) {

@@ -15,7 +15,6 @@ import java.util.Set;
 import org.apache.avro.Schema;
 import org.apache.avro.Schema.Field;
 import org.apache.avro.SchemaCompatibility;
-import org.apache.avro.SchemaCompatibility.SchemaCompatibilityType;
 import org.jspecify.annotations.Nullable;
 
 /// Finds the obstacles between a reader and a writer: those of [SchemaCompatibility], and those on which the library's
@@ -27,10 +26,9 @@ import org.jspecify.annotations.Nullable;
 /// A reader applies its aliases first, to all of the writer's types, wherever they occur.
 final class Resolution {
     private static final int PATH_CHARS_MAX = 1000;
+    private static final String ITEMS = "[]";
 
-    /// Each entry lists a reader's primitive type and a writer's that it reads.
-    private static final Set<List<Schema.Type>> PRIMITIVE_READS = primitiveReads();
-
+    /// A step is a name or [#ITEMS]. Paths share their names with the types, so that a long name is not copied.
     private record Path(@Nullable Path parent, String step) {}
 
     private record Pair(Schema reader, Schema writer, Path path) {}
@@ -48,33 +46,10 @@ final class Resolution {
         this.writers = writers;
     }
 
-    private static Set<List<Schema.Type>> primitiveReads() {
-        var types = List.of(
-                Schema.Type.NULL,
-                Schema.Type.BOOLEAN,
-                Schema.Type.INT,
-                Schema.Type.LONG,
-                Schema.Type.FLOAT,
-                Schema.Type.DOUBLE,
-                Schema.Type.BYTES,
-                Schema.Type.STRING);
-        var reads = new HashSet<List<Schema.Type>>();
-        for (var reader : types) {
-            for (var writer : types) {
-                var result = SchemaCompatibility.checkReaderWriterCompatibility(
-                        Schema.create(reader), Schema.create(writer));
-                if (result.getType() == SchemaCompatibilityType.COMPATIBLE) {
-                    reads.add(List.of(reader, writer));
-                }
-            }
-        }
-        return Set.copyOf(reads);
-    }
-
     List<Incompatibility> obstacles() throws SchemaException {
         collectAliases();
         checkRenamedWriter();
-        meet(readers.root(), writers.root(), new Path(null, readers.root().getName()));
+        meet(readers.root(), writers.root(), new Path(null, readers.rootName()));
         while (!queue.isEmpty()) {
             compare(queue.remove());
         }
@@ -108,15 +83,23 @@ final class Resolution {
             var names = new HashSet<String>();
             if (type.isUnion() && !type.getTypes().stream().allMatch(branch -> names.add(renamed(branch)))) {
                 ambiguous(
-                        new Path(null, readers.root().getName()),
+                        new Path(null, readers.rootName()),
                         "the reader's aliases give two branches of a writer's union the same name");
             }
-            if (type.getType() == Schema.Type.RECORD
-                    && renamedFields(type).size() < type.getFields().size()) {
-                ambiguous(
-                        new Path(null, type.getName()),
-                        "the reader's aliases give two of the writer's fields the same name");
+            if (type.getType() == Schema.Type.RECORD && !(typeAliases.isEmpty() && fieldAliases.isEmpty())) {
+                checkRenamedRecord(type, new Path(null, type.getName()));
             }
+        }
+    }
+
+    private void checkRenamedRecord(Schema type, Path path) throws SchemaException {
+        var aliases = fieldAliases.getOrDefault(renamed(type), Map.of());
+        if (renamedFields(type).size() < type.getFields().size()) {
+            ambiguous(path, "the reader's aliases give two of the writer's fields the same name");
+        } else if (type.getFields().stream().anyMatch(field -> ReaderFaults.renamesTwice(aliases, field.name()))) {
+            ambiguous(path, "the reader's new name for a writer's field is the alias of another field");
+        } else if (ReaderFaults.hasRecursiveDefault(writers, type, comparison)) {
+            add(path, "RECURSIVE_DEFAULT", "the reader has aliases, and the writer a default of a recursive type");
         }
     }
 
@@ -162,20 +145,41 @@ final class Resolution {
                         "the reader's " + describe(reader) + " cannot read the writer's " + describe(writer));
             }
         } else if (Types.isNamed(reader)) {
-            compareNamed(reader, writer, path);
+            // A branch of a top-level union begins its own paths.
+            compareNamed(reader, writer, path.parent() == null ? new Path(null, reader.getName()) : path);
         } else if (reader.getType() == Schema.Type.ARRAY) {
-            meet(reader.getElementType(), writer.getElementType(), new Path(path, "[]"));
+            meet(reader.getElementType(), writer.getElementType(), new Path(path, ITEMS));
         } else if (reader.getType() == Schema.Type.MAP) {
-            meet(reader.getValueType(), writer.getValueType(), new Path(path, "[]"));
+            meet(reader.getValueType(), writer.getValueType(), new Path(path, ITEMS));
         }
     }
 
     private static boolean promotes(Schema reader, Schema writer) {
-        return PRIMITIVE_READS.contains(List.of(reader.getType(), writer.getType()));
+        var type = reader.getType();
+        return switch (writer.getType()) {
+            case INT -> type == Schema.Type.LONG || type == Schema.Type.FLOAT || type == Schema.Type.DOUBLE;
+            case LONG -> type == Schema.Type.FLOAT || type == Schema.Type.DOUBLE;
+            case FLOAT -> type == Schema.Type.DOUBLE;
+            case STRING -> type == Schema.Type.BYTES;
+            case BYTES -> type == Schema.Type.STRING;
+            default -> false;
+        };
     }
 
     private void chooseBranch(Schema union, Schema writer, Path path) throws SchemaException {
         var exact = union.getIndexNamed(renamed(writer));
+        if (writer.getType() == Schema.Type.RECORD && readers.hasUnreliableDefaults()) {
+            for (var branch :
+                    union.getTypes().subList(0, exact == null ? union.getTypes().size() : exact)) {
+                comparison.spend(1);
+                if (ReaderFaults.failsToTry(readers, branch, writer, comparison)) {
+                    add(
+                            path,
+                            "DEFAULT_NOT_IN_FIRST_BRANCH",
+                            "the reader first tries " + describe(branch) + ", whose default fits only a later branch");
+                }
+            }
+        }
         if (exact != null) {
             meet(union.getTypes().get(exact), writer, path);
             return;
@@ -210,7 +214,7 @@ final class Resolution {
         } else if (reader.getType() == Schema.Type.RECORD) {
             var fields = renamedFields(writer);
             for (var field : reader.getFields()) {
-                compareField(field, fields.get(field.name()), writer, new Path(path, "." + field.name()));
+                compareField(field, fields.get(field.name()), writer, new Path(path, field.name()));
             }
         } else if (reader.getType() == Schema.Type.ENUM) {
             comparison.spend(writer.getEnumSymbols().size());
@@ -237,12 +241,10 @@ final class Resolution {
         comparison.spend(1L + field.aliases().size());
         var names = new ArrayList<>(field.aliases());
         names.add(field.name());
-        var candidates = names.stream()
-                .distinct()
-                .filter(name -> writer.getField(name) != null)
-                .toList();
+        var candidates =
+                names.stream().filter(name -> writer.getField(name) != null).toList();
         if (candidates.size() > 1) {
-            ambiguous(path, "the reader's field matches several of the writer's by its aliases");
+            ambiguous(path, "the reader's field has more than one match among the writer's, by its name and aliases");
         } else if (candidates.size() == 1 && (source == null || !source.name().equals(candidates.getFirst()))) {
             meet(field.schema(), writer.getField(candidates.getFirst()).schema(), path);
         }
@@ -253,7 +255,10 @@ final class Resolution {
             return;
         }
         if (readers.defaultOf(field) == null) {
-            add(path, "FIELD_WITHOUT_DEFAULT", "the reader's field has no default, and the writer lacks it");
+            var reason = candidates.isEmpty()
+                    ? "the writer lacks it"
+                    : "the aliases of the reader's record do not lead to it from the writer's " + writer.getFullName();
+            add(path, "FIELD_WITHOUT_DEFAULT", "the reader's field has no default, and " + reason);
         } else if (readers.hasUnreliableDefault(field)) {
             add(
                     path,
@@ -275,7 +280,7 @@ final class Resolution {
         var at = path;
         for (; at != null && text.length() < PATH_CHARS_MAX; at = at.parent()) {
             comparison.spend(1);
-            text.insert(0, at.step());
+            text.insert(0, at.parent() == null || at.step().equals(ITEMS) ? at.step() : "." + at.step());
         }
         comparison.add((at == null ? "" : "..") + text, rule, detail);
     }

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -23,34 +24,24 @@ import org.apache.avro.Schema.Field;
 /// The library's factories validate names, fields, symbols and unions. They get no defaults, whose validation can take
 /// exponential time, and only the properties of logical types, so that no property can name a class.
 final class TypeParser {
-    static final List<String> FIELD_KEYS = List.of("name", "type", "doc", "default", "order", "aliases");
-
     private static final int NAMES_MAX = 50_000;
     private static final Set<String> PRIMITIVES =
             Set.of("null", "boolean", "int", "long", "float", "double", "bytes", "string");
 
     record Parsed(Schema schema, JsonNode text) {}
 
-    private final Map<String, Schema> named = new HashMap<>();
+    private final Map<String, Schema> named = new LinkedHashMap<>();
     private final Map<String, Schema> primitives = new HashMap<>();
     private final Set<String> definedInText = new HashSet<>();
     private final IdentityHashMap<Field, JsonNode> defaults = new IdentityHashMap<>();
     private int names;
 
-    /// Returns the keys of a type that are not free properties, in canonical order.
-    static List<String> keysOf(String kind) {
-        return switch (kind) {
-            case "record", "error" -> List.of("type", "name", "namespace", "doc", "fields", "aliases");
-            case "enum" -> List.of("type", "name", "namespace", "doc", "symbols", "default", "aliases");
-            case "fixed" -> List.of("type", "name", "namespace", "doc", "size", "aliases");
-            case "array" -> List.of("type", "items");
-            case "map" -> List.of("type", "values");
-            default -> List.of("type");
-        };
-    }
-
     IdentityHashMap<Field, JsonNode> defaults() {
         return defaults;
+    }
+
+    List<Schema> named() {
+        return List.copyOf(named.values());
     }
 
     Parsed parse(String text) throws SchemaException {
@@ -104,7 +95,7 @@ final class TypeParser {
     private static Parsed annotated(JsonNode node, String kind) {
         var schema = primitive(kind);
         LogicalValues.annotate(schema, node);
-        return new Parsed(schema, withProperties(object().put("type", kind), node, keysOf(kind)));
+        return new Parsed(schema, withProperties(object().put("type", kind), node, JsonText.keysOf(kind)));
     }
 
     private Parsed container(JsonNode node, String kind, String key, String space, String place)
@@ -114,7 +105,7 @@ final class TypeParser {
         text.set(key, inner.text());
         return new Parsed(
                 kind.equals("array") ? Schema.createArray(inner.schema()) : Schema.createMap(inner.schema()),
-                withProperties(text, node, keysOf(kind)));
+                withProperties(text, node, JsonText.keysOf(kind)));
     }
 
     private Parsed union(JsonNode node, String space, String place) throws SchemaException {
@@ -154,7 +145,7 @@ final class TypeParser {
             case "fixed" -> fixed(node, name, text);
             default -> record(node, name, text);
         };
-        withProperties(text, node, keysOf(kind));
+        withProperties(text, node, JsonText.keysOf(kind));
         for (var alias :
                 aliases.stream().map(a -> Names.full(a, space)).distinct().toList()) {
             schema.addAlias(Names.simple(alias), Names.space(alias));
@@ -232,7 +223,7 @@ final class TypeParser {
             field.addAlias(alias);
             text.withArrayProperty("aliases").add(alias);
         }
-        withProperties(text, node, FIELD_KEYS);
+        withProperties(text, node, JsonText.FIELD_KEYS);
         return field;
     }
 

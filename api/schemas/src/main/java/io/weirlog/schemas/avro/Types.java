@@ -28,7 +28,8 @@ final class Types {
     private final IdentityHashMap<Schema, UnionForm> unions = new IdentityHashMap<>();
     private final Set<Field> unreliableDefaults = Collections.newSetFromMap(new IdentityHashMap<>());
 
-    Types(Schema root, IdentityHashMap<Field, JsonNode> defaults) throws SchemaException {
+    /// @param named includes the types of references that the root does not use, since clients parse those too
+    Types(Schema root, List<Schema> named, IdentityHashMap<Field, JsonNode> defaults) throws SchemaException {
         this.root = root;
         this.defaults = defaults;
         Set<Schema> seen = Collections.newSetFromMap(new IdentityHashMap<>());
@@ -41,7 +42,7 @@ final class Types {
                 unions.put(type, new UnionForm(type));
             }
         }
-        var records = all.stream()
+        var records = named.stream()
                 .filter(type -> type.getType() == Schema.Type.RECORD)
                 .toList();
         checkSmallestValues(records);
@@ -68,6 +69,11 @@ final class Types {
         return root;
     }
 
+    /// Returns the beginning of paths. The library's name for a union lists all its branches.
+    String rootName() {
+        return root.isUnion() ? "union" : root.getName();
+    }
+
     List<Schema> all() {
         return all;
     }
@@ -77,9 +83,13 @@ final class Types {
         return defaults.get(field);
     }
 
-    /// Tells whether readers may fail on the default, because it is not in the first branch of a union.
+    /// Tells whether readers may fail on the default, because they seek it in an earlier branch of a union.
     boolean hasUnreliableDefault(Field field) {
         return unreliableDefaults.contains(field);
+    }
+
+    boolean hasUnreliableDefaults() {
+        return !unreliableDefaults.isEmpty();
     }
 
     UnionForm formOf(Schema union) {

@@ -8,8 +8,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.weirlog.schemas.ParsedSchema;
 import io.weirlog.schemas.SchemaException;
 import io.weirlog.schemas.SchemaSource;
+import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.Optional;
@@ -27,6 +29,7 @@ import org.junit.jupiter.api.Test;
 /// Compares parsing, verdicts and records with Avro's library, on seeded schemas and their mutations.
 class AvroPairsTest {
     private static final int CHARS_MAX = 1 << 20;
+    private static final int PADDING_BYTES = 4096;
 
     private record Both(SchemaSource source, ParsedSchema ours, Schema theirs) {}
 
@@ -44,12 +47,18 @@ class AvroPairsTest {
     }
 
     private void check(int pairs) {
-        for (int seed = 0; count("compatible") + count("incompatible") < pairs; seed++) {
+        var failures = new ArrayList<String>();
+        for (int seed = 0; count("compatible") + count("incompatible") < pairs && failures.size() < 10; seed++) {
             assertTrue(seed < 10 * pairs, "too few schemas are valid");
             var random = new Random(seed * 0x9E3779B97F4A7C15L);
-            assertDoesNotThrow(() -> checkPair(random), "seed " + seed);
+            try {
+                checkPair(random);
+            } catch (Exception | AssertionError e) {
+                failures.add("seed " + seed + ": " + e);
+            }
         }
         System.out.println("Avro pairs: " + counts);
+        assertTrue(failures.isEmpty(), () -> String.join("\n", failures));
         assertTrue(count("compatible") > pairs / 4 && count("incompatible") > pairs / 4, counts::toString);
         assertTrue(count("records read") > 5 * count("compatible"), counts::toString);
         assertTrue(count("stricter than the library") < pairs / 10, counts::toString);
@@ -125,8 +134,21 @@ class AvroPairsTest {
 
     /// The library has two readers, which resolve schemas in different ways.
     private void read(Schema reader, Schema writer, byte[] bytes, boolean fast) throws IOException {
-        var in = DecoderFactory.get().binaryDecoder(bytes, null);
-        new GenericDatumReader<>(writer, reader, new GenericData().setFastReaderEnabled(fast)).read(null, in);
+        var library = new GenericDatumReader<>(writer, reader, new GenericData().setFastReaderEnabled(fast));
+        try {
+            library.read(null, DecoderFactory.get().binaryDecoder(bytes, null));
+        } catch (EOFException e) {
+            // The library's guard against huge collections measures items by the reader's type, which may be wider.
+            // Padding satisfies the guard, and the reader must leave exactly the padding.
+            if (!String.valueOf(e.getMessage()).contains("bytes each, but only")) {
+                throw e;
+            }
+            var in = DecoderFactory.get().binaryDecoder(Arrays.copyOf(bytes, bytes.length + PADDING_BYTES), null);
+            library.read(null, in);
+            in.readFixed(new byte[PADDING_BYTES]);
+            assertTrue(in.isEnd());
+            add("records read only with padding");
+        }
         add("records read");
     }
 

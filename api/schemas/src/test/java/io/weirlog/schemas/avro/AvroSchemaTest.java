@@ -1,6 +1,7 @@
 package io.weirlog.schemas.avro;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -116,7 +117,73 @@ class AvroSchemaTest {
     void theBranchWithTheWritersNameDecides() throws Exception {
         var writer = record("a.R", field("next", "['null','a.R']"), field("n", "'long'"));
         var reader = "[" + writer.replace("long", "int") + "," + writer.replace("a.R", "b.R") + "]";
-        assertEquals(List.of("union.n TYPE_MISMATCH"), obstacles(reader, writer));
+        assertEquals(List.of("R.n TYPE_MISMATCH"), obstacles(reader, writer));
+    }
+
+    @Test
+    void clientsSpellOneSchemaInSeveralWays() throws Exception {
+        var java = """
+                {'type':'record','name':'R','namespace':'a','fields':[{'name':'x','type':'double','default':0.0},
+                 {'name':'e','type':{'type':'enum','name':'E','symbols':['A']}},{'name':'f','type':'E'}]}""";
+        var script = """
+                {'name':'a.R','doc':null,'type':'record','fields':[{'default':0,'type':{'type':'double'},'name':'x'},
+                 {'name':'e','type':{'name':'a.E','type':'enum','symbols':['A']}},
+                 {'name':'f','type':'a.E','order':'ascending','aliases':[]}]}""";
+        assertEquals(parse(java).normalized(), parse(script).normalized());
+        var either = record("R", field("x", "['int','double'],'default':1.0"));
+        assertNotEquals(
+                parse(either).normalized(), parse(either.replace("1.0", "1")).normalized());
+        assertEquals(
+                json("{'type':'int','p':2}"),
+                parse("{'type':'int','p':1,'p':2}").canonical());
+    }
+
+    @Test
+    void debeziumsEnvelopeMayGainAColumn() throws Exception {
+        var id = field("id", "{'type':'int','connect.default':0},'default':0");
+        var note = field("note", "[{'type':'string','connect.default':'x'},'null'],'default':'x'");
+        var envelope = record(
+                "my-db.2024.orders.Envelope",
+                field("before", "['null'," + record("Value", id) + "],'default':null"),
+                field("after", "['null','Value'],'default':null"));
+        var wider = envelope.replace(id, id + "," + note);
+        assertEquals(List.of(), obstacles(wider, envelope));
+        assertEquals(List.of(), obstacles(envelope, wider));
+        form(wider, "00020e02", "{'before':null,'after':{'id':7,'note':null}}");
+    }
+
+    @Test
+    void aDefaultMayFitALaterBranchIfTheReaderFindsIt() throws Exception {
+        for (var type : List.of(
+                "['string','null'],'default':null",
+                "['null','string'],'default':'x'",
+                "['int','string'],'default':'x'")) {
+            assertEquals(List.of(), obstacles(record("R", field("a", type)), record("R")));
+        }
+        var lost = record("R", field("a", "[" + record("S", field("n", "'int'")) + ",'null'],'default':null"));
+        assertEquals(List.of(), obstacles(lost, lost));
+        assertEquals(List.of("R.a DEFAULT_NOT_IN_FIRST_BRANCH"), obstacles(lost, record("R")));
+    }
+
+    @Test
+    void shapesThatBreakTheLibrarysReaderAreRefused() throws Exception {
+        var chained = record("R", field("a", "'int','aliases':['b']"), field("b", "'int','aliases':['c']"));
+        assertEquals(
+                List.of("R AMBIGUOUS_ALIAS"),
+                obstacles(chained, record("R", field("a", "'int'"), field("c", "'int'"))));
+        var cycle = record("R", field("s", record("S", field("r", "['null','R']")) + ",'default':{'r':null}"));
+        assertEquals(List.of(), obstacles(cycle, cycle));
+        assertEquals(List.of("R RECURSIVE_DEFAULT"), obstacles(cycle.replace("'s',", "'t','aliases':['s'],"), cycle));
+        var lost = record("A", field("a", "[" + record("S", field("n", "'int'")) + ",'null'],'default':null"));
+        assertEquals(List.of(), obstacles("[" + record("B") + "," + lost + "]", record("B")));
+        assertEquals(
+                List.of("union DEFAULT_NOT_IN_FIRST_BRANCH"),
+                obstacles("[" + lost + "," + record("B") + "]", record("B")));
+    }
+
+    @Test
+    void anUnusedReferenceMustBeValidToo() {
+        refused("default of S.n", () -> parse("'int'", record("S", field("n", "'int','default':'x'"))));
     }
 
     @Test
@@ -167,7 +234,9 @@ class AvroSchemaTest {
                 "{'type':'enum','name':'E','symbols':[],'default':'A'}",
                 "{'type':'int','p':1e999}",
                 "{'type':'int','p':'\\ud800'}",
-                record("a-b.R"),
+                record("a b.R"),
+                record("a..R"),
+                record("a.R-1"),
                 record("int"),
                 record(""),
                 record("R", "1"),
