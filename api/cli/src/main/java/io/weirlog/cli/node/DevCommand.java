@@ -65,6 +65,15 @@ public final class DevCommand extends NodeCommand {
     private Optional<String> kafka = Optional.empty();
 
     @Option(
+            names = "--schemas",
+            paramLabel = "PORT",
+            arity = "0..1",
+            fallbackValue = "8081",
+            description = "Also serve a schema registry, on this port; default 8081, 0 for any free one. Further nodes"
+                    + " take the next free ports.")
+    private Optional<String> schemas = Optional.empty();
+
+    @Option(
             names = "--archive",
             paramLabel = "URL",
             arity = "0..1",
@@ -85,6 +94,7 @@ public final class DevCommand extends NodeCommand {
         dataDir.ifPresent(given -> flags.add(new Flag(ConfigKeys.DATA_DIR.name(), given, "--data-dir")));
         port.ifPresent(given -> flags.add(new Flag(ConfigKeys.CLIENT_PORT.name(), given, "--port")));
         kafka.ifPresent(given -> flags.add(new Flag(ConfigKeys.KAFKA_PORT.name(), given, "--kafka")));
+        schemas.ifPresent(given -> flags.add(new Flag(ConfigKeys.SCHEMAS_PORT.name(), given, "--schemas")));
         var defaults = new HashMap<>(DEFAULTS);
         if (kafka.isPresent()) {
             defaults.putAll(FOR_KAFKA);
@@ -135,11 +145,14 @@ public final class DevCommand extends NodeCommand {
         folders.ifPresent(DevFolders::afterStart);
     }
 
-    /// Adds the console's address and, if the Kafka port was requested, a command to try that port.
+    /// Adds the addresses of the console and the registry and, if the Kafka port was requested, a command to try that
+    /// port.
     @Override
     String greeting(RunningNodes nodes) {
+        var registry = nodes.schemasAddresses();
         var ready = super.greeting(nodes)
-                + nodes.consoleAddress().map("%nconsole %s"::formatted).orElse("");
+                + nodes.consoleAddress().map("%nconsole %s"::formatted).orElse("")
+                + (registry.isEmpty() ? "" : "%nschemas %s".formatted(registry));
         var addresses = nodes.kafkaAddresses();
         return kafka.isEmpty() || addresses.isEmpty()
                 ? ready
@@ -171,6 +184,8 @@ public final class DevCommand extends NodeCommand {
             flags.add(flag(ConfigKeys.CONTROLLER_QUORUM, cluster.quorum()));
             flags.add(port(ConfigKeys.HTTP_PORT, base.network().httpPort(), number, taken));
             flags.add(port(ConfigKeys.KAFKA_PORT, kafkaPort, number, taken));
+            flags.add(
+                    port(ConfigKeys.SCHEMAS_PORT, base.coordination().schemas().port(), number, taken));
             // The nodes cannot share the ports of further listeners.
             ListenerConfig.of(base).stream()
                     .skip(1)

@@ -88,6 +88,11 @@ final class RunningNodes implements AutoCloseable {
                 .collect(Collectors.joining(","));
     }
 
+    /// Returns the comma-separated URLs of the schema registry, or an empty string if it is off.
+    String schemasAddresses() {
+        return nodes.stream().flatMap(node -> node.schemasAddress().stream()).collect(Collectors.joining(","));
+    }
+
     /// The address of a console; empty if no node has one.
     Optional<String> consoleAddress() {
         return nodes.stream().flatMap(node -> node.consoleAddress().stream()).findFirst();

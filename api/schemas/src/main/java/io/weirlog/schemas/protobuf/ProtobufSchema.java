@@ -12,6 +12,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// A Protobuf file, given as `.proto` text or as a `FileDescriptorProto` in Base64. Both forms have the same canonical
 /// text, which therefore has neither comments nor the file's name.
@@ -26,6 +27,8 @@ public final class ProtobufSchema implements ParsedSchema {
     private final String canonical;
     private final String normalized;
     private final Records records;
+    /// Confluent's JavaScript client asks for this form in each lookup.
+    private volatile @Nullable String serialized;
 
     private ProtobufSchema(FileDescriptor file, Linker linker) throws SchemaException, IOException {
         this.file = file;
@@ -75,7 +78,12 @@ public final class ProtobufSchema implements ParsedSchema {
 
     @Override
     public Optional<String> serialized() {
-        return Optional.of(Base64.getEncoder().encodeToString(file.toProto().toByteArray()));
+        var known = serialized;
+        if (known == null) {
+            known = Base64.getEncoder().encodeToString(file.toProto().toByteArray());
+            serialized = known;
+        }
+        return Optional.of(known);
     }
 
     @Override

@@ -1,6 +1,9 @@
 package io.weirlog.server.grpc;
 
+import com.google.common.util.concurrent.MoreExecutors;
+import io.grpc.CallOptions;
 import io.grpc.Channel;
+import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
 import io.grpc.Server;
@@ -8,6 +11,7 @@ import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.inprocess.InProcessChannelBuilder;
 import io.grpc.inprocess.InProcessServerBuilder;
+import io.weirlog.v1.SchemaServiceGrpc;
 import io.weirlog.wire.Framed;
 import io.weirlog.wire.FramedMarshaller;
 import io.weirlog.wire.Payload;
@@ -17,6 +21,7 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
 
 /// Serves in-process calls with the same deadlines and errors as remote calls.
 public final class LocalCalls implements AutoCloseable {
@@ -24,15 +29,51 @@ public final class LocalCalls implements AutoCloseable {
     /// reader.
     private static final int UNCOPIED_BYTES_MAX = 64 << 10;
 
-    private final Server server;
-    private final ManagedChannel channel;
+    private final Link ordinary;
+    /// The registry's methods never block, so they run on their caller's thread. A lookup then costs no handoff.
+    private final Link direct;
+
+    private final Channel channel = new ByService();
+
+    private record Link(Server server, ManagedChannel channel) {
+        static Link open(List<ServerServiceDefinition> services, Executor serving, Executor answering)
+                throws IOException {
+            var name = InProcessServerBuilder.generateName();
+            var builder = InProcessServerBuilder.forName(name).executor(serving);
+            services.forEach(service -> builder.addService(copyingPayloads(service)));
+            return new Link(
+                    builder.build().start(),
+                    InProcessChannelBuilder.forName(name).executor(answering).build());
+        }
+
+        void close() {
+            channel.shutdownNow();
+            server.shutdownNow();
+        }
+    }
+
+    private final class ByService extends Channel {
+        @Override
+        public <Q, R> ClientCall<Q, R> newCall(MethodDescriptor<Q, R> method, CallOptions options) {
+            return (isDirect(method.getServiceName()) ? direct : ordinary).channel.newCall(method, options);
+        }
+
+        @Override
+        public String authority() {
+            return ordinary.channel.authority();
+        }
+    }
 
     public LocalCalls(List<ServerServiceDefinition> services, Executor executor) throws IOException {
-        var name = InProcessServerBuilder.generateName();
-        var builder = InProcessServerBuilder.forName(name).executor(executor);
-        services.forEach(service -> builder.addService(copyingPayloads(service)));
-        server = builder.build().start();
-        channel = InProcessChannelBuilder.forName(name).executor(executor).build();
+        var registry = services.stream()
+                .filter(service -> isDirect(service.getServiceDescriptor().getName()))
+                .toList();
+        ordinary = Link.open(services, executor, executor);
+        direct = Link.open(registry, MoreExecutors.directExecutor(), executor);
+    }
+
+    private static boolean isDirect(@Nullable String service) {
+        return SchemaServiceGrpc.SERVICE_NAME.equals(service);
     }
 
     /// A service releases a response's payloads once it has sent them, but this transport reads them only later.
@@ -82,7 +123,7 @@ public final class LocalCalls implements AutoCloseable {
 
     @Override
     public void close() {
-        channel.shutdownNow();
-        server.shutdownNow();
+        ordinary.close();
+        direct.close();
     }
 }

@@ -9,10 +9,10 @@ import java.util.Map;
 ///
 /// @param headers the headers beyond those that every response has
 /// @param sent to be run when the response has been sent, or cannot be
-record HttpAnswer(int status, String type, ByteString body, Map<String, String> headers, Runnable sent) {
+public record HttpAnswer(int status, String type, ByteString body, Map<String, String> headers, Runnable sent) {
     private static final String TEXT = "text/plain; charset=utf-8";
 
-    HttpAnswer(int status, String type, ByteString body, Map<String, String> headers) {
+    public HttpAnswer(int status, String type, ByteString body, Map<String, String> headers) {
         this(status, type, body, headers, () -> {});
     }
 
@@ -39,7 +39,12 @@ record HttpAnswer(int status, String type, ByteString body, Map<String, String> 
     static HttpAnswer of(HttpRefusal refusal) {
         var body = new JsonObject();
         body.add("error", HttpErrors.error(refusal.problem()));
-        var answer = new HttpAnswer(refusal.status(), body);
+        return of(refusal, refusal.status(), body);
+    }
+
+    /// Returns an error with another status and body, and the refusal's headers.
+    public static HttpAnswer of(HttpRefusal refusal, int status, JsonObject body) {
+        var answer = new HttpAnswer(status, body);
         if (!refusal.allowed().isEmpty()) {
             return answer.with("Allow", String.join(", ", refusal.allowed()));
         }

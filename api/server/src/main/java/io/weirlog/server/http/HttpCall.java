@@ -1,9 +1,14 @@
 package io.weirlog.server.http;
 
 import com.google.protobuf.ByteString;
+import io.grpc.Channel;
+import io.grpc.ClientInterceptors;
+import io.grpc.Metadata;
+import io.grpc.stub.MetadataUtils;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.weirlog.server.request.ClientIdentity;
+import io.weirlog.server.request.RequestOrigin;
 import java.util.Optional;
 
 /// A request over HTTP.
@@ -18,6 +23,9 @@ record HttpCall(
         HttpHeaders headers,
         Optional<ByteString> body,
         HttpPeer peer) {
+    private static final Metadata.Key<String> AUTHORIZATION =
+            Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
+
     /// Returns the client's identity as far as the connection establishes it.
     ClientIdentity client() {
         return peer.client();
@@ -25,6 +33,14 @@ record HttpCall(
 
     Optional<String> authorization() {
         return Optional.ofNullable(headers.get(HttpHeaderNames.AUTHORIZATION));
+    }
+
+    /// Returns a channel to the services that carries the client's identity and credentials, which they verify.
+    Channel carriedBy(Channel services) {
+        var metadata = new Metadata();
+        authorization().ifPresent(shown -> metadata.put(AUTHORIZATION, shown));
+        return ClientInterceptors.intercept(
+                services, MetadataUtils.newAttachHeadersInterceptor(metadata), RequestOrigin.onBehalfOf(client()));
     }
 
     HttpCall withBody(Optional<ByteString> arrived) {

@@ -10,7 +10,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/// Checks the login of a request when its head has arrived. Logins may take long, so they run on `executor`.
+/// Checks the login of a request when its head has arrived. New logins may take long, so they run on `executor`.
 ///
 /// @param plaintextMetrics `http.metrics.plaintext`
 /// @param access empty while the node starts
@@ -32,9 +32,13 @@ public record HttpLogins(AuthMode mode, boolean plaintextMetrics, Supplier<Optio
 
     /// Checks the login only in mode `on`. With `observe` the services record failures, which would then count twice.
     CompletableFuture<Admission> call(HttpCall head, Executor executor) {
-        return mode == AuthMode.ON
-                ? check(control -> control.admitCall(head.client(), head.authorization()), executor)
-                : open();
+        if (mode != AuthMode.ON) {
+            return open();
+        }
+        return access.get()
+                .flatMap(control -> control.admitKnownUser(head.client(), head.authorization()))
+                .map(CompletableFuture::completedFuture)
+                .orElseGet(() -> check(control -> control.admitCall(head.client(), head.authorization()), executor));
     }
 
     private static CompletableFuture<Admission> open() {

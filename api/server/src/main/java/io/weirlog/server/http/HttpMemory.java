@@ -43,8 +43,12 @@ final class HttpMemory {
         }
 
         HttpAnswer answer() {
-            return HttpAnswer.of(new HttpRefusal(
-                    ServerProblems.overloaded("memory for requests and answers over HTTP (request.memory.bytes)")));
+            return HttpAnswer.of(refusal());
+        }
+
+        HttpRefusal refusal() {
+            return new HttpRefusal(
+                    ServerProblems.overloaded("memory for requests and answers over HTTP (request.memory.bytes)"));
         }
     }
 

@@ -5,7 +5,7 @@ import io.weirlog.v1.Problem;
 import java.util.List;
 
 /// Rejects an HTTP request with a status and a problem.
-final class HttpRefusal extends Exception {
+public final class HttpRefusal extends Exception {
     private static final long serialVersionUID = 1;
 
     private final transient Problem problem;
@@ -19,7 +19,7 @@ final class HttpRefusal extends Exception {
         this.allowed = allowed;
     }
 
-    HttpRefusal(int status, Problem problem) {
+    public HttpRefusal(int status, Problem problem) {
         this(status, problem, List.of());
     }
 
@@ -28,16 +28,16 @@ final class HttpRefusal extends Exception {
     }
 
     /// Returns an invalid-request error with the given status.
-    static HttpRefusal of(int status, String message) {
+    public static HttpRefusal of(int status, String message) {
         return new HttpRefusal(status, ServerProblems.invalidRequest(message));
     }
 
-    static HttpRefusal notAllowed(String... methods) {
+    public static HttpRefusal notAllowed(String... methods) {
         var message = "this address takes " + String.join(" and ", methods) + " only";
         return new HttpRefusal(405, ServerProblems.invalidRequest(message), List.of(methods));
     }
 
-    static HttpRefusal of(String message) {
+    public static HttpRefusal of(String message) {
         return of(400, message);
     }
 
@@ -46,11 +46,11 @@ final class HttpRefusal extends Exception {
         return allowed;
     }
 
-    Problem problem() {
+    public Problem problem() {
         return problem;
     }
 
-    int status() {
+    public int status() {
         return status;
     }
 }

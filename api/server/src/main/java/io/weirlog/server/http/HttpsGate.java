@@ -12,6 +12,7 @@ import io.weirlog.v1.ErrorReason;
 import io.weirlog.wire.Problems;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 
 /// The TLS of the HTTP port: begins handshakes, and refuses requests whose connection is not secure enough.
 ///
@@ -23,9 +24,11 @@ final class HttpsGate {
     private static final long CLOSE_NOTIFY_MILLIS_MAX = 200;
 
     private final HttpTls tls;
+    private final Function<HttpRefusal, HttpAnswer> errors;
 
-    HttpsGate(HttpTls tls) {
+    HttpsGate(HttpTls tls, Function<HttpRefusal, HttpAnswer> errors) {
         this.tls = tls;
+        this.errors = errors;
     }
 
     /// Returns the first handler of a connection. [HttpConnections] limits the time and the number of handshakes.
@@ -62,7 +65,7 @@ final class HttpsGate {
             refused(
                     peer.client().peerHost(),
                     new TlsFailure(TlsFailure.Kind.NO_CERTIFICATE, "the other side presented no certificate"));
-            return Optional.of(HttpAnswer.of(new HttpRefusal(Problems.problem(
+            return Optional.of(errors.apply(new HttpRefusal(Problems.problem(
                     Status.Code.PERMISSION_DENIED,
                     ErrorReason.ERROR_REASON_NOT_ALLOWED,
                     "this port demands a client certificate (tls.client.auth), and none was shown"))));

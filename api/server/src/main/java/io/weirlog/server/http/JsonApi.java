@@ -2,14 +2,10 @@ package io.weirlog.server.http;
 
 import com.google.gson.JsonObject;
 import io.grpc.Channel;
-import io.grpc.ClientInterceptors;
-import io.grpc.Metadata;
 import io.grpc.StatusRuntimeException;
-import io.grpc.stub.MetadataUtils;
 import io.weirlog.server.ServerProblems;
 import io.weirlog.server.config.HttpConfig;
 import io.weirlog.server.config.NodeConfig;
-import io.weirlog.server.request.RequestOrigin;
 import io.weirlog.wire.Problems;
 import java.util.List;
 import java.util.Optional;
@@ -27,9 +23,6 @@ public final class JsonApi {
     static final String RECORDS_OFF = "topics and records are not served here: see http.records.enable";
 
     private static final Logger LOG = LoggerFactory.getLogger(JsonApi.class);
-
-    private static final Metadata.Key<String> AUTHORIZATION =
-            Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
 
     private final Channel channel;
     private final RpcCalls rpcs;
@@ -86,12 +79,8 @@ public final class JsonApi {
         }
     }
 
-    /// Returns a channel to the services that carries the client's identity and credentials, which they verify.
     private Channel servicesFor(HttpCall call) {
-        var headers = new Metadata();
-        call.authorization().ifPresent(shown -> headers.put(AUTHORIZATION, shown));
-        return ClientInterceptors.intercept(
-                channel, MetadataUtils.newAttachHeadersInterceptor(headers), RequestOrigin.onBehalfOf(call.client()));
+        return call.carriedBy(channel);
     }
 
     private HttpAnswer routed(HttpCall call, HttpMemory.Account memory) throws HttpRefusal {

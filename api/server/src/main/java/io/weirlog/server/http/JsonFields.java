@@ -13,10 +13,10 @@ import java.util.Set;
 /// Reads and validates the fields of one JSON object.
 ///
 /// @param where the object's name in error messages
-record JsonFields(JsonObject object, String where) {
+public record JsonFields(JsonObject object, String where) {
 
     /// @param known the allowed fields; others are refused, so that a misspelt one is not silently ignored
-    static JsonFields of(JsonElement element, String where, Set<String> known) throws HttpRefusal {
+    public static JsonFields of(JsonElement element, String where, Set<String> known) throws HttpRefusal {
         if (!element.isJsonObject()) {
             throw HttpRefusal.of(where + " must be a JSON object");
         }
@@ -31,11 +31,11 @@ record JsonFields(JsonObject object, String where) {
     }
 
     /// Returns empty if the field is absent or null.
-    Optional<JsonElement> get(String name) {
+    public Optional<JsonElement> get(String name) {
         return Optional.ofNullable(object.get(name)).filter(element -> !element.isJsonNull());
     }
 
-    Optional<String> text(String name) throws HttpRefusal {
+    public Optional<String> text(String name) throws HttpRefusal {
         var element = get(name);
         if (element.isEmpty()) {
             return Optional.empty();
@@ -46,7 +46,7 @@ record JsonFields(JsonObject object, String where) {
         throw HttpRefusal.of("'" + name + "' of " + where + " must be text");
     }
 
-    OptionalLong integer(String name, long min, long max) throws HttpRefusal {
+    public OptionalLong integer(String name, long min, long max) throws HttpRefusal {
         var element = get(name);
         if (element.isEmpty()) {
             return OptionalLong.empty();

@@ -12,12 +12,21 @@ import java.util.OptionalLong;
 import java.util.Set;
 
 /// The parameters of a request.
-record Query(Map<String, String> parameters) {
+public record Query(Map<String, String> parameters) {
     private static final int CHARS_MAX = 8 * 1024;
 
     /// @param given the text after the `?`, not decoded
     /// @param known the allowed parameters
     static Query of(Optional<String> given, Set<String> known) throws HttpRefusal {
+        return read(given, known, true);
+    }
+
+    /// Ignores the parameters that are not known.
+    static Query lenient(Optional<String> given, Set<String> known) throws HttpRefusal {
+        return read(given, known, false);
+    }
+
+    private static Query read(Optional<String> given, Set<String> known, boolean strict) throws HttpRefusal {
         Map<String, String> parameters = new HashMap<>();
         var raw = given.orElse("");
         if (raw.isEmpty()) {
@@ -30,6 +39,9 @@ record Query(Map<String, String> parameters) {
             var equals = part.indexOf('=');
             var name = decoded(equals < 0 ? part : part.substring(0, equals));
             if (!known.contains(name)) {
+                if (!strict) {
+                    continue;
+                }
                 throw HttpRefusal.of("there is no parameter '" + ServerProblems.shortened(name) + "': there are "
                         + String.join(", ", known));
             }
@@ -62,11 +74,11 @@ record Query(Map<String, String> parameters) {
         }
     }
 
-    Optional<String> text(String name) {
+    public Optional<String> text(String name) {
         return Optional.ofNullable(parameters.get(name));
     }
 
-    OptionalLong integer(String name, long min, long max) throws HttpRefusal {
+    public OptionalLong integer(String name, long min, long max) throws HttpRefusal {
         var text = text(name);
         if (text.isEmpty()) {
             return OptionalLong.empty();

@@ -10,6 +10,7 @@ import io.weirlog.server.text.JsonInput;
 import io.weirlog.server.text.JsonRecordReader;
 import io.weirlog.server.text.MalformedInput;
 import io.weirlog.v1.RecordList;
+import java.util.List;
 import java.util.Locale;
 
 /// A request's JSON body.
@@ -28,19 +29,24 @@ record RequestBody(JsonElement fields, RecordList records) {
     private static final int TREE_VALUE_BYTES = 400;
 
     static JsonElement json(HttpCall call, HttpMemory.Account memory) throws HttpRefusal {
-        return read(call, memory, false).fields;
+        return json(call, memory, List.of(JSON));
+    }
+
+    /// @param types the accepted content types, of which a web form must not be able to send any
+    static JsonElement json(HttpCall call, HttpMemory.Account memory, List<String> types) throws HttpRefusal {
+        return read(call, memory, types, false).fields;
     }
 
     static RequestBody withRecords(HttpCall call, HttpMemory.Account memory) throws HttpRefusal {
-        return read(call, memory, true);
+        return read(call, memory, List.of(JSON), true);
     }
 
-    private static RequestBody read(HttpCall call, HttpMemory.Account memory, boolean hasRecords) throws HttpRefusal {
+    private static RequestBody read(HttpCall call, HttpMemory.Account memory, List<String> types, boolean hasRecords)
+            throws HttpRefusal {
         var type = call.headers().get(HttpHeaderNames.CONTENT_TYPE);
         // This also blocks cross-site requests: browsers send this content type only after a CORS preflight.
-        if (type == null
-                || !type.split(";", 2)[0].strip().toLowerCase(Locale.ROOT).equals(JSON)) {
-            throw HttpRefusal.of(415, "requests come as JSON: send the header Content-Type: " + JSON);
+        if (type == null || !types.contains(type.split(";", 2)[0].strip().toLowerCase(Locale.ROOT))) {
+            throw HttpRefusal.of(415, "requests come as JSON: send the header Content-Type: " + types.getFirst());
         }
         var body = call.body()
                 .orElseThrow(() -> HttpRefusal.of(

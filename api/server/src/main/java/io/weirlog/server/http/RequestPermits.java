@@ -5,6 +5,7 @@ import io.weirlog.server.security.Admission;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 
 /// Bounds the JSON calls in flight, and with them the memory of their unparsed bodies. Thread-safe.
 ///
@@ -15,12 +16,17 @@ final class RequestPermits {
     static final int ANONYMOUS_REQUESTS_MAX = 8;
 
     private final Map<String, Integer> held = new HashMap<>();
+    private final Function<HttpRefusal, HttpAnswer> errors;
     private int taken;
     private int anonymous;
 
+    RequestPermits(Function<HttpRefusal, HttpAnswer> errors) {
+        this.errors = errors;
+    }
+
     synchronized HttpService.Entry enter(Admission admission) {
         return switch (admission) {
-            case Admission.Refused(var problem) -> new HttpService.Refusal(new HttpRefusal(problem));
+            case Admission.Refused(var problem) -> new HttpService.Refusal(errors.apply(new HttpRefusal(problem)));
             case Admission.Open() -> take(Optional.empty());
             case Admission.User(var name) -> take(Optional.of(name));
             case Admission.Anonymous() -> takeAnonymous();
@@ -57,7 +63,7 @@ final class RequestPermits {
         anonymous--;
     }
 
-    private static HttpService.Entry full(String limit) {
-        return new HttpService.Refusal(new HttpRefusal(ServerProblems.overloaded(limit)));
+    private HttpService.Entry full(String limit) {
+        return new HttpService.Refusal(errors.apply(new HttpRefusal(ServerProblems.overloaded(limit))));
     }
 }

@@ -9,6 +9,8 @@ import io.weirlog.server.BuildInfo;
 import io.weirlog.server.ListenerNames;
 import io.weirlog.server.NodeStartException;
 import io.weirlog.server.config.AdvertisedHosts;
+import io.weirlog.server.config.ConfigKey;
+import io.weirlog.server.config.ConfigKeys;
 import io.weirlog.server.config.HttpConfig;
 import io.weirlog.server.config.LiveConfig;
 import io.weirlog.server.config.NodeConfig;
@@ -20,6 +22,8 @@ import io.weirlog.server.http.HttpLogins;
 import io.weirlog.server.http.HttpPort;
 import io.weirlog.server.http.JsonApi;
 import io.weirlog.server.http.Readiness;
+import io.weirlog.server.http.RestPort;
+import io.weirlog.server.http.registry.RegistryApi;
 import io.weirlog.server.listener.ClientPort;
 import io.weirlog.server.metrics.NodeMeters;
 import io.weirlog.server.network.InboundRequestLimiter;
@@ -71,6 +75,7 @@ public final class Node implements AutoCloseable {
     private final AtomicReference<Optional<AccessControl>> access = new AtomicReference<>(Optional.empty());
     private final AtomicReference<Supplier<MetadataImage>> image = new AtomicReference<>(() -> MetadataImage.EMPTY);
     private final Optional<HttpPort> http;
+    private final Optional<RestPort> schemas;
     private final CompletableFuture<Throwable> failure = new CompletableFuture<>();
     private boolean closed;
 
@@ -95,6 +100,7 @@ public final class Node implements AutoCloseable {
             var tls = resources.opened(
                     NodeTls.open(config.network().tls(), new NodeTls.Own(ownHost, internalName()), meters.registry()));
             http = openHttp(meters, tls);
+            schemas = openSchemas(tls);
             metadata = resources.opened(
                     new NodeMetadata(live, identity, tls, directory.metadata(), executor, meters.registry()));
             image.set(metadata.feed()::image);
@@ -182,13 +188,18 @@ public final class Node implements AutoCloseable {
         var _ = source.thenAccept(failure::complete);
     }
 
-    /// Adds the JSON API and the console to the HTTP port, as configured. Both need a broker.
+    /// Starts the JSON API, the console and the registry's routes, as configured. All need a broker.
     private void serveHttp(NodeBroker served) {
         var network = config.network();
         boolean console = servesConsole();
         var names = Stream.of(advertisedHost(config), network.clientHost(), localHostName())
                 .map(name -> name.toLowerCase(Locale.ROOT))
                 .collect(Collectors.toSet());
+        schemas.ifPresent(port -> {
+            var memory = port.serve(served.localClients(), names, config.limits());
+            served.monitor().measure("schemas", memory::getAsLong);
+            LOG.info("the schema registry is at {}", schemasAddress().orElseThrow());
+        });
         http.ifPresent(port -> {
             boolean records = network.http().records() != HttpConfig.Records.NONE;
             if (records || console) {
@@ -230,19 +241,40 @@ public final class Node implements AutoCloseable {
                     address,
                     meters,
                     () -> readiness.get().state(),
-                    new HttpLogins(
-                            config.network().auth().mode(),
-                            config.network().http().plaintextMetrics(),
-                            access::get),
+                    httpLogins(),
                     config.network().http().tls() ? tls.httpPort() : Optional.empty()));
             LOG.info("metrics and probes are at {}", httpAddress(host, opened));
             return Optional.of(opened);
         } catch (IOException e) {
-            throw new NodeStartException(
-                    "cannot listen for HTTP on " + host + ":" + port.getAsInt()
-                            + ": is the port in use? Give another with http.port, or 'off' (" + e.getMessage() + ")",
-                    e);
+            throw cannotListen(port.getAsInt(), ConfigKeys.HTTP_PORT, e);
         }
+    }
+
+    /// The registry's port follows `tls.mode` as the client port does, because its clients send their passwords.
+    private Optional<RestPort> openSchemas(NodeTls tls) throws NodeStartException {
+        var port = config.coordination().schemas().port();
+        if (port.isEmpty() || !config.is(Role.BROKER)) {
+            return Optional.empty();
+        }
+        var address = new InetSocketAddress(config.network().clientHost(), port.getAsInt());
+        try {
+            return Optional.of(resources.opened(new RestPort(
+                    address, new RegistryApi(), () -> readiness.get().state(), httpLogins(), tls.httpPort())));
+        } catch (IOException e) {
+            throw cannotListen(port.getAsInt(), ConfigKeys.SCHEMAS_PORT, e);
+        }
+    }
+
+    private HttpLogins httpLogins() {
+        var network = config.network();
+        return new HttpLogins(network.auth().mode(), network.http().plaintextMetrics(), access::get);
+    }
+
+    private NodeStartException cannotListen(int port, ConfigKey<?> key, IOException cause) {
+        return new NodeStartException(
+                "cannot listen for HTTP on %s:%d: is the port in use? Give another with %s, or 'off' (%s)"
+                        .formatted(config.network().clientHost(), port, key.name(), cause.getMessage()),
+                cause);
     }
 
     private void joinMetadata() throws NodeStartException {
@@ -336,6 +368,12 @@ public final class Node implements AutoCloseable {
     /// Returns the console's URL; empty if there is no console.
     public Optional<String> consoleAddress() {
         return http.filter(_ -> servesConsole()).map(port -> httpAddress(advertisedHost(config), port) + "/");
+    }
+
+    /// Returns the URL of the schema registry's REST routes, without a slash at its end; empty if it is off.
+    public Optional<String> schemasAddress() {
+        var scheme = config.network().tlsMode() == TlsMode.OFF ? "http://" : "https://";
+        return schemas.map(port -> scheme + new Endpoint(advertisedHost(config), port.port()));
     }
 
     public String clusterId() {

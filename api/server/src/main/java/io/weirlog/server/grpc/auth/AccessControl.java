@@ -146,6 +146,11 @@ public final class AccessControl implements AutoCloseable {
         return admission(client, authorization, new RequiredPermission.Identity());
     }
 
+    /// As [#admitCall] for a password or token that is known to be valid; otherwise empty. Does not block.
+    public Optional<Admission> admitKnownUser(ClientIdentity client, Optional<String> authorization) {
+        return enforced.flatMap(there -> there.interceptor().knownUser(client, authorization));
+    }
+
     private Admission admission(ClientIdentity client, Optional<String> authorization, RequiredPermission need) {
         return enforced.map(there -> there.interceptor().admission(client, authorization, need))
                 .orElseGet(Admission.Open::new);

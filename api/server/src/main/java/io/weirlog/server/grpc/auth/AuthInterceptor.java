@@ -120,6 +120,24 @@ final class AuthInterceptor implements ServerInterceptor {
                 : new Admission.User(proved.principalName());
     }
 
+    /// Returns the admission of an HTTP request whose login is cheap and succeeds. Others are left to [#admission].
+    Optional<Admission> knownUser(ClientIdentity client, Optional<String> authorization) {
+        try {
+            var shown = Credentials.of(authorization);
+            if (shown.isEmpty() || metadata.get().index() == 0) {
+                return Optional.empty();
+            }
+            checkPrivacy(shown.get(), client.isPrivate());
+            var proved = Credentials.quickly(authenticator, shown.get()).map(login -> client.provedToBe(login.user()));
+            proved.ifPresent(authorizer::loggedIn);
+            return proved.map(user -> authorizer.allows(user, SOMEBODY)
+                    ? new Admission.User(user.principalName())
+                    : new Admission.Refused(AccessProblems.problem(user, SOMEBODY)));
+        } catch (LoginRefused refused) {
+            return Optional.empty();
+        }
+    }
+
     static void checkPrivacy(Credentials shown, boolean isPrivate) throws LoginRefused {
         if (shown instanceof Credentials.Basic && !isPrivate) {
             throw new LoginRefused("passwords are accepted only over TLS: use a token, or AccessService.Login");

@@ -1,0 +1,77 @@
+package io.weirlog.server.http;
+
+import com.google.gson.JsonElement;
+import com.google.gson.stream.JsonWriter;
+import com.google.protobuf.ByteString;
+import io.grpc.Channel;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+
+/// An admitted request of a [RestPort], with the memory that it may take. Used by the request's thread.
+public final class RestCall {
+    private final HttpCall call;
+    private final Channel services;
+    private final HttpMemory.Account memory;
+    private final List<String> path = new ArrayList<>();
+
+    @FunctionalInterface
+    public interface Content {
+        void writeTo(JsonWriter out) throws IOException;
+    }
+
+    RestCall(HttpCall call, Channel services, HttpMemory.Account memory) throws HttpRefusal {
+        this.call = call;
+        this.services = services;
+        this.memory = memory;
+        var raw = call.path();
+        int start = 0;
+        while (start < raw.length() && raw.charAt(start) == '/') {
+            start++; // Clients add their paths to a URL that may end with a slash.
+        }
+        if (start < raw.length()) {
+            int end = raw.length() - (raw.endsWith("/") ? 1 : 0);
+            for (var segment : raw.substring(start, end).split("/", -1)) {
+                path.add(Query.decoded(segment.replace("+", "%2B"))); // A plus is a space only in a query.
+            }
+        }
+    }
+
+    public String method() {
+        return call.method();
+    }
+
+    /// Returns the decoded segments, which may contain slashes.
+    public List<String> path() {
+        return path;
+    }
+
+    /// Returns those of the known parameters that the request has.
+    public Query query(Set<String> known) throws HttpRefusal {
+        return Query.lenient(call.query(), known);
+    }
+
+    /// Returns the `Accept` header, or an empty string.
+    public String accept() {
+        return call.headers().get(HttpHeaderNames.ACCEPT, "");
+    }
+
+    /// Returns a channel whose calls have the client's rights and quotas.
+    public Channel services() {
+        return call.carriedBy(services);
+    }
+
+    /// @param types the accepted content types, of which a web form must not be able to send any
+    public JsonElement body(List<String> types) throws HttpRefusal {
+        return RequestBody.json(call, memory, types);
+    }
+
+    /// Writes an answer that takes memory as it grows. Without memory the request is refused, so this does not suit the
+    /// answer to a change.
+    public ByteString written(Content content) {
+        return AnswerBody.json(memory, out -> content.writeTo(new JsonWriter(out)))
+                .body();
+    }
+}

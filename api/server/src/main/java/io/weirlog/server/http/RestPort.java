@@ -1,0 +1,111 @@
+package io.weirlog.server.http;
+
+import io.grpc.Channel;
+import io.grpc.StatusRuntimeException;
+import io.weirlog.server.ServerProblems;
+import io.weirlog.server.config.NodeConfig;
+import io.weirlog.server.tls.HttpTls;
+import io.weirlog.wire.Problems;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
+
+/// A port for another product's REST API, which is translated into calls of this node's gRPC services. Requests pass
+/// the same checks as those of [JsonApi]: TLS, origin, login, permits and memory. The port also answers the probes.
+public final class RestPort implements AutoCloseable {
+    private final HttpListener listener = new HttpListener();
+    private final Api api;
+    private final Readiness readiness;
+    private final HttpLogins logins;
+    private final Optional<HttpsGate> https;
+    private final RequestPermits permits;
+    private volatile Optional<Served> served = Optional.empty();
+
+    /// The routes. Thread-safe.
+    public interface Api {
+        /// May block, and may let a service's [StatusRuntimeException] pass.
+        HttpAnswer answer(RestCall call) throws HttpRefusal;
+
+        /// Gives a refusal the API's form of errors.
+        HttpAnswer error(HttpRefusal refusal);
+    }
+
+    private record Served(Channel services, OriginCheck origins, HttpMemory memory) {}
+
+    /// Listens, and turns requests away until [#serve].
+    ///
+    /// @param tls empty: the port speaks plain HTTP
+    /// @throws IOException if the address cannot be listened on
+    public RestPort(InetSocketAddress address, Api api, Readiness readiness, HttpLogins logins, Optional<HttpTls> tls)
+            throws IOException {
+        this.api = api;
+        this.readiness = readiness;
+        this.logins = logins;
+        this.https = tls.map(own -> new HttpsGate(own, api::error));
+        this.permits = new RequestPermits(api::error);
+        listener.bind(address, https, new Requests());
+    }
+
+    /// @param ownNames this node's host names, in lower case
+    /// @return the bytes that requests and their unread answers hold
+    public LongSupplier serve(Channel services, Set<String> ownNames, NodeConfig.Limits limits) {
+        var memory =
+                new HttpMemory(limits.requestMemoryBytes(), limits.requestMemoryBytesPerAddress(), HttpMemory.WAIT_MAX);
+        served = Optional.of(new Served(services, new OriginCheck(ownNames), memory));
+        return memory::bytesInUse;
+    }
+
+    public int port() {
+        return listener.port();
+    }
+
+    private final class Requests implements HttpService {
+        @Override
+        public CompletableFuture<Entry> enter(HttpCall head) {
+            if (HttpPort.PROBES.contains(head.path())) {
+                return CompletableFuture.completedFuture(Room.SMALL);
+            }
+            var insecure = https.flatMap(gate -> gate.refusal(head.peer()));
+            if (insecure.isPresent()) {
+                return CompletableFuture.completedFuture(new Refusal(insecure.get()));
+            }
+            try {
+                served.orElseThrow(() -> new HttpRefusal(ServerProblems.starting()))
+                        .origins
+                        .keepOut(head);
+            } catch (HttpRefusal refusal) {
+                return CompletableFuture.completedFuture(new Refusal(api.error(refusal)));
+            }
+            return logins.call(head, listener.executor()).thenApply(permits::enter);
+        }
+
+        @Override
+        public HttpAnswer answer(HttpCall call, Optional<String> user) {
+            if (HttpPort.PROBES.contains(call.path())) {
+                return HttpPort.probe(call.path(), readiness);
+            }
+            var own = served.orElseThrow();
+            return own.memory.serve(call.client(), user, memory -> answer(call, own.services, memory));
+        }
+
+        private HttpAnswer answer(HttpCall call, Channel services, HttpMemory.Account memory) {
+            try {
+                return api.answer(new RestCall(call, services, memory));
+            } catch (HttpRefusal refusal) {
+                return api.error(refusal);
+            } catch (HttpMemory.Exhausted full) {
+                return api.error(full.refusal());
+            } catch (StatusRuntimeException e) {
+                return api.error(new HttpRefusal(Problems.fromThrowable(e)));
+            }
+        }
+    }
+
+    @Override
+    public void close() {
+        listener.close();
+    }
+}

@@ -1,0 +1,273 @@
+package io.weirlog.server.http.registry;
+
+import static io.weirlog.server.http.registry.Rest.schema;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.gson.JsonParser;
+import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
+import io.weirlog.client.AccessOperation;
+import io.weirlog.client.AccessRule;
+import io.weirlog.client.ResourceType;
+import io.weirlog.client.TlsOptions;
+import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.fixture.NodeSetup;
+import io.weirlog.server.fixture.TestAuthority;
+import io.weirlog.server.fixture.TestHttps;
+import io.weirlog.server.fixture.TestNode;
+import java.net.http.HttpClient;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.Base64;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/// The routes of one node with TLS and logins. Each test has subjects of its own.
+@Timeout(120)
+class RegistryRoutesTest {
+    private static final String FIRST = order("{'name':'a','type':'int'}");
+    private static final String SECOND = order("{'name':'a','type':'int'},{'name':'b','type':'int','default':0}");
+    private static final String BREAKING = order("{'name':'c','type':'int'}");
+
+    private static TestNode node;
+    private static HttpClient http;
+    private static Rest stranger;
+    private static Rest admin;
+
+    private static String order(String fields) {
+        return schema("{'type':'record','name':'Order','fields':[" + fields + "]}", "");
+    }
+
+    @BeforeAll
+    static void start(@TempDir Path folder) throws Exception {
+        var authority = TestAuthority.in(folder);
+        node = NodeSetup.secured(folder, "on")
+                .with(TestHttps.settings(authority.node()))
+                .with(ConfigKeys.HTTP_PORT, "off")
+                .with(ConfigKeys.HTTP_TLS, "false")
+                .withClient(client ->
+                        client.token(NodeSetup.ADMIN_TOKEN).tls(TlsOptions.trusting(folder.resolve("ca.crt"))))
+                .withSchemas()
+                .start();
+        http = TestHttps.client(authority.trusting());
+        stranger = new Rest(http, node.node.schemasAddress().orElseThrow());
+        admin = stranger.with("Authorization", "Bearer " + NodeSetup.ADMIN_TOKEN);
+    }
+
+    @AfterAll
+    static void stop() {
+        http.close();
+        node.close();
+    }
+
+    @Test
+    void registersAndFinds() {
+        var subject = "/subjects/find%2Fa+b";
+        admin.refuses(40401, "GET " + subject + "/versions");
+        admin.refuses(40401, "POST " + subject, FIRST);
+        var first = admin.object("POST " + subject + "/versions?normalize=False&newer=1", FIRST);
+        var id = first.get("id");
+        assertEquals("find/a+b", first.get("subject").getAsString());
+        assertEquals("AVRO", first.get("schemaType").getAsString());
+        assertEquals(
+                first,
+                admin.ok("POST " + subject + "/versions", first.toString()).getAsJsonObject());
+        assertEquals(first, admin.ok("POST " + subject, FIRST));
+        admin.refuses(40403, "POST " + subject, SECOND);
+        var second = admin.ok("POST " + subject + "/versions", SECOND);
+        assertEquals(first, admin.ok("GET " + subject + "/versions/1", ""));
+        assertEquals(second, admin.ok("GET " + subject + "/versions/latest", ""));
+        assertEquals(second, admin.ok("GET " + subject + "/versions/-1", ""));
+        admin.refuses(40402, "GET " + subject + "/versions/3");
+        admin.refuses(42202, "GET " + subject + "/versions/0");
+        admin.refuses(42202, "GET " + subject + "/versions/next");
+        admin.answers("[1,2]", "GET /" + subject + "/versions/");
+        admin.answers("[2]", "GET " + subject + "/versions?offset=1&limit=5");
+        admin.answers("[1]", "GET " + subject + "/versions?limit=1");
+        admin.answers("['find/a+b']", "GET /subjects?subjectPrefix=:*:find");
+        admin.answers("[" + first + "," + second + "]", "GET /schemas?subjectPrefix=find");
+        admin.answers("[" + second + "]", "GET /schemas?subjectPrefix=find&latestOnly=true");
+
+        var text = first.get("schema").getAsString();
+        admin.answers(text, "GET " + subject + "/versions/1/schema");
+        admin.answers(text, "GET /schemas/ids/" + id + "/schema");
+        first.remove("subject");
+        first.remove("version");
+        admin.answers(first.toString(), "GET /schemas/ids/" + id + "?subject=other-value");
+        admin.answers(
+                first.toString(), "GET /schemas/guids/" + first.get("guid").getAsString());
+        admin.refuses(40403, "GET /schemas/ids/2000000000");
+        admin.refuses(40403, "GET /schemas/ids/x");
+    }
+
+    @Test
+    void checksCompatibilityAtTheSubjectsLevel() {
+        var check = "POST /compatibility/subjects/level/versions";
+        admin.answers("{is_compatible:true}", check + "/latest", FIRST);
+        admin.register("level", FIRST);
+        admin.answers("{is_compatible:true,messages:[]}", check + "/1?verbose=true", SECOND);
+        admin.answers("{is_compatible:false}", check, BREAKING);
+        admin.refuses(40402, check + "/2", SECOND);
+        var reason = admin.object(check + "?verbose=true", BREAKING)
+                .getAsJsonArray("messages")
+                .get(0);
+        assertTrue(
+                admin.refuses(40901, "POST /subjects/level/versions", BREAKING).contains(reason.getAsString()));
+
+        admin.refuses(40408, "GET /config/level");
+        admin.answers("{compatibilityLevel:BACKWARD}", "GET /config/level?defaultToGlobal=true");
+        admin.refuses(42203, "PUT /config/level", "{'compatibility':'UNSPECIFIED'}");
+        admin.answers("{compatibility:NONE}", "PUT /config/level", "{'compatibility':'none','normalize':false}");
+        admin.answers("{compatibilityLevel:NONE}", "GET /config/level");
+        admin.register("level", BREAKING);
+        admin.answers("{compatibilityLevel:NONE}", "DELETE /config/level");
+        admin.refuses(40401, "DELETE /config/level");
+
+        admin.answers("{compatibility:FULL}", "PUT /config", "{'compatibility':'FULL'}");
+        admin.answers("{compatibilityLevel:FULL}", "DELETE /config");
+        admin.answers("{compatibilityLevel:BACKWARD}", "DELETE /config");
+        admin.answers("{compatibilityLevel:BACKWARD}", "GET /config");
+    }
+
+    @Test
+    void importsIdsAndVersions() {
+        var imported = schema("'double'", "id:7000,version:4");
+        admin.answers("{mode:READWRITE}", "GET /mode");
+        admin.refuses(40409, "GET /mode/import");
+        admin.refuses(42205, "POST /subjects/import/versions", imported);
+        admin.register("import", schema("'float'", "id:-1,version:0"));
+        admin.refuses(42204, "PUT /mode/import", "{}");
+        admin.refuses(42205, "PUT /mode/import", "{'mode':'IMPORT'}");
+        admin.answers("{mode:IMPORT}", "PUT /mode/import?force=true", "{'mode':'IMPORT'}");
+        assertEquals(7000, admin.register("import", imported));
+        admin.register("import", schema("'double'", "id:7000,version:5"));
+        admin.answers("['import']", "GET /schemas/ids/7000/subjects");
+        admin.answers("[{subject:import,version:4},{subject:import,version:5}]", "GET /schemas/ids/7000/versions");
+        admin.answers("{mode:IMPORT}", "DELETE /mode/import");
+    }
+
+    @Test
+    void deletesSoftlyAndThenPermanently() {
+        int id = admin.register("gone-a", schema("'boolean'", ""));
+        admin.register("gone-b", FIRST);
+        admin.register("gone-b", SECOND);
+        admin.refuses(40407, "DELETE /subjects/gone-b/versions/2?permanent=true");
+        admin.answers("2", "DELETE /subjects/gone-b/versions/latest");
+        admin.refuses(40406, "DELETE /subjects/gone-b/versions/2");
+        admin.answers("[2]", "GET /subjects/gone-b/versions?deletedOnly=true");
+        assertTrue(
+                admin.object("GET /subjects/gone-b/versions/2?deleted=true", "").has("deleted"));
+
+        admin.refuses(40405, "DELETE /subjects/gone-a?permanent=true");
+        admin.answers("[1]", "DELETE /subjects/gone-a");
+        admin.refuses(40404, "DELETE /subjects/gone-a");
+        admin.answers("['gone-b']", "GET /subjects?subjectPrefix=gone");
+        admin.answers("['gone-a','gone-b']", "GET /subjects?subjectPrefix=gone&deleted=true");
+        admin.answers("['gone-a']", "GET /subjects?subjectPrefix=gone&deletedOnly=true");
+        admin.answers("['gone-a']", "GET /subjects?subject=gone&deleted_only=true");
+        admin.ok("GET /schemas/ids/" + id, "");
+        admin.answers("[1]", "DELETE /subjects/gone-a?permanent=true");
+        admin.refuses(40403, "GET /schemas/ids/" + id);
+    }
+
+    @Test
+    void servesProtobufWithReferencesInBothForms() throws Exception {
+        admin.register(
+                "money.proto", schema("syntax = 'proto3'; message Money { int32 c = 1; }", "schemaType:PROTOBUF"));
+        var references = "[{name:'money.proto',subject:'money.proto',version:1}]";
+        var fields = "schemaType:PROTOBUF,references:" + references;
+        int id = admin.register(
+                "bill", schema("syntax = 'proto3'; import 'money.proto'; message Bill { Money m = 1; }", fields));
+        var text = admin.object("GET /schemas/ids/" + id, "");
+        assertEquals(JsonParser.parseString(references), text.get("references"));
+        assertTrue(text.get("schema").getAsString().contains("message Bill"));
+        var descriptor = admin.object("GET /schemas/ids/" + id + "?format=serialized", "")
+                .get("schema")
+                .getAsString();
+        var file = FileDescriptorProto.parseFrom(Base64.getDecoder().decode(descriptor));
+        assertEquals("Bill", file.getMessageType(0).getName());
+        assertEquals(id, admin.register("bill", schema(descriptor, fields)));
+        admin.answers("[" + id + "]", "GET /subjects/money.proto/versions/1/referencedby");
+        admin.refuses(42206, "DELETE /subjects/money.proto");
+    }
+
+    @Test
+    void namesWhatItDoesNotSupport() {
+        var register = "POST /subjects/rules/versions";
+        var rules = schema("'int'", "ruleSet:{domainRules:[{name:encrypt}]}");
+        assertTrue(admin.refuses(42205, register, rules).contains("ruleSet"));
+        var metadata = schema("'int'", "metadata:{properties:{owner:me}}");
+        assertTrue(admin.refuses(42205, register, metadata).contains("metadata"));
+        assertTrue(admin.refuses(42205, "PUT /config", "{'alias':'other'}").contains("alias"));
+        assertTrue(admin.refuses(42205, "GET /exporters").contains("exporters"));
+        assertTrue(admin.refuses(42205, "GET /contexts/.a/subjects").contains("contexts"));
+        assertTrue(admin.refuses(42205, "GET /schemas/ids/1?subject=:.a:b").contains("contexts"));
+        assertTrue(admin.refuses(42208, "POST /subjects/:.a:b/versions", FIRST).contains("contexts"));
+        assertTrue(admin.refuses(42205, "GET /schemas/ids/1?format=resolved").contains("resolved"));
+        admin.refuses(40401, "GET /subjects/rules/versions");
+        admin.register("rules", schema("'int'", "ruleSet:null,metadata:{tags:{}},references:null"));
+        admin.answers("[]", "GET /associations/resources/-/orders?associationType=key&associationType=value");
+        admin.answers("['.']", "GET /contexts");
+    }
+
+    @Test
+    void refusesMalformedRequests() {
+        var register = "POST /subjects/malformed/versions";
+        for (var body :
+                List.of("{}", schema("{", ""), schema("'int'", "schemaType:XML"), schema("'int'", "references:1"))) {
+            admin.refuses(42201, register, body);
+        }
+        admin.refuses(400, register, "[".repeat(100_000));
+        admin.refuses(413, register, " ".repeat(1 << 21));
+        admin.with("Content-Type", "text/plain").refuses(415, register, FIRST);
+        admin.with("Origin", "https://elsewhere.example").refuses(40301, register, FIRST);
+        admin.refuses(400, "DELETE /subjects/malformed?permanent=yes");
+        admin.refuses(404, "PUT /config//", "{'compatibility':'NONE'}");
+        admin.refuses(405, "PUT /subjects");
+        var plain = admin.with("Accept", "application/json").send("GET /", "");
+        assertEquals(Optional.of("application/json"), plain.headers().firstValue("Content-Type"));
+    }
+
+    private static Rest loggedIn(String password) {
+        var pair = ("ann:" + password).getBytes(StandardCharsets.UTF_8);
+        return stranger.with("Authorization", "Basic " + Base64.getEncoder().encodeToString(pair));
+    }
+
+    @Test
+    void cachedLoginsAndAnswersGiveNoRights() {
+        var access = node.client().admin().access();
+        access.createUser("ann", "first-secret".toCharArray());
+        var rule = AccessRule.allow("ann", AccessOperation.WRITE, ResourceType.TOPIC, "own");
+        access.alterRules(List.of(), List.of(rule), false);
+        var ann = loggedIn("first-secret");
+        var own = "GET /schemas/ids/" + ann.register("own-value", schema("'bytes'", ""));
+        ann.ok(own, "");
+        ann.answers("['own-value']", "GET /subjects");
+        ann.refuses(40301, "POST /subjects/hidden-value/versions", FIRST);
+        var hidden = "GET /schemas/ids/" + admin.register("hidden-value", schema("'null'", ""));
+        admin.ok(hidden, "");
+        ann.refuses(40301, hidden);
+        stranger.refuses(40101, own);
+        loggedIn("wrong").refuses(40101, own);
+
+        access.alterRules(List.of(rule), List.of(), false);
+        ann.refuses(40301, own);
+        access.changePassword("ann", "second-secret".toCharArray());
+        ann.refuses(40101, "GET /subjects");
+    }
+
+    @Test
+    void onlyProbesDoWithoutTls() {
+        var plain = new Rest(http, admin.url().replace("https:", "http:"), admin.headers());
+        assertEquals(200, plain.send("GET /readyz", "").statusCode());
+        var refused = plain.send("GET /subjects", "");
+        assertEquals(400, refused.statusCode());
+        assertFalse(refused.body().startsWith("["));
+    }
+}
