@@ -19,10 +19,14 @@ import java.io.StringReader;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /// Translates the records of one schema to and from Protobuf's JSON form.
 final class Records {
+    /// An escaped backslash matches too, so that it cannot begin another escape.
+    private static final Pattern ESCAPE = Pattern.compile("\\\\(?:\\\\|u00(2[67]|3[cde]))");
+
     private final FileDescriptor file;
     private final JsonFormat.TypeRegistry types;
     private final int weightMax;
@@ -47,7 +51,14 @@ final class Records {
                 .preservingProtoFieldNames()
                 .omittingInsignificantWhitespace()
                 .appendTo(message, json);
-        return json.text.toString();
+        return withoutHtmlEscapes(json.text);
+    }
+
+    /// The printer escapes five characters for HTML, which would hide `O'Brien` from a search.
+    private static String withoutHtmlEscapes(CharSequence json) {
+        return ESCAPE.matcher(json)
+                .replaceAll(found ->
+                        found.group(1) == null ? "$0" : Character.toString(Integer.parseInt(found.group(1), 16)));
     }
 
     private static RecordBounds newBounds() {
