@@ -123,7 +123,8 @@ class ConsoleOverHttpTest {
             assertTrue(
                     call.getAsString()
                             .matches("(Admin|Balance|Cluster|Consumer|Groups|Queue|Quorum|Recovery|Settings"
-                                    + "|Transaction)Service/(Check|Describe|Fetch|List|Measure|Plan)[A-Za-z]+"),
+                                    + "|Transaction)Service/(Check|Describe|Fetch|List|Measure|Plan)[A-Za-z]+"
+                                    + "|SchemaService/(Check|Get|List|LookUp)[A-Za-z]+"),
                     call::getAsString);
         }
         ok(post(2, "/v1/ClusterService/CheckHealth", "{}"));
@@ -161,6 +162,16 @@ class ConsoleOverHttpTest {
                 .isEmpty());
         assertTrue(texts(ok(get(1, "/v1/topics/searched/search?from=2&partitions=0-1")), "records", "value")
                 .isEmpty());
+    }
+
+    @Test
+    void withoutARegistryRecordsStayRaw() throws Exception {
+        assertFalse(ok(get(1, "/v1/")).get("schemas").getAsBoolean());
+        cluster.node(1).createTopic("framed", 1, Map.of());
+        ok(post(1, "/v1/topics/framed/records", "{\"records\": [{\"value\": {\"base64\": \"AAAAAAH/\"}}]}"));
+        var found = ok(get(1, "/v1/topics/framed/search?from=earliest&decode=json"));
+        assertTrue(found.get("decode_error").getAsString().contains("schemas.port"), found::toString);
+        assertTrue(found.toString().contains("AAAAAAH/"), found::toString);
     }
 
     @Test

@@ -26,7 +26,7 @@ final class FoundRecords {
     /// Records of one partition stay in their order, also within a millisecond.
     private static final Comparator<Found> BY_TIME = Comparator.comparingLong(Found::millis)
             .thenComparingInt(Found::partition)
-            .thenComparingLong(one -> one.record.getOffset());
+            .thenComparingLong(one -> one.record().getOffset());
 
     private final Map<Integer, NavigableMap<Long, Found>> partitions = new HashMap<>();
     /// The record with the lowest offset of each partition.
@@ -40,9 +40,13 @@ final class FoundRecords {
     private long largestBytes;
     private long chargedBytes;
 
-    record Found(int partition, ConsumedRecord record) {
+    record Found(int partition, ShownRecord shown) {
+        ConsumedRecord record() {
+            return shown.record();
+        }
+
         long millis() {
-            return RecordCodec.millis(record.getTimestamp());
+            return RecordCodec.millis(record().getTimestamp());
         }
     }
 
@@ -62,7 +66,8 @@ final class FoundRecords {
         return newest ? Long.MAX_VALUE : recordsMax - count;
     }
 
-    void add(int partition, ConsumedRecord record) {
+    void add(int partition, ShownRecord shown) {
+        var record = shown.record();
         if (record.getOffset() < droppedEnd(partition)) {
             return;
         }
@@ -70,15 +75,15 @@ final class FoundRecords {
         if (!records.isEmpty()) {
             heads.remove(records.firstEntry().getValue());
         }
-        records.put(record.getOffset(), new Found(partition, record));
+        records.put(record.getOffset(), new Found(partition, shown));
         heads.add(records.firstEntry().getValue());
         count++;
-        bytes += record.getSerializedSize();
+        bytes += shown.bytes();
         headers += record.getHeadersCount();
-        largestBytes = Math.max(largestBytes, record.getSerializedSize());
+        largestBytes = Math.max(largestBytes, shown.bytes());
         while (newest && count > 1 && (count > recordsMax || bytes > BYTES_MAX)) {
             var oldest = heads.first();
-            droppedEnds.put(oldest.partition, oldest.record.getOffset() + 1);
+            droppedEnds.put(oldest.partition, oldest.record().getOffset() + 1);
             removeFirst(records(oldest.partition));
         }
     }
@@ -98,8 +103,8 @@ final class FoundRecords {
         var removed = records.pollFirstEntry().getValue();
         heads.remove(removed);
         count--;
-        bytes -= removed.record.getSerializedSize();
-        headers -= removed.record.getHeadersCount();
+        bytes -= removed.shown.bytes();
+        headers -= removed.record().getHeadersCount();
         if (!records.isEmpty()) {
             heads.add(records.firstEntry().getValue());
         }

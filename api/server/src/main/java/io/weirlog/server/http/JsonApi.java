@@ -6,6 +6,7 @@ import io.grpc.StatusRuntimeException;
 import io.weirlog.server.ServerProblems;
 import io.weirlog.server.config.HttpConfig;
 import io.weirlog.server.config.NodeConfig;
+import io.weirlog.server.schema.SchemaCache;
 import io.weirlog.wire.Problems;
 import java.util.List;
 import java.util.Optional;
@@ -28,13 +29,16 @@ public final class JsonApi {
     private final RpcCalls rpcs;
     private final HttpConfig.Records records;
     private final Masks masks;
+    private final SchemaCache schemas;
     private final OriginCheck originCheck;
     private final HttpMemory allMemory;
 
     /// @param channel a channel to the services of this node
     /// @param ownNames this node's host names, in lower case
-    public JsonApi(Channel channel, Set<String> ownNames, HttpConfig config, NodeConfig.Limits limits) {
+    public JsonApi(
+            Channel channel, SchemaCache schemas, Set<String> ownNames, HttpConfig config, NodeConfig.Limits limits) {
         this.channel = channel;
+        this.schemas = schemas;
         this.records = config.records();
         this.rpcs = new RpcCalls(!acceptsChanges());
         this.masks = new Masks(config.maskedFields());
@@ -138,6 +142,7 @@ public final class JsonApi {
         json.addProperty("records", records != HttpConfig.Records.NONE);
         json.addProperty("append", acceptsChanges());
         json.addProperty("masks", !masks.fields().isEmpty());
+        json.addProperty("schemas", schemas.isOn());
         json.add("calls", rpcs.names());
         return new HttpAnswer(200, json);
     }
@@ -146,7 +151,7 @@ public final class JsonApi {
         if (records == HttpConfig.Records.NONE) {
             throw HttpRefusal.of(404, RECORDS_OFF);
         }
-        var calls = new JsonCalls(servicesFor(call), masks, memory);
+        var calls = new JsonCalls(servicesFor(call), masks, schemas, memory);
         if (path.length == 1) {
             only(call, "GET");
             return calls.topics(query(call, JsonCalls.LIST_PARAMETERS));

@@ -1,12 +1,15 @@
 package io.weirlog.server.http;
 
+import com.google.common.collect.Lists;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import io.grpc.Channel;
 import io.grpc.stub.AbstractBlockingStub;
+import io.weirlog.server.schema.SchemaCache;
 import io.weirlog.server.text.JsonRecordWriter;
 import io.weirlog.v1.AdminServiceGrpc;
 import io.weirlog.v1.AppendResult;
+import io.weirlog.v1.ConsumedRecord;
 import io.weirlog.v1.ConsumerServiceGrpc;
 import io.weirlog.v1.DescribeTopicRequest;
 import io.weirlog.v1.FetchPartition;
@@ -19,6 +22,7 @@ import io.weirlog.v1.Partition;
 import io.weirlog.v1.ProducerServiceGrpc;
 import io.weirlog.v1.StartPosition;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -30,7 +34,7 @@ final class JsonCalls {
     static final Duration WAIT_MAX = Duration.ofSeconds(30);
     static final int FETCH_BYTES_MAX = 1 << 20;
     static final Set<String> READ_PARAMETERS = new LinkedHashSet<>(
-            List.of("partition", "offset", "max_records", "max_bytes", "wait", "encoding", "isolation"));
+            List.of("partition", "offset", "max_records", "max_bytes", "wait", "encoding", "decode", "isolation"));
     static final Set<String> LIST_PARAMETERS = new LinkedHashSet<>(List.of("page_size", "page_token"));
 
     /// The time that a call may take beyond its requested wait.
@@ -42,19 +46,31 @@ final class JsonCalls {
     private final Channel channel;
     private final Channel reading;
     private final Masks masks;
+    private final SchemaCache schemas;
     private final HttpMemory.Account memory;
     private final SearchCalls searches;
 
-    JsonCalls(Channel channel, Masks masks, HttpMemory.Account memory) {
+    JsonCalls(Channel channel, Masks masks, SchemaCache schemas, HttpMemory.Account memory) {
         this.channel = channel;
         this.reading = ChargedResponses.of(channel, memory);
         this.memory = memory;
         this.masks = masks;
-        this.searches = new SearchCalls(this::consumer, this::admin, masks, memory);
+        this.schemas = schemas;
+        this.searches = new SearchCalls(this::consumer, this::admin, memory);
     }
 
     HttpAnswer search(String topic, Query query) throws HttpRefusal {
-        return searches.search(topic, query);
+        return searches.search(topic, query, view(query));
+    }
+
+    private RecordView view(Query query) throws HttpRefusal {
+        return switch (query.text("decode").orElse("none")) {
+            case "none" -> RecordView.undecoded(masks);
+            // A call through `reading` would give back the memory of the fetch whose records are being decoded.
+            case "json" ->
+                new DecodingView(new SchemaLookups(ChargedResponses.of(channel, memory), schemas), masks, memory::take);
+            default -> throw HttpRefusal.of("'decode' must be none or json");
+        };
     }
 
     private static <S extends AbstractBlockingStub<S>> S within(S stub, Duration wait) {
@@ -97,6 +113,7 @@ final class JsonCalls {
         var wait = query.text("wait");
         var waitMax = wait.isPresent() ? JsonFields.duration("wait", wait.get(), WAIT_MAX) : Duration.ZERO;
         var form = form(query.text("encoding"));
+        var view = view(query);
         var isolation = isolation(query);
         var request = FetchRequest.newBuilder()
                 .setIsolation(isolation)
@@ -113,14 +130,24 @@ final class JsonCalls {
             throw new HttpRefusal(fetched.getProblem());
         }
         var records = fetched.getRecords().getRecordsList();
-        var shown = records.subList(0, Math.min(records.size(), recordsMax));
-        long next = shown.size() < records.size() ? shown.getLast().getOffset() + 1 : fetched.getNextOffset();
+        var wanted = records.subList(0, Math.min(records.size(), recordsMax));
+        var shown = view instanceof DecodingView ? decoded(wanted, view) : Lists.transform(wanted, view::of);
+        long next =
+                shown.size() < records.size() ? records.get(shown.size() - 1).getOffset() + 1 : fetched.getNextOffset();
         return AnswerBody.withArray(
-                memory,
-                RecordsJson.frame(fetched, next),
-                "records",
-                shown,
-                (out, record) -> RecordsJson.write(out, masks.of(record), form));
+                memory, RecordsJson.frame(fetched, next), "records", shown, (out, one) -> one.write(out, form));
+    }
+
+    /// Returns at least the first record, and stops at the limits of a search.
+    private List<ShownRecord> decoded(List<ConsumedRecord> records, RecordView view) {
+        var found = new FoundRecords(records.size(), false);
+        var shown = new ArrayList<ShownRecord>();
+        while (!found.isFull() && view.decodingNanos() < RecordSearch.NANOS_MAX) {
+            shown.add(view.of(records.get(shown.size())));
+            found.add(0, shown.getLast());
+            found.charge(memory::take);
+        }
+        return shown;
     }
 
     static JsonRecordWriter form(Optional<String> encoding) throws HttpRefusal {

@@ -30,7 +30,7 @@ record Masks(Set<String> fields) {
     private static final int TEXT_LEVELS_MAX = 8;
     /// Serializers that use a schema registry write a zero byte and the schema's number first.
     private static final int SCHEMA_BYTES = 5;
-    private static final ByteString MASK_BYTES = ByteString.copyFromUtf8(MASK);
+    static final ByteString MASK_BYTES = ByteString.copyFromUtf8(MASK);
 
     ConsumedRecord of(ConsumedRecord record) {
         if (fields.isEmpty()) {
@@ -50,6 +50,11 @@ record Masks(Set<String> fields) {
             }
         }
         return masked.build();
+    }
+
+    /// Returns the masked JSON, or empty if there is nothing to hide.
+    Optional<String> ofJson(String json) {
+        return fields.isEmpty() ? Optional.empty() : masked(json, 0);
     }
 
     private Header of(Header header) {

@@ -1,6 +1,5 @@
 package io.weirlog.server.http;
 
-import io.weirlog.v1.ConsumedRecord;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -61,11 +60,11 @@ record RecordFilter(
         return PUNCTUATION.indexOf(character) >= 0;
     }
 
-    boolean takes(ConsumedRecord record) {
-        return (key.isEmpty() || key.get().test(record.getKey().toStringUtf8()))
-                && (value.isEmpty() || value.get().test(record.getValue().toStringUtf8()))
+    boolean takes(ShownRecord shown) {
+        return (key.isEmpty() || key.get().test(shown.searchedKey()))
+                && (value.isEmpty() || value.get().test(shown.searchedValue()))
                 && (header.isEmpty()
-                        || record.getHeadersList().stream()
+                        || shown.record().getHeadersList().stream()
                                 .map(one -> one.getKey() + ": " + one.getValue().toStringUtf8())
                                 .anyMatch(header.get()));
     }

@@ -32,10 +32,11 @@ final class RecordSearch {
     private final Function<Duration, ConsumerServiceBlockingStub> consumer;
     private final String topic;
     private final Isolation isolation;
-    private final Masks masks;
+    private final RecordView view;
     private final RecordFilter filter;
     private final FoundRecords found;
     private final LongConsumer memory;
+    private final long earlierDecodingNanos;
 
     /// The next offset to search in each partition.
     private final SortedMap<Integer, Long> positions;
@@ -50,6 +51,8 @@ final class RecordSearch {
     private final Map<Integer, Scanned> scannedByPartition = new HashMap<>();
     private long scannedRecords;
     private long scannedBytes;
+    /// The part of `scannedBytes` that decoding has added.
+    private long decodedBytes;
 
     /// The records of one partition that were looked at, and the time of the first.
     record Scanned(long records, long firstMillis) {}
@@ -64,7 +67,8 @@ final class RecordSearch {
         this.unread = new LinkedHashSet<>(positions.keySet());
         this.problems = new TreeMap<>(beginnings.problems());
         this.filter = scope.filter();
-        this.masks = scope.masks();
+        this.view = scope.view();
+        this.earlierDecodingNanos = view.decodingNanos();
         this.found = found;
         this.memory = scope.memory();
     }
@@ -154,7 +158,7 @@ final class RecordSearch {
         long next = fetched.getNextOffset();
         long limit = ends.getOrDefault(partition, Long.MAX_VALUE);
         for (var stored : fetched.getRecords().getRecordsList()) {
-            if (found.isFull() || stored.getOffset() >= limit) {
+            if (found.isFull() || stored.getOffset() >= limit || hasDecodedEnough()) {
                 next = stored.getOffset();
                 break;
             }
@@ -164,9 +168,14 @@ final class RecordSearch {
                     partition,
                     new Scanned(1, RecordCodec.millis(stored.getTimestamp())),
                     (before, _) -> new Scanned(before.records + 1, before.firstMillis));
-            var record = masks.of(stored);
-            if (filter.takes(record)) {
-                found.add(partition, record);
+            var shown = view.of(stored);
+            decodedBytes += shown.decodedBytes();
+            scannedBytes += shown.decodedBytes();
+            if (filter.takes(shown)) {
+                found.add(partition, shown);
+                if (shown.decodedBytes() > 0) {
+                    found.charge(memory);
+                }
             }
         }
         var moved = next > position(partition);
@@ -182,6 +191,11 @@ final class RecordSearch {
             unread.add(partition);
         }
         return moved;
+    }
+
+    /// A few bytes may become much JSON, so the size of a fetch does not bound the work on its records.
+    private boolean hasDecodedEnough() {
+        return decodedBytes >= SCANNED_BYTES_MAX || view.decodingNanos() - earlierDecodingNanos >= NANOS_MAX;
     }
 
     /// Returns whether a partition was read to its end.

@@ -44,6 +44,7 @@ final class SearchCalls {
             "max_records",
             "wait",
             "encoding",
+            "decode",
             "isolation"));
 
     private static final int RECORDS_DEFAULT = 100;
@@ -54,7 +55,6 @@ final class SearchCalls {
 
     private final Function<Duration, ConsumerServiceBlockingStub> consumer;
     private final Supplier<AdminServiceBlockingStub> admin;
-    private final Masks masks;
     private final HttpMemory.Account memory;
 
     /// The records that a search can see and looks for.
@@ -65,7 +65,7 @@ final class SearchCalls {
             Function<Duration, ConsumerServiceBlockingStub> consumer,
             String topic,
             Isolation isolation,
-            Masks masks,
+            RecordView view,
             RecordFilter filter,
             LongConsumer memory) {}
 
@@ -89,31 +89,30 @@ final class SearchCalls {
     SearchCalls(
             Function<Duration, ConsumerServiceBlockingStub> consumer,
             Supplier<AdminServiceBlockingStub> admin,
-            Masks masks,
             HttpMemory.Account memory) {
         this.memory = memory;
         this.consumer = consumer;
         this.admin = admin;
-        this.masks = masks;
     }
 
-    HttpAnswer search(String topic, Query query) throws HttpRefusal {
+    HttpAnswer search(String topic, Query query, RecordView view) throws HttpRefusal {
         var wait = query.text("wait");
         var page = new Page(
                 (int) query.integer("max_records", 1, RECORDS_MAX).orElse(RECORDS_DEFAULT),
                 wait.isPresent() ? JsonFields.duration("wait", wait.get(), JsonCalls.WAIT_MAX) : Duration.ZERO,
                 JsonCalls.form(query.text("encoding")));
-        var scope = new Scope(consumer, topic, JsonCalls.isolation(query), masks, RecordFilter.of(query), memory::take);
+        var scope = new Scope(consumer, topic, JsonCalls.isolation(query), view, RecordFilter.of(query), memory::take);
         var next = text(query, "next");
         var previous = text(query, "previous");
         if (next.isPresent() && previous.isPresent()) {
             throw HttpRefusal.of("a search continues with 'next' or with 'previous', not with both");
         }
         if (next.isPresent()) {
-            return written(forward(scope, new Beginnings(positions("next", next.get())), page), page);
+            return written(forward(scope, new Beginnings(positions("next", next.get())), page), view, page);
         }
         if (previous.isPresent()) {
-            return written(backward(scope, new Beginnings(positions("previous", previous.get())), false, page), page);
+            return written(
+                    backward(scope, new Beginnings(positions("previous", previous.get())), false, page), view, page);
         }
         int count = partitions(topic);
         var partitions = chosen(topic, count, text(query, "partitions"));
@@ -125,12 +124,13 @@ final class SearchCalls {
         if (text(query, "partitions").isEmpty() && count > partitions.size()) {
             answer.frame.addProperty("left_out_partitions", count - partitions.size());
         }
-        return written(answer, page);
+        return written(answer, view, page);
     }
 
-    private HttpAnswer written(Answer answer, Page page) {
+    private HttpAnswer written(Answer answer, RecordView view, Page page) {
+        view.annotate(answer.frame);
         return AnswerBody.withArray(memory, answer.frame, "records", answer.found.byTime(), (out, one) -> {
-            RecordsJson.write(out, one.record(), page.form);
+            one.shown().write(out, page.form);
             out.name("partition").value(one.partition());
         });
     }

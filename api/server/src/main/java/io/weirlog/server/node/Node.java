@@ -203,7 +203,7 @@ public final class Node implements AutoCloseable {
         http.ifPresent(port -> {
             boolean records = network.http().records() != HttpConfig.Records.NONE;
             if (records || console) {
-                var api = new JsonApi(served.localClients(), names, network.http(), config.limits());
+                var api = new JsonApi(served.localClients(), served.schemas(), names, network.http(), config.limits());
                 served.monitor().measure("http", api::bytesInUse);
                 port.serve(api);
             }

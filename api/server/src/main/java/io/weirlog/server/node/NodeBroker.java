@@ -23,6 +23,7 @@ import io.weirlog.server.node.directory.CleanShutdownFile;
 import io.weirlog.server.partition.BrokerMetadataPublisher;
 import io.weirlog.server.peer.NodeIdentity;
 import io.weirlog.server.replication.ReplicationApi;
+import io.weirlog.server.schema.SchemaCache;
 import io.weirlog.server.status.NodeApi;
 import io.weirlog.server.status.OpenFileLimit;
 import java.io.IOException;
@@ -330,6 +331,10 @@ final class NodeBroker implements AutoCloseable {
     /// Returns an in-process channel to the client services.
     Channel localClients() {
         return ports.local();
+    }
+
+    SchemaCache schemas() {
+        return services.coordinators.schemas.cache();
     }
 
     RequestMonitor monitor() {

@@ -77,6 +77,16 @@ public final class SchemaCache {
         return CacheBuilder.newBuilder().concurrencyLevel(1).maximumWeight(bytesMax);
     }
 
+    /// Returns whether this broker serves the registry.
+    public boolean isOn() {
+        return work.isOn();
+    }
+
+    /// Returns whether [#get] would find the schema in the cache.
+    public boolean has(int id) {
+        return schemas.getIfPresent(id) != null;
+    }
+
     /// Fails with `SCHEMA_NOT_FOUND` if no schema has the id.
     public CompletableFuture<Known> get(int id) {
         var entry = schemas.getIfPresent(id);

@@ -1,0 +1,112 @@
+package io.weirlog.server.http;
+
+import com.google.gson.JsonObject;
+import com.google.protobuf.ByteString;
+import io.weirlog.schemas.SchemaException;
+import io.weirlog.server.http.ShownRecord.Decoded;
+import io.weirlog.v1.ConsumedRecord;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.function.LongConsumer;
+
+/// Decodes the keys and values that name a schema, on the thread of one request.
+///
+/// | Outcome | The raw bytes, if the broker has masks |
+/// |---|---|
+/// | JSON with a masked field | are hidden, because they contain its value |
+/// | no JSON now, but perhaps at the next request | are hidden, so that an outage reveals nothing |
+/// | any other | are treated as without decoding |
+final class DecodingView implements RecordView {
+    /// The limit on a record's JSON grows with the record, so that small records need little memory.
+    private static final int CHARS_MIN = 64 << 10;
+    private static final int CHARS_PER_BYTE = 32;
+    private static final int CHARS_MAX = 4 << 20;
+
+    /// The JSON exists as a growing buffer, as a string and as its masked copy.
+    private static final long HEAP_PER_CHAR = 6;
+    /// Protobuf builds objects before it prints them.
+    private static final long HEAP_PER_BYTE = 16;
+
+    private final SchemaLookups schemas;
+    private final Masks masks;
+    private final LongConsumer memory;
+
+    private long chargedBytes;
+    private long nanos;
+    private Optional<String> firstError = Optional.empty();
+
+    /// @param memory takes memory until the request ends
+    DecodingView(SchemaLookups schemas, Masks masks, LongConsumer memory) {
+        this.schemas = schemas;
+        this.masks = masks;
+        this.memory = memory;
+    }
+
+    @Override
+    public ShownRecord of(ConsumedRecord stored) {
+        long begunNanos = System.nanoTime();
+        var key = SchemaFrame.ofKey(stored).map(this::decoded);
+        var value = SchemaFrame.ofValue(stored).map(this::decoded);
+        nanos += System.nanoTime() - begunNanos;
+        var shown = masks.of(stored).toBuilder();
+        if (key.filter(Decoded::masked).isPresent()) {
+            shown.setKey(Masks.MASK_BYTES);
+        }
+        if (value.filter(Decoded::masked).isPresent()) {
+            shown.setValue(Masks.MASK_BYTES);
+        }
+        return new ShownRecord(shown.build(), key, value);
+    }
+
+    private Decoded decoded(SchemaFrame frame) {
+        return switch (schemas.find(frame)) {
+            case SchemaLookups.Found found -> decoded(found, frame.payload());
+            case SchemaLookups.Missing missing -> failed(frame.id(), missing.reason(), missing.mayPass() && hasMasks());
+        };
+    }
+
+    private Decoded decoded(SchemaLookups.Found found, ByteString payload) {
+        var id = OptionalInt.of(found.id());
+        int charsMax = (int) Math.min(CHARS_MAX, CHARS_MIN + (long) CHARS_PER_BYTE * payload.size());
+        charge(HEAP_PER_CHAR * charsMax + HEAP_PER_BYTE * payload.size());
+        try {
+            var json = found.schema().decode(payload.asReadOnlyByteBuffer(), charsMax);
+            var masked = masks.ofJson(json);
+            return new Decoded(id, true, masked.orElse(json), masked.isPresent());
+        } catch (SchemaException e) {
+            // A decoder's message may quote the record.
+            var reason = hasMasks()
+                    ? "the bytes do not fit the schema, or exceed a limit; http.records.mask hides the details"
+                    : String.valueOf(e.getMessage());
+            return failed(id, reason, false);
+        }
+    }
+
+    private Decoded failed(OptionalInt id, String reason, boolean masked) {
+        firstError = firstError.or(() -> Optional.of(reason));
+        return new Decoded(id, false, reason, masked);
+    }
+
+    private boolean hasMasks() {
+        return !masks.fields().isEmpty();
+    }
+
+    /// Records are decoded one by one, so the request holds memory only for the largest.
+    private void charge(long bytes) {
+        if (bytes > chargedBytes) {
+            memory.accept(bytes - chargedBytes);
+            chargedBytes = bytes;
+        }
+    }
+
+    @Override
+    public long decodingNanos() {
+        return nanos;
+    }
+
+    /// A search does not return the records that it missed for lack of their schema, so the answer itself warns.
+    @Override
+    public void annotate(JsonObject frame) {
+        firstError.ifPresent(reason -> frame.addProperty("decode_error", reason));
+    }
+}

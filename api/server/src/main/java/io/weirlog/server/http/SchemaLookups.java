@@ -1,0 +1,121 @@
+package io.weirlog.server.http;
+
+import io.grpc.Channel;
+import io.grpc.StatusRuntimeException;
+import io.weirlog.schemas.ParsedSchema;
+import io.weirlog.server.request.ProblemException;
+import io.weirlog.server.schema.SchemaCache;
+import io.weirlog.v1.ErrorReason;
+import io.weirlog.v1.GetSchemaRequest;
+import io.weirlog.v1.Problem;
+import io.weirlog.v1.SchemaServiceGrpc;
+import io.weirlog.wire.Problems;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/// Finds the schemas for one request's records. It asks `SchemaService` once for each, so the client's rights apply.
+///
+/// Any bytes may look like an id. After [#REFUSALS_MAX] refusals or one outage, the request therefore uses only the
+/// schemas that this broker has cached.
+final class SchemaLookups {
+    static final int REFUSALS_MAX = 16;
+
+    private static final long WAIT_SECONDS_MAX = 5;
+    private static final Set<ErrorReason> LASTING = Set.of(
+            ErrorReason.ERROR_REASON_UNKNOWN_SCHEMA,
+            ErrorReason.ERROR_REASON_SCHEMA_REFUSED,
+            ErrorReason.ERROR_REASON_NOT_ALLOWED,
+            ErrorReason.ERROR_REASON_UNSUPPORTED);
+
+    private final Channel services;
+    private final SchemaCache cache;
+
+    /// The parsed schemas stay in the cache, whose size is bounded.
+    private final Map<GetSchemaRequest, Integer> allowed = new HashMap<>();
+
+    private final Map<GetSchemaRequest, Missing> refused = new HashMap<>();
+    /// The answer for schemas that are not cached, once the request asks for no more.
+    private Optional<Missing> closed = Optional.empty();
+
+    sealed interface Lookup {}
+
+    record Found(int id, ParsedSchema schema) implements Lookup {}
+
+    /// @param mayPass whether another request may find the schema
+    record Missing(String reason, boolean mayPass) implements Lookup {}
+
+    /// @param services a channel that carries the client's identity
+    SchemaLookups(Channel services, SchemaCache cache) {
+        this.services = services;
+        this.cache = cache;
+    }
+
+    Lookup find(SchemaFrame frame) {
+        var wanted = frame.schema();
+        var earlier = refused.get(wanted);
+        if (earlier != null) {
+            return earlier;
+        }
+        if (closed.isPresent() && !allowed.containsKey(wanted) && !(wanted.hasId() && cache.has(wanted.getId()))) {
+            return closed.get();
+        }
+        try {
+            int id = allowed.computeIfAbsent(wanted, this::ask);
+            return new Found(id, cache.parsed(id).get(WAIT_SECONDS_MAX, TimeUnit.SECONDS));
+        } catch (StatusRuntimeException e) {
+            if (e.getCause() instanceof HttpMemory.Exhausted full) {
+                throw full;
+            }
+            return refuse(wanted, missing(Problems.fromThrowable(e)));
+        } catch (ExecutionException e) {
+            if (e.getCause() instanceof ProblemException failure) {
+                return refuse(wanted, missing(failure.problem()));
+            }
+            throw new IllegalStateException("a schema could not be parsed", e);
+        } catch (TimeoutException e) {
+            return refuse(wanted, outage("it took more than " + WAIT_SECONDS_MAX + " seconds"));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return refuse(wanted, outage("the broker is stopping"));
+        }
+    }
+
+    private int ask(GetSchemaRequest wanted) {
+        return SchemaServiceGrpc.newBlockingStub(services)
+                .withDeadlineAfter(WAIT_SECONDS_MAX, TimeUnit.SECONDS)
+                .getSchema(wanted)
+                .getId();
+    }
+
+    private static Missing missing(Problem problem) {
+        return LASTING.contains(problem.getReason())
+                ? new Missing(problem.getMessage(), false)
+                : outage(problem.getMessage());
+    }
+
+    private static Missing outage(String cause) {
+        return new Missing("the schema is not available now: " + cause, true);
+    }
+
+    private Missing refuse(GetSchemaRequest wanted, Missing missing) {
+        refused.put(wanted, missing);
+        if (missing.mayPass) {
+            closed = Optional.of(missing);
+        } else if (closed.isEmpty() && refused.size() >= REFUSALS_MAX) {
+            closed = Optional.of(cache.isOn() ? tooMany() : missing);
+        }
+        return missing;
+    }
+
+    private static Missing tooMany() {
+        return new Missing(
+                "the schema was not looked up: the limit for one request is " + REFUSALS_MAX
+                        + " schemas that are unknown or not allowed",
+                true);
+    }
+}

@@ -1,0 +1,71 @@
+package io.weirlog.server.http;
+
+import com.google.gson.stream.JsonWriter;
+import io.weirlog.server.text.JsonRecordWriter;
+import io.weirlog.v1.ConsumedRecord;
+import java.io.IOException;
+import java.util.Optional;
+import java.util.OptionalInt;
+
+/// A record with all masks applied.
+///
+/// @param key empty unless the request decodes and the key names a schema
+record ShownRecord(ConsumedRecord record, Optional<Decoded> key, Optional<Decoded> value) {
+    /// The outcome of decoding a key or a value.
+    ///
+    /// @param schemaId empty if a GUID names the schema and its lookup failed
+    /// @param text the JSON, or else the reason for its absence
+    /// @param masked whether the mask replaces the raw bytes
+    record Decoded(OptionalInt schemaId, boolean isJson, String text, boolean masked) {
+        /// The JSON is written as a string, so that no reader of the answer rounds its numbers.
+        private void write(JsonWriter out) throws IOException {
+            out.beginObject();
+            if (schemaId.isPresent()) {
+                out.name("schema_id").value(schemaId.getAsInt());
+            }
+            out.name(isJson ? "json" : "error").value(text);
+            if (masked) {
+                out.name("masked").value(true);
+            }
+            out.endObject();
+        }
+    }
+
+    /// Returns the heap that the decoded texts take at most.
+    long decodedBytes() {
+        return bytes(key) + bytes(value);
+    }
+
+    private static long bytes(Optional<Decoded> decoded) {
+        return decoded.isEmpty()
+                ? 0
+                : (long) Character.BYTES * decoded.get().text.length();
+    }
+
+    long bytes() {
+        return record.getSerializedSize() + decodedBytes();
+    }
+
+    String searchedKey() {
+        return json(key).orElseGet(() -> record.getKey().toStringUtf8());
+    }
+
+    String searchedValue() {
+        return json(value).orElseGet(() -> record.getValue().toStringUtf8());
+    }
+
+    private static Optional<String> json(Optional<Decoded> decoded) {
+        return decoded.filter(Decoded::isJson).map(Decoded::text);
+    }
+
+    /// Writes the record's fields into an open object.
+    void write(JsonWriter out, JsonRecordWriter form) throws IOException {
+        RecordsJson.write(out, record, form);
+        if (key.isPresent()) {
+            key.get().write(out.name("decoded_key"));
+        }
+        if (value.isPresent()) {
+            value.get().write(out.name("decoded_value"));
+        }
+    }
+}

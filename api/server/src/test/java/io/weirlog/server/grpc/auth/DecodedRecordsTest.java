@@ -1,0 +1,246 @@
+package io.weirlog.server.grpc.auth;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.gson.Gson;
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
+import com.google.protobuf.ByteString;
+import io.weirlog.client.NewTopic;
+import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.fixture.NodeSetup;
+import io.weirlog.server.fixture.TestNode;
+import io.weirlog.v1.AclOperation;
+import io.weirlog.v1.AclResourceType;
+import io.weirlog.v1.SchemaDefinition;
+import io.weirlog.v1.SchemaType;
+import io.weirlog.v1.SchemaVersion;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Reads and searches with `decode=json`, at a node that has logins and masks the field `iban`.
+@Timeout(180)
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class DecodedRecordsTest {
+    private static final String ADMIN = "Bearer " + NodeSetup.ADMIN_TOKEN;
+    private static final String MASK = "•••";
+    /// The largest long and the string `AT61` in Avro.
+    private static final String LONG_AND_TEXT = "feffffffffffffffff01" + "0841543631";
+
+    private TestNode running;
+    private Callers node;
+
+    @BeforeAll
+    void start(@TempDir Path folder) throws Exception {
+        running = Callers.setup(folder, "on")
+                .withSchemas()
+                .with(ConfigKeys.HTTP_RECORDS_MASK, "iban")
+                .start();
+        node = new Callers(running);
+    }
+
+    @AfterAll
+    void stop() {
+        node.close();
+    }
+
+    private SchemaVersion register(String subject, SchemaType type, String text) {
+        var schema = SchemaDefinition.newBuilder().setType(type).setText(text.replace('\'', '"'));
+        return running.client().schemas().register(subject, schema.build());
+    }
+
+    private SchemaVersion avro(String topic, String textField) {
+        return register(topic + "-value", SchemaType.SCHEMA_TYPE_AVRO, """
+            {'type':'record','name':'%s','fields':[{'name':'n','type':'long'},{'name':'%s','type':'string'}]}\
+            """.formatted(topic, textField));
+    }
+
+    private static Map<String, String> bytes(String hex) {
+        return Map.of(
+                "base64",
+                Base64.getEncoder().encodeToString(ByteString.fromHex(hex).toByteArray()));
+    }
+
+    private static Map<String, String> framed(int id, String hex) {
+        return bytes("00%08x%s".formatted(id, hex));
+    }
+
+    private static Map<String, ?> value(int id, String hex) {
+        return Map.of("value", framed(id, hex));
+    }
+
+    private void write(String topic, List<? extends Map<String, ?>> records) throws Exception {
+        running.client().admin().createTopic(new NewTopic(topic, 1, 1, Map.of()));
+        var answer =
+                node.http("/v1/topics/" + topic + "/records", ADMIN, new Gson().toJson(Map.of("records", records)));
+        assertEquals(200, answer.statusCode(), answer::body);
+    }
+
+    private JsonObject get(String path, String login) throws Exception {
+        var answer = node.http("/v1/topics/" + path, login, "");
+        assertEquals(200, answer.statusCode(), answer::body);
+        return JsonParser.parseString(answer.body()).getAsJsonObject();
+    }
+
+    private static List<JsonObject> records(JsonObject answer) {
+        return answer.getAsJsonArray("records").asList().stream()
+                .map(JsonElement::getAsJsonObject)
+                .toList();
+    }
+
+    /// A page may end early on a slow machine.
+    private List<JsonObject> search(String topic, String filter, String login) throws Exception {
+        var path = topic + "/search?decode=json" + (filter.isEmpty() ? "" : "&" + filter);
+        var page = get(path + "&from=earliest", login);
+        var found = new ArrayList<>(records(page));
+        while (!page.get("at_end").getAsBoolean()) {
+            page = get(path + "&next=" + page.get("next").getAsString(), login);
+            found.addAll(records(page));
+        }
+        return found;
+    }
+
+    private static String decoded(JsonObject record, String field) {
+        return record.getAsJsonObject("decoded_value").get(field).getAsString();
+    }
+
+    @Test
+    void allFormatsAreShownAndSearchedAsJson() throws Exception {
+        var avro = avro("formats", "city");
+        int proto = register("p", SchemaType.SCHEMA_TYPE_PROTOBUF, "syntax = 'proto3'; message P { string name = 1; }")
+                .getId();
+        int json = register("j", SchemaType.SCHEMA_TYPE_JSON, "{}").getId();
+        var guid = Map.of(
+                "key", "__value_schema_id", "value", bytes("01" + avro.getGuid().replace("-", "")));
+        write(
+                "formats",
+                List.of(
+                        Map.of("key", framed(json, "20223722"), "value", framed(avro.getId(), LONG_AND_TEXT)),
+                        value(proto, "00" + "0a08" + "4f27" + "5c7530303237"),
+                        Map.of("value", bytes("020278"), "headers", List.of(guid)),
+                        Map.of("key", bytes("0000000000000007"), "value", "plain")));
+
+        var all = search("formats", "", ADMIN);
+        assertEquals("{\"n\":9223372036854775807,\"city\":\"AT61\"}", decoded(all.get(0), "json"));
+        assertEquals("{\"name\":\"O'\\\\u0027\"}", decoded(all.get(1), "json"));
+        assertEquals("{\"n\":1,\"city\":\"x\"}", decoded(all.get(2), "json"));
+        assertEquals("" + avro.getId(), decoded(all.get(2), "schema_id"));
+        assertEquals(all.subList(0, 1), search("formats", "value=9223372036854775807", ADMIN));
+        assertEquals(all.subList(0, 1), search("formats", "key=%227", ADMIN));
+        assertEquals(all.subList(2, 3), search("formats", "match=loose&value=%22CITY%22:+%22x", ADMIN));
+
+        var read = records(get("formats/records?partition=0&decode=json", ADMIN));
+        assertEquals(all.getFirst().get("decoded_value"), read.getFirst().get("decoded_value"));
+        var plain = records(get("formats/search", ADMIN));
+        assertEquals(plain.getLast(), all.getLast());
+        all.forEach(one -> Stream.of("decoded_key", "decoded_value").forEach(one::remove));
+        assertEquals(plain, all, "decoding only adds fields");
+        assertEquals(
+                400,
+                node.http("/v1/topics/formats/search?decode=yes", ADMIN, "").statusCode());
+    }
+
+    @Test
+    void aMaskedFieldIsNeitherShownNorFound() throws Exception {
+        int id = avro("masked", "iban").getId();
+        int json = register("j", SchemaType.SCHEMA_TYPE_JSON, "{}").getId();
+        var broken = ByteString.copyFromUtf8("{\"iban\":{\"AT61\":1,\"AT61\":2}}");
+        write(
+                "masked",
+                List.of(
+                        Map.of("key", framed(id, LONG_AND_TEXT), "value", framed(id, LONG_AND_TEXT)),
+                        value(json, HexFormat.of().formatHex(broken.toByteArray()))));
+
+        var all = search("masked", "", ADMIN);
+        assertEquals("{\"n\":9223372036854775807,\"iban\":\"" + MASK + "\"}", decoded(all.getFirst(), "json"));
+        var read = records(get("masked/records?partition=0&decode=json", ADMIN));
+        for (var shown : List.of(all.getFirst(), read.getFirst())) {
+            assertEquals(MASK, shown.get("key").getAsString());
+            assertEquals(MASK, shown.get("value").getAsString());
+        }
+        assertTrue(decoded(all.getLast(), "error").contains("hides the details"), all::toString);
+        assertFalse((all + " " + read).contains("AT61"));
+        assertEquals(List.of(), search("masked", "value=AT61", ADMIN));
+        assertEquals(List.of(), search("masked", "key=AT61", ADMIN));
+    }
+
+    @Test
+    void aViewerNeedsTheRightToTheSchema() throws Exception {
+        int own = avro("shared", "city").getId();
+        int foreign = avro("foreign", "secretName").getId();
+        write("shared", List.of(value(own, "020278"), value(foreign, "020278")));
+        assertTrue(search("shared", "", ADMIN).toString().contains("secretName"));
+
+        var topic = AclResourceType.ACL_RESOURCE_TYPE_TOPIC;
+        node.allow(Callers.rule("ann", AclOperation.ACL_OPERATION_READ, topic, "shared"));
+        var seen = search("shared", "", "Bearer " + node.token("ann"));
+        assertEquals("{\"n\":1,\"city\":\"x\"}", decoded(seen.getFirst(), "json"));
+        assertTrue(decoded(seen.getLast(), "error").contains("needs DESCRIBE"), seen::toString);
+        assertFalse(seen.toString().contains("secretName"));
+    }
+
+    @Test
+    void onlyAFewUnknownIdsAreLookedUp() throws Exception {
+        int known = avro("unknown", "city").getId();
+        var unknown = IntStream.range(0, 500).mapToObj(i -> value(1_000_000 + i, "ff"));
+        write(
+                "unknown",
+                Stream.concat(unknown, Stream.of(value(known, "020278"))).toList());
+        running.client().schemas().get(known);
+
+        var answer = get("unknown/search?decode=json&from=earliest&max_records=1000", ADMIN);
+        var page = records(answer);
+        assertTrue(answer.get("decode_error").getAsString().contains("1000000"), answer::toString);
+        assertEquals(
+                new Gson().toJsonTree(framed(1_000_000, "ff")), page.getFirst().get("value"));
+        for (int i = 0; i < Math.min(500, page.size()); i++) {
+            assertEquals(i >= 16, decoded(page.get(i), "error").contains("the limit for one request is 16"));
+            assertEquals(i >= 16, page.get(i).get("value").toString().contains(MASK), "its schema might exist");
+        }
+        assertEquals(1, search("unknown", "value=city", ADMIN).size());
+    }
+
+    /// Each record has 9 bytes, and 60,000 characters of JSON. So one fetch exceeds the limits of a search.
+    @Test
+    @Tag("long")
+    void recordsThatGrowEndAPageEarlyAndNoneIsLost() throws Exception {
+        int id = register("nulls-value", SchemaType.SCHEMA_TYPE_AVRO, "{'type':'array','items':'null'}")
+                .getId();
+        var bomb = value(id, "feff1f00");
+        var large = Stream.generate(() -> value(id, "c0bb0100")).limit(400);
+        write("nulls", Stream.concat(Stream.of(bomb), large).toList());
+
+        var read = get("nulls/records?partition=0&decode=json&max_records=1000", ADMIN);
+        assertTrue(decoded(records(read).getFirst(), "error").contains("a limit"));
+        assertTrue(records(read).size() < 100);
+        assertEquals(records(read).size(), read.get("next_offset").getAsInt());
+        var forward = get("nulls/search?decode=json&from=earliest&value=absent", ADMIN);
+        assertTrue(forward.get("scanned_records").getAsInt() < 300, forward::toString);
+        assertEquals("0:" + forward.get("scanned_records"), forward.get("next").getAsString());
+
+        var path = "nulls/search?decode=json&value=absent";
+        var page = get(path, ADMIN);
+        int scanned = page.get("scanned_records").getAsInt();
+        while (page.get("older_offsets").getAsLong() > 0) {
+            page = get(path + "&previous=" + page.get("previous").getAsString(), ADMIN);
+            scanned += page.get("scanned_records").getAsInt();
+        }
+        assertEquals(401, scanned);
+    }
+}
