@@ -264,6 +264,10 @@ await browse(address, async (page, complaints) => {
   await page.getByRole('table', {name: 'Disks'}).waitFor();
   await photo('cluster');
 
+  await go('schemas', 'Schemas');
+  await page.getByText('The schema registry is off').waitFor();
+  assert.equal(await page.getByRole('link', {name: 'Schemas', exact: true}).count(), 0);
+
   await go('clients', 'Clients');
   await page.getByRole('cell', {name: 'gRPC'}).first().waitFor();
   await photo('clients');

@@ -40,6 +40,16 @@ class ConsoleTest {
         }
     }
 
+    @Test
+    @Needs(Tool.BROWSER)
+    void recordsAreDecodedAndVersionsCompared(@TempDir Path folder) throws Exception {
+        var data = folder.resolve("data").toString();
+        try (var node = Run.weirlog(
+                "dev", "--data-dir", data, "--port", "0", "-c", "schemas.port=0", "-c", "http.records.mask=iban")) {
+            assertEquals("records and schemas are readable", browse("schemas.js", node, folder.resolve("pictures")));
+        }
+    }
+
     /// Opens the address that the nodes print.
     ///
     /// @return the last line that the script says

@@ -87,7 +87,7 @@ export function search(topic, parameters, signal) {
 
 export const append = (topic, request) => post(`${topicPath(topic)}/records`, request);
 
-let served = {records: false, append: false, masks: false, calls: new Set()};
+let served = {records: false, append: false, masks: false, schemas: false, calls: new Set()};
 
 /** Fetches the calls and features that this broker offers to the user. */
 export async function learn() {
@@ -100,6 +100,8 @@ export const servesRecords = () => served.records;
 
 export const servesAppends = () => served.append;
 
+export const servesSchemas = () => served.schemas;
+
 /** @returns {boolean} whether the broker hides some fields of records */
 export const masksFields = () => served.masks;
 
@@ -108,17 +110,17 @@ export const serves = name => served.calls.has(name);
 
 /**
  * Fetches all pages of a list, up to `most` items. `problems` explains any items missing because a broker did not
- * answer.
+ * answer, and `more` says that the list was cut.
  */
-export async function all(name, field, most = 10000) {
+export async function all(name, field, most = 10000, request = {}) {
   const items = [];
   const problems = [];
   let token = '';
   do {
-    const page = await rpc(name, {page_size: 1000, page_token: token});
+    const page = await rpc(name, {...request, page_size: 1000, page_token: token});
     items.push(...(page[field] ?? []));
     problems.push(...(page.problems ?? []));
     token = page.next_page_token ?? '';
   } while (token && items.length < most);
-  return {items, problems};
+  return {items, problems, more: Boolean(token)};
 }

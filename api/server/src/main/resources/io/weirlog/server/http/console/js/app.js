@@ -1,7 +1,7 @@
 // Routes the URL to a page, and holds the shared navigation, colour theme and keyboard shortcuts.
 // @ts-nocheck
 import {Component, a, button, div, h, header, main, nav, p, render, span} from './dom.js';
-import {isLoggedIn, learn, logIn, serves} from './api.js';
+import {isLoggedIn, learn, logIn, serves, servesSchemas} from './api.js';
 import {Actions} from './action.js';
 import {problem} from './live.js';
 import {keys, Keys} from './keys.js';
@@ -16,6 +16,7 @@ import {groups} from '../pages/groups.js';
 import {group} from '../pages/group.js';
 import {queues} from '../pages/queues.js';
 import {queue} from '../pages/queue.js';
+import {schemas} from '../pages/schemas.js';
 import {transactions} from '../pages/transactions.js';
 import {access} from '../pages/access.js';
 import {clients} from '../pages/clients.js';
@@ -26,6 +27,7 @@ const PAGES = [
   {path: 'topics', title: 'Topics', key: 't', show: (name, tab) => name ? topic(name, tab) : topics()},
   {path: 'groups', title: 'Groups', key: 'r', show: name => name ? group(name) : groups()},
   {path: 'queues', title: 'Queues', key: 'q', show: name => name ? queue(name) : queues()},
+  {path: 'schemas', title: 'Schemas', key: 'm', show: schemas, listed: servesSchemas},
   {path: 'transactions', title: 'Transactions', key: 'x', show: transactions},
   {path: 'clients', title: 'Clients', key: 'l', show: clients},
   {path: 'settings', title: 'Settings', key: 's', show: settings, needs: 'SettingsService/DescribeSettings'},
@@ -33,6 +35,9 @@ const PAGES = [
 ];
 
 const offered = () => PAGES.filter(one => !one.needs || serves(one.needs));
+
+/** A page that is not listed still answers its URL, and says why it is empty. */
+const listed = () => offered().filter(one => one.listed?.() ?? true);
 
 /** The retry interval for a page that was opened while its broker restarts. */
 const RETRY_MILLIS = 3000;
@@ -62,7 +67,7 @@ class App extends Component {
       }
       this.setState({at});
     });
-    keys(offered);
+    keys(listed);
     addEventListener('login', event => this.setState({stranger: true, why: event.detail, error: undefined}));
     this.begin();
   }
@@ -99,7 +104,7 @@ class App extends Component {
     return div({class: 'app'},
       header(
         a({class: 'brand', href: '#/'}, 'Weirlog'),
-        nav({'aria-label': 'Pages'}, ...offered().map(one =>
+        nav({'aria-label': 'Pages'}, ...listed().map(one =>
           a({href: '#/' + one.path, 'aria-current': one === page ? 'page' : undefined}, one.title))),
         isLoggedIn() && !state.stranger && button({type: 'button', class: 'plain', onClick: this.logOut}, 'Log out'),
         button({type: 'button', class: 'scheme', onClick: () => scheme(isDark() ? 'light' : 'dark')},

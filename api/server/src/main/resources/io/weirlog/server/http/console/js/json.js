@@ -46,6 +46,29 @@ function parse(text) {
   return open[0].children[0];
 }
 
+const LINE_CHARACTERS = 80;
+const INDENT_MAX = 40;
+
+/**
+ * @param {Value} value
+ * @param {string} indent
+ * @param {string} comma
+ * @returns {string[]}
+ */
+function lines({name, token, children}, indent, comma) {
+  const head = indent + (name ? name + ': ' : '') + token;
+  const tail = (CLOSING[token] ?? '') + comma;
+  const deeper = (indent + '  ').slice(0, INDENT_MAX);
+  const inner = children.map((child, i) => lines(child, deeper, i < children.length - 1 ? ',' : ''));
+  // A list of objects always has a line for each, so that a new one leaves the others' lines unchanged.
+  const isList = token === '[' && children.some(child => child.token === '{');
+  const flat = !isList && inner.every(one => one.length === 1) ? inner.map(([line]) => line.trimStart()).join(' ') : undefined;
+  return flat !== undefined && flat.length <= LINE_CHARACTERS ? [head + flat + tail] : [head, ...inner.flat(), indent + tail];
+}
+
+/** @type {(text: string) => string[]} Breaks valid JSON into lines. Short objects and arrays stay on one. */
+export const laidOut = text => lines(parse(text), '', '');
+
 /** @param {string} token */
 const scalar = token => CLOSING[token] ? token + CLOSING[token]
   : span({class: token.startsWith('"') ? 'string' : 'literal'}, token);

@@ -1,5 +1,5 @@
 // One record in a list, closed or opened. Copies and downloads use the broker's answer, so masked fields stay masked.
-import {button, dd, div, dl, dt, td, tr} from '../js/dom.js';
+import {a, button, dd, details, div, dl, dt, p, span, summary, td, tr} from '../js/dom.js';
 import {servesAppends} from '../js/api.js';
 import {copyButton, download} from '../js/copy.js';
 import {count, time} from '../js/format.js';
@@ -9,7 +9,8 @@ import {writeRecord} from './write-record.js';
 
 /** @typedef {string | {base64: string} | null} Bytes */
 /** @typedef {{key: Bytes, value: Bytes, headers: {key: string, value: Bytes}[]}} Content */
-/** @typedef {Content & {partition: number, offset: number, timestamp: string}} Found */
+/** @typedef {{schema_id?: number, json?: string, error?: string, masked?: boolean}} Decoded */
+/** @typedef {Content & {partition: number, offset: number, timestamp: string, decoded_key?: Decoded, decoded_value?: Decoded}} Found */
 
 /** @param {Found} record */
 export const id = record => `${record.partition}-${record.offset}`;
@@ -23,7 +24,7 @@ export const id = record => `${record.partition}-${record.offset}`;
  */
 export const save = (name, records) => download(name + '.jsonl', [...records]
   .sort((one, other) => one.partition - other.partition || one.offset - other.offset)
-  .map(one => JSON.stringify(one) + '\n').join(''));
+  .map(one => JSON.stringify({...one, decoded_key: undefined, decoded_value: undefined}) + '\n').join(''));
 
 /**
  * @param {Found} record
@@ -34,8 +35,28 @@ export const row = (record, open, toggle) => tr({key: id(record), class: open ? 
   td(button({type: 'button', class: 'plain fold', 'aria-expanded': open}, time(record.timestamp))),
   td({class: 'number', 'data-title': 'partition'}, record.partition),
   td({class: 'number', 'data-title': 'offset'}, count(record.offset)),
-  td({class: 'cut key', 'data-title': 'key'}, brief(record.key)),
-  td({class: 'cut value'}, brief(record.value)));
+  td({class: 'cut key', 'data-title': 'key'}, brief(record.decoded_key?.json ?? record.key)),
+  td({class: 'cut value'}, record.decoded_value?.error && [span({class: 'tag warn'}, 'not decoded'), ' '],
+    brief(record.decoded_value?.json ?? record.value)));
+
+/**
+ * @param {Bytes} bytes
+ * @param {Decoded} [decoded]
+ */
+function content(bytes, decoded) {
+  if (!decoded) {
+    return whole(bytes);
+  }
+  const {schema_id: schema, json, error, masked} = decoded;
+  if (json === undefined) {
+    return [p({class: 'notice warn'}, `Not decoded${schema ? ` with schema ${schema}` : ''}: ${error}`),
+      masked ? p({class: 'faint'}, 'The raw bytes are hidden, because they may contain a masked field.') : whole(bytes)];
+  }
+  return [whole(json),
+    p({class: 'faint'}, 'Decoded with ', a({href: `#/schemas?id=${schema}`}, `schema ${schema}`), '.',
+      masked && ' The raw bytes are hidden, because they contain a masked field.'),
+    !masked && details(summary('Raw bytes'), whole(bytes))];
+}
 
 /**
  * @param {string} topic
@@ -43,15 +64,18 @@ export const row = (record, open, toggle) => tr({key: id(record), class: open ? 
  * @param {() => void} written called after the record was sent again
  */
 export function opened(topic, record, written) {
-  const {key, value, headers, partition, offset} = record;
+  const {key, value, headers, partition, offset, decoded_key: decodedKey, decoded_value: decoded} = record;
+  const json = decoded?.json;
   return tr({key: id(record) + '+', class: 'opened'}, td({colSpan: 5},
     div({class: 'actions'},
-      typeof value === 'string' ? copyButton('Copy the value', () => value) : value && copyButton('Copy as base64', () => value.base64),
+      json && copyButton('Copy as JSON', () => json),
+      !decoded?.masked
+        && (typeof value === 'string' ? copyButton('Copy the value', () => value) : value && copyButton('Copy as base64', () => value.base64)),
       copyButton('Copy a link', () => new URL(recordLink(topic, partition, offset), location.href).href),
       button({type: 'button', onClick: () => save(`${topic}-${id(record)}`, [record])}, 'Download'),
       servesAppends() && button({type: 'button', onClick: () => writeRecord(topic, written, record)}, 'Send again')),
     dl({class: 'record'},
-      dt('Key'), dd(whole(key)),
-      dt('Value'), dd(whole(value)),
+      dt('Key'), dd(content(key, decodedKey)),
+      dt('Value'), dd(content(value, decoded)),
       headers.flatMap(one => [dt({class: 'header'}, one.key), dd(whole(one.value))]))));
 }

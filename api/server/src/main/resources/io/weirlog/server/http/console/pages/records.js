@@ -2,7 +2,7 @@
 // @ts-nocheck
 import {Component, a, button, div, form, input, label, link, option, select, span, table, tbody, th, thead, tr}
   from '../js/dom.js';
-import {search, servesAppends} from '../js/api.js';
+import {search, servesAppends, servesSchemas} from '../js/api.js';
 import {count, plural} from '../js/format.js';
 import {nothing, problem} from '../js/live.js';
 import {AS_TYPED} from '../js/table.js';
@@ -33,8 +33,8 @@ const localTime = utc => instant(utc) && instant(Date.parse(utc) - new Date(utc)
 
 const size = value => value === null ? 0 : (value.base64 ?? value).length;
 
-const recordSize = ({key, value, headers}) =>
-  headers.reduce((sum, one) => sum + one.key.length + size(one.value), size(key) + size(value));
+const recordSize = ({key, value, headers, decoded_key, decoded_value}) => headers.reduce((sum, one) => sum + one.key.length + size(one.value),
+  size(key) + size(value) + size(decoded_key?.json ?? null) + size(decoded_value?.json ?? null));
 
 /** Returns the longest prefix of the records that fits the page's limits. */
 function fitting(records) {
@@ -86,7 +86,8 @@ export class Records extends Component {
   parameters(live) {
     const {from, at, offset, key, value, header, partitions, isolation} = this.state;
     const start = from === 'time' ? instant(at) : from === 'offset' ? offset : from;
-    return {from: live ? 'newest' : start, key, value, header, partitions, isolation, match: 'loose', max_records: PAGE};
+    return {from: live ? 'newest' : start, key, value, header, partitions, isolation, match: 'loose', max_records: PAGE,
+      decode: servesSchemas() ? 'json' : ''};
   }
 
   /** Starts a new search. A live search continues until it is stopped or replaced. */
@@ -95,7 +96,8 @@ export class Records extends Component {
     this.asked = this.parameters(live);
     this.next = undefined;
     this.previous = undefined;
-    this.setState({records: [], live, busy: true, end: false, chosen: undefined, scanned: 0, older: 0, unread: [], leftOut: 0},
+    this.setState({records: [], live, busy: true, end: false, chosen: undefined, scanned: 0, older: 0, unread: [], leftOut: 0,
+      undecoded: undefined},
       () => live ? this.follow() : this.look());
   };
 
@@ -191,7 +193,7 @@ export class Records extends Component {
   }
 
   /** Merges an answer into the state. Records are sorted newest first, except when reading forward from a position. */
-  with(answer, {records, scanned, leftOut, live, older}) {
+  with(answer, {records, scanned, leftOut, live, older, undecoded}) {
     const known = new Set(records.map(id));
     const found = answer.records.filter(one => !known.has(id(one)));
     const backward = this.asked.from === 'newest';
@@ -211,6 +213,7 @@ export class Records extends Component {
       scanned: scanned + answer.scanned_records,
       unread: Object.entries({...this.unplaced, ...answer.errors}),
       leftOut: answer.left_out_partitions ?? leftOut,
+      undecoded: undecoded ?? answer.decode_error,
     };
   }
 
@@ -279,6 +282,8 @@ export class Records extends Component {
     return div(this.filters(state),
       error && problem(error),
       note,
+      state.undecoded && (this.asked.key || this.asked.value)
+        && div({class: 'notice warn'}, `Some records were not decoded, so the search may miss them: ${state.undecoded}`),
       records.length > 0 && div({class: 'scroll'}, table({class: 'records', 'aria-label': 'Records'},
         thead(tr(th('Time'), th({class: 'number'}, 'Partition'), th({class: 'number'}, 'Offset'), th('Key'), th('Value'))),
         tbody(...records.flatMap(rows)))),
