@@ -27,6 +27,12 @@ public enum Tool {
     CURL("curl (curl)", "command -v curl"),
     GRPCURL("grpcurl (conda-forge: grpcurl)", "command -v grpcurl"),
     KAFKA_JS("KafkaJS (npm ci in deploy/programs)", "command -v node && test -e deploy/programs/node_modules/kafkajs"),
+    REGISTRY_JS(
+            "the registry clients for Node (npm ci in deploy/programs/schemas)",
+            "command -v node && test -e deploy/programs/schemas/node_modules/@confluentinc/schemaregistry"),
+    REGISTRY_PYTHON(
+            "Confluent's client for Python (.ci/install)",
+            "test -d .ci/target/confluent/lib/python3.13/site-packages/confluent_kafka"),
     KAFKA_JARS(
             "Kafka Streams, Kafka Connect and older Java clients (./check, which lays them out in"
                     + " deploy/programs/target)",
