@@ -50,6 +50,8 @@ public sealed interface BatchCheckResult {
         MALFORMED_RECORD,
         /// A record without a key, in a topic that is compacted by key.
         KEY_MISSING,
+        /// A record names no registered schema, in a topic that demands one. The broker finds this, not the validator.
+        SCHEMA_MISSING,
         /// Control batches come from brokers only.
         CONTROL_BATCH,
         /// The batch claims log append time, which only a broker may set; or a record's time is further in the past

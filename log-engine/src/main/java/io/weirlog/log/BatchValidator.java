@@ -15,6 +15,8 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// Decides whether bytes from a producer, or from another log, are a batch that may enter a log. Pure, and safe on any
 /// thread.
@@ -29,6 +31,12 @@ public final class BatchValidator {
 
     /// @param batch its remaining bytes are exactly one batch; its position stays
     public static BatchCheckResult validate(ByteBuffer batch, BatchLimits limits, TimestampBounds bounds) {
+        return validate(batch, limits, bounds, Optional.empty());
+    }
+
+    /// @param observer sees the reader at each valid record, so that a further check need not unpack the batch again
+    public static BatchCheckResult validate(
+            ByteBuffer batch, BatchLimits limits, TimestampBounds bounds, Optional<Consumer<RecordReader>> observer) {
         if (batch.remaining() < BatchFormat.HEADER_BYTES) {
             return new Invalid(
                     Reason.WRONG_LENGTH,
@@ -39,7 +47,7 @@ public final class BatchValidator {
         return wrongHeader(view, batch.remaining(), limits)
                 .or(() -> limits.imported() ? ofAnyProducer(view) : wrongProducer(view))
                 .<BatchCheckResult>map(invalid -> invalid)
-                .orElseGet(() -> validateRecords(view, limits, bounds));
+                .orElseGet(() -> validateRecords(view, limits, bounds, observer.orElse(null)));
     }
 
     private static Optional<Invalid> wrongHeader(RecordBatch batch, int cameBytes, BatchLimits limits) {
@@ -131,7 +139,8 @@ public final class BatchValidator {
         return Optional.empty();
     }
 
-    private static BatchCheckResult validateRecords(RecordBatch batch, BatchLimits limits, TimestampBounds bounds) {
+    private static BatchCheckResult validateRecords(
+            RecordBatch batch, BatchLimits limits, TimestampBounds bounds, @Nullable Consumer<RecordReader> observer) {
         try {
             var reader = RecordReader.open(batch, limits.decompressedBytesMax());
             // As in Kafka, times before 1970 count as none for the header, and so for the time index and retention.
@@ -148,6 +157,9 @@ public final class BatchValidator {
                         : wrongRecord(reader, index, limits, bounds);
                 if (wrong.isPresent()) {
                     return wrong.get().in(alike(wrong.get(), reader, index, limits, bounds));
+                }
+                if (observer != null) {
+                    observer.accept(reader);
                 }
                 deltaMin = reader.offsetDelta() + 1;
                 maxTimestamp = Math.max(maxTimestamp, reader.timestampMillis());

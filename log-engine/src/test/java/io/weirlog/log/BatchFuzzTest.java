@@ -121,8 +121,8 @@ class BatchFuzzTest {
             });
         }
         System.out.println("the validator refused, of " + batches + ": " + refusals);
-        // Keys are not wanted here: whether a record has one is no matter of damage.
-        var all = EnumSet.complementOf(EnumSet.of(Reason.KEY_MISSING));
+        // Keys and schemas are not wanted here: whether a record has one is no matter of damage.
+        var all = EnumSet.complementOf(EnumSet.of(Reason.KEY_MISSING, Reason.SCHEMA_MISSING));
         assertEquals(all, refusals.keySet(), "the damage reaches every check");
     }
 

@@ -187,6 +187,16 @@ public final class RecordReader {
         return keyLength;
     }
 
+    /// As [#keyPosition], for the value; meaningful only if [#hasValue].
+    public int valuePosition() {
+        return valueAt;
+    }
+
+    /// Meaningful only if [#hasValue].
+    public int valueBytes() {
+        return valueLength;
+    }
+
     /// Returns the current record's encoded size, including its length field.
     public int recordBytes() {
         return recordEnd - recordAt;

@@ -379,10 +379,20 @@ public final class ServerProblems {
             case UNKNOWN_COMPRESSION -> ErrorReason.ERROR_REASON_UNSUPPORTED_COMPRESSION;
             case CONTROL_BATCH -> ErrorReason.ERROR_REASON_BATCH_REFUSED;
             case WRONG_TIMESTAMP -> ErrorReason.ERROR_REASON_INVALID_TIMESTAMP;
-            case KEY_MISSING -> ErrorReason.ERROR_REASON_INVALID_RECORD;
+            case KEY_MISSING, SCHEMA_MISSING -> ErrorReason.ERROR_REASON_INVALID_RECORD;
             case WRONG_LENGTH, WRONG_ATTRIBUTES, NO_RECORDS, NON_MONOTONIC_OFFSETS, MALFORMED_RECORD, WRONG_PRODUCER ->
                 ErrorReason.ERROR_REASON_BATCH_MALFORMED;
         };
+        if (reason == ErrorReason.ERROR_REASON_INVALID_RECORD
+                && !verdict.records().isEmpty()) {
+            return Problems.problem(
+                    Status.Code.INVALID_ARGUMENT,
+                    ErrorReason.ERROR_REASON_INVALID_RECORD,
+                    verdict.message(),
+                    Map.of(
+                            "record_index",
+                            Integer.toString(verdict.records().getFirst().index())));
+        }
         return Problems.problem(Status.Code.INVALID_ARGUMENT, reason, verdict.message());
     }
 }

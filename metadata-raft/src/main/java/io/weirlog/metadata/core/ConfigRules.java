@@ -31,7 +31,7 @@ public final class ConfigRules {
         new TreeMap<>(configs).forEach((name, value) -> {
             var problem = name.equals(TopicConfigs.MIGRATION)
                     ? TopicConfigs.problem(name, value, featureLevel)
-                    : LenientConfigs.problem(ownName(name), value);
+                    : LenientConfigs.problem(ownName(name), value, featureLevel);
             problem.ifPresent(problems::add);
         });
         return problems;

@@ -167,7 +167,9 @@ public final class FeatureGate {
 
     private static Optional<MetadataReply.Rejected> refusalOfConfigs(int featureLevel, Map<String, String> configs) {
         return TopicConfigs.keys().values().stream()
-                .filter(key -> key.since() > featureLevel && configs.containsKey(key.name()))
+                .filter(key -> key.since() > featureLevel)
+                .filter(key ->
+                        configs.containsKey(key.name()) || configs.containsKey(TopicConfigs.inherited(key.name())))
                 .findFirst()
                 .map(key -> refusal(featureLevel, key.since(), key.name()));
     }

@@ -66,15 +66,17 @@ public final class LenientConfigs {
     }
 
     /// Returns the problems of a config that a client names, in a cluster that has the feature.
-    public static Optional<String> problem(String name, String value) {
+    public static Optional<String> problem(String name, String value, int featureLevel) {
         // An empty policy neither deletes nor compacts.
         if (name.equals(TopicConfigs.CLEANUP_POLICY) && value.isEmpty()) {
             return Optional.empty();
         }
         var key = KEYS.get(name);
         var type = key == null ? WIDER.get(name) : key.type();
+        // Of the later configs only the listed ones count: a lenient client must not set the proof of a migration.
+        int level = TopicConfigs.keys().containsKey(name) ? featureLevel : Feature.LENIENT_CONFIGS.since();
         return type == null
-                ? TopicConfigs.problem(name, value, Feature.LENIENT_CONFIGS.since())
+                ? TopicConfigs.problem(name, value, level)
                 : type.problem(value).map(problem -> name + ": " + problem);
     }
 }

@@ -29,6 +29,7 @@ public final class TopicConfigs {
     public static final String FLUSH_MS = "flush.ms";
     public static final String IMPORTING = "importing";
     public static final String INDEX_INTERVAL_BYTES = "index.interval.bytes";
+    public static final String KEY_SCHEMA_REQUIRED = "key.schema.required";
     public static final String LOCAL_RETENTION_BYTES = "local.retention.bytes";
     public static final String LOCAL_RETENTION_MS = "local.retention.ms";
     public static final String MAX_COMPACTION_LAG_MS = "max.compaction.lag.ms";
@@ -51,6 +52,7 @@ public final class TopicConfigs {
     public static final String SEGMENT_JITTER_MS = "segment.jitter.ms";
     public static final String SEGMENT_MS = "segment.ms";
     public static final String UNCLEAN_LEADER_ELECTION_ENABLE = "unclean.leader.election.enable";
+    public static final String VALUE_SCHEMA_REQUIRED = "value.schema.required";
 
     /// Marks a topic that is no longer compacted: its logs may still have gaps. Only the metadata machine sets it.
     public static final String ONCE_COMPACTED = "once.compacted";
@@ -124,6 +126,7 @@ public final class TopicConfigs {
                     new Whole(0, Integer.MAX_VALUE),
                     String.valueOf(TopicDefaults.INDEX_INTERVAL_BYTES),
                     "Bytes of log between two entries of the offset index."),
+            schemaRequired(KEY_SCHEMA_REQUIRED, "key"),
             new TopicConfigKey(
                     LOCAL_RETENTION_BYTES,
                     new Whole(-2, FOREVER),
@@ -232,7 +235,8 @@ public final class TopicConfigs {
                     UNCLEAN_LEADER_ELECTION_ENABLE,
                     new Flag(),
                     "false",
-                    "Whether a replica that is not in sync may lead when no other can. Records may be lost."));
+                    "Whether a replica that is not in sync may lead when no other can. Records may be lost."),
+            schemaRequired(VALUE_SCHEMA_REQUIRED, "value"));
 
     /// This config is missing from [#keys], because it has no default and is listed only where it is set.
     static final TopicConfigKey MIGRATION_KEY = new TopicConfigKey(
@@ -243,6 +247,12 @@ public final class TopicConfigs {
             Feature.MIGRATION_PROOFS.since());
 
     private TopicConfigs() {}
+
+    private static TopicConfigKey schemaRequired(String name, String field) {
+        var description =
+                "Whether each " + field + " must name a schema that is registered for the subject TOPIC-" + field + ".";
+        return new TopicConfigKey(name, new Flag(), "false", description, Feature.SCHEMAS.since());
+    }
 
     /// All configs by name, in the order of the names.
     public static SortedMap<String, TopicConfigKey> keys() {

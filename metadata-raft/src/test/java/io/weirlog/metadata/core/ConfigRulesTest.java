@@ -153,6 +153,21 @@ class ConfigRulesTest {
         }
     }
 
+    @Test
+    void aTopicCanDemandSchemasFromLevelFour() {
+        var before = atLevel3(Map.of());
+        var after = before.evolve(new MetadataEvent.FeatureLevelFinalized(4));
+
+        for (var name : List.of("key.schema.required", "topic.defaults.value.schema.required")) {
+            var command = alter(Map.of(name, "true"));
+            assertTrue(FeatureGate.refusal(3, command).orElseThrow().message().contains("needs feature level 4"));
+            assertTrue(
+                    MetadataMachine.apply(before, before.index() + 1, command).reply()
+                            instanceof MetadataReply.Rejected);
+            assertEquals("true", applied(after, command).get(name));
+        }
+    }
+
     private MetadataState atLevel3(Map<String, String> configs) {
         cluster.register(1);
         cluster.create("t", 1, Map.of());

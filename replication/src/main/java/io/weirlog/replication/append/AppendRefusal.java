@@ -73,6 +73,13 @@ public sealed interface AppendRefusal {
     /// The topics that match `pattern` store as many bytes as their quota allows.
     record QuotaFull(String pattern, long usedBytes, long maxBytes) implements ByBroker {}
 
+    /// The topic demands schemas, and the registry could not say whether it has the batch's. The writer may retry.
+    record SchemasUnconfirmed(String why) implements ByBroker {
+        public String message() {
+            return "could not verify that the records' schemas are registered (" + why + "): try again";
+        }
+    }
+
     /// The broker hit an unexpected error with the batch, and has logged it.
     record Failed() implements ByBroker {}
 }

@@ -61,9 +61,11 @@ public final class SchemaQueries {
                         "the subject '" + subject + "' does not have this schema"));
     }
 
-    /// Returns whether a version of the subject that is not deleted has the id.
-    public boolean isRegistered(int id, String subject) {
-        return store.versions(false).use(id, subject).isPresent();
+    /// Returns the ids of the subject's versions that are not deleted. An unknown subject has none.
+    public List<Integer> ids(String subject) {
+        return store.versions(false).of(subject).stream()
+                .map(SchemaRecord.Version::id)
+                .toList();
     }
 
     /// @param subject empty for the registry

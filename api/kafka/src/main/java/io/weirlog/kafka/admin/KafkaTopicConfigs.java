@@ -22,8 +22,12 @@ import org.jspecify.annotations.Nullable;
 /// Translates topic configs. Most of Kafka's exist here under the same name.
 public final class KafkaTopicConfigs {
     /// Configs that Kafka lacks. They are described as read-only, so that MirrorMaker does not copy them to Kafka.
-    private static final Set<String> OWN =
-            Set.of(TopicConfigs.DURABILITY, TopicConfigs.IMPORTING, TopicConfigs.RETENTION_QUEUE);
+    private static final Set<String> OWN = Set.of(
+            TopicConfigs.DURABILITY,
+            TopicConfigs.IMPORTING,
+            TopicConfigs.RETENTION_QUEUE,
+            TopicConfigs.KEY_SCHEMA_REQUIRED,
+            TopicConfigs.VALUE_SCHEMA_REQUIRED);
 
     private KafkaTopicConfigs() {}
 
@@ -76,9 +80,10 @@ public final class KafkaTopicConfigs {
                     throw Errors.INVALID_CONFIG.exception(
                             name + ": the archive needs feature level " + Feature.ARCHIVE.since());
                 }
-                LenientConfigs.problem(name, value).ifPresent(problem -> {
-                    throw Errors.INVALID_CONFIG.exception(problem);
-                });
+                LenientConfigs.problem(name, value, Feature.LENIENT_CONFIGS.since())
+                        .ifPresent(problem -> {
+                            throw Errors.INVALID_CONFIG.exception(problem);
+                        });
             } else {
                 configs.put(name, value);
             }

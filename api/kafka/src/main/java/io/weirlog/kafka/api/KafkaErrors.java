@@ -125,6 +125,7 @@ public final class KafkaErrors {
                     NON_MONOTONIC_OFFSETS,
                     MALFORMED_RECORD,
                     KEY_MISSING,
+                    SCHEMA_MISSING,
                     CONTROL_BATCH,
                     WRONG_PRODUCER -> Errors.INVALID_RECORD;
         };
@@ -149,8 +150,9 @@ public final class KafkaErrors {
             case AppendRefusal.ProducerFenced _ -> Errors.INVALID_PRODUCER_EPOCH;
             case AppendRefusal.OutsideTransaction _, AppendRefusal.TransactionNotOpen _ -> Errors.INVALID_TXN_STATE;
             // Clients of all versions retry after this error.
-            case AppendRefusal.NotEnoughReplicas _, AppendRefusal.TransactionUnconfirmed _ ->
-                Errors.NOT_ENOUGH_REPLICAS;
+            case AppendRefusal.NotEnoughReplicas _,
+                    AppendRefusal.TransactionUnconfirmed _,
+                    AppendRefusal.SchemasUnconfirmed _ -> Errors.NOT_ENOUGH_REPLICAS;
             case AppendRefusal.Overloaded _, AppendRefusal.Paused _, AppendRefusal.TimedOut _ ->
                 Errors.REQUEST_TIMED_OUT;
             case AppendRefusal.StorageFailed _ -> Errors.KAFKA_STORAGE_ERROR;

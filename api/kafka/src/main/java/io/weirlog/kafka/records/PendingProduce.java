@@ -170,6 +170,9 @@ final class PendingProduce {
                 response.setErrorMessage(QuotaProblems.storedBytes(topic, pattern, usedBytes, maxBytes)
                         .getMessage());
             }
+            if (refusal instanceof AppendRefusal.SchemasUnconfirmed unconfirmed) {
+                response.setErrorMessage(unconfirmed.message());
+            }
             if (refusal
                     instanceof AppendRefusal.InvalidBatch(BatchCheckResult.Invalid(var _, var message, var records))) {
                 invalid.report(client, topic, id.partition(), message);

@@ -10,6 +10,7 @@ import io.weirlog.common.TopicPartition;
 import io.weirlog.coordinator.delay.DelaySteps;
 import io.weirlog.coordinator.delay.Parcel;
 import io.weirlog.coordinator.transaction.WriteKey;
+import io.weirlog.replication.append.AppendRefusal;
 import io.weirlog.server.InternalTopics;
 import io.weirlog.server.ProtoTimes;
 import io.weirlog.server.ServerProblems;
@@ -17,6 +18,8 @@ import io.weirlog.server.Uuids;
 import io.weirlog.server.coordinator.TopicCreation;
 import io.weirlog.server.delay.DelayCodec;
 import io.weirlog.server.delay.DelayedTopic;
+import io.weirlog.server.partition.AppendProblems;
+import io.weirlog.server.partition.SchemaGate;
 import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.server.request.ProblemException;
 import io.weirlog.server.request.ServiceBuilder;
@@ -139,7 +142,28 @@ public final class Puts {
                 return write(parts, broker.clientLogs(), held::release);
             }
             var parcels = parts.stream().flatMap(this::parcels).toList();
-            return steps().thenComposeAsync(steps -> delay(parcels, steps), inContext);
+            return schemaProblem(parts.getFirst().id())
+                    .thenComposeAsync(
+                            problem -> steps().thenComposeAsync(steps -> delay(parcels, steps, problem), inContext),
+                            inContext);
+        }
+
+        /// Checks the records now, because nothing may refuse their delivery. Fails if the registry cannot answer.
+        private CompletableFuture<Optional<Problem>> schemaProblem(TopicPartition id) {
+            var topic = topics.require(request.getTopic(), Uuids.bytes(id.topicId()), OptionalInt.empty());
+            var named = SchemaGate.collector(broker.settings().of(topic));
+            if (named.isEmpty()) {
+                return CompletableFuture.completedFuture(Optional.empty());
+            }
+            return broker.appends()
+                    .schemas()
+                    .refusal(named.get().addAll(request.getRecordsList()), deadlineNanos)
+                    .thenCompose(refusal -> {
+                        var problem = refusal.map(why -> AppendProblems.of(topics, topic.name(), id, why));
+                        return refusal.orElse(null) instanceof AppendRefusal.SchemasUnconfirmed
+                                ? ProblemException.failed(problem.orElseThrow())
+                                : CompletableFuture.completedFuture(problem);
+                    });
         }
 
         private Stream<Parcel> parcels(WritePlan.Part part) {
@@ -166,19 +190,20 @@ public final class Puts {
                             later);
         }
 
-        private CompletableFuture<PutResponse> delay(List<Parcel> parcels, TopicId steps) {
+        private CompletableFuture<PutResponse> delay(List<Parcel> parcels, TopicId steps, Optional<Problem> ofSchemas) {
             int step = DelaySteps.stepFor(dueMillis.orElseThrow() - System.currentTimeMillis());
             var part = Parcels.inStep(
                     new TopicPartition(steps, step), parcels.stream().map(DelayCodec::encode));
             // The append is charged to no client, so the request's memory stays reserved during the write.
-            return write(List.of(part), broker.brokerLogs().withAppends(this::appendWithinQuota), () -> {});
+            var logs = broker.brokerLogs().withAppends(append -> appendOrRefuse(append, ofSchemas));
+            return write(List.of(part), logs, () -> {});
         }
 
-        /// Checks the storage quota only at the append, so that a retry of a completed request still gets its answer.
-        private CompletableFuture<AppendResponse> appendWithinQuota(AppendRequest append) {
-            var full = broker.appends().quotas().problem(request.getTopic());
-            return full.isPresent()
-                    ? ProblemException.failed(full.get())
+        /// Refuses only at the append, so that a retry of a completed request still gets its answer.
+        private CompletableFuture<AppendResponse> appendOrRefuse(AppendRequest append, Optional<Problem> ofSchemas) {
+            var problem = ofSchemas.or(() -> broker.appends().quotas().problem(request.getTopic()));
+            return problem.isPresent()
+                    ? ProblemException.failed(problem.get())
                     : broker.brokerLogs().append(append);
         }
 

@@ -60,6 +60,7 @@ final class CoordinatorServices implements BrokerPart {
                 broker.streams,
                 data.unread));
         schemas = schemas(broker);
+        data.appends.schemas().servedBy(schemas.cache().subjects(), broker.executor);
         var receipts = new QueueTransactions(topics, queues.queues(), queues.coordinators(), open, broker.executor);
         var offsets = new TransactionEnds(groups.coordinators(), broker.topics);
         data.markers.add(

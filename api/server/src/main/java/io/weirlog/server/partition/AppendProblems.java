@@ -37,6 +37,8 @@ public final class AppendProblems {
                 ServerProblems.diskFull(topic, id.partition(), reserveBytes);
             case AppendRefusal.QuotaFull(var pattern, var usedBytes, var maxBytes) ->
                 QuotaProblems.storedBytes(topic, pattern, usedBytes, maxBytes);
+            case AppendRefusal.SchemasUnconfirmed unconfirmed ->
+                ServerProblems.unavailable(ErrorReason.ERROR_REASON_COORDINATOR_LOADING, unconfirmed.message());
             case AppendRefusal.Failed() -> ServerProblems.internal("the append failed: see the broker's log");
             case AppendRefusal.NotLeader _ -> topics.notLeader(topic, id);
             case AppendRefusal.NotEnoughReplicas(var inSync, var inSyncMin) ->

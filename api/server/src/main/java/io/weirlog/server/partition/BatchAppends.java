@@ -54,6 +54,7 @@ public final class BatchAppends {
     private final RefusedAppends refused;
     private final StorageQuotas quotas;
     private final Authorizer authorizer;
+    private final SchemaGate schemas = new SchemaGate();
 
     /// The parts that the appends of all clients share.
     ///
@@ -222,7 +223,9 @@ public final class BatchAppends {
                 ? config.importLimits()
                 : limits(config, append.peer(), append.transactionalId().isPresent());
         var bytes = append.batch().buffer();
-        var verdict = checks.check(append.peer(), bytes, limits, bounds, shortage);
+        var named = SchemaGate.collector(ofTopic, append.peer(), append.transactionalId())
+                .filter(_ -> !append.imported());
+        var verdict = checks.check(append.peer(), bytes, limits, bounds, shortage, named);
         if (verdict.isEmpty()) {
             return new Admission.Refused(new AppendRefusal.Overloaded(
                     RequestMemory.Room.NODE_FULL.limit().orElseThrow()));
@@ -238,7 +241,7 @@ public final class BatchAppends {
                     RecordBatch.stampMaxTimestamp(bytes, bytes.position(), valid.maxTimestampMillis());
                 }
                 yield new Admission.Admitted(
-                        new CheckedBatch(append, topic.name(), valid.offsetCount(), share), ofTopic);
+                        new CheckedBatch(append, topic.name(), valid.offsetCount(), share, named), ofTopic);
             }
         };
     }
@@ -247,6 +250,19 @@ public final class BatchAppends {
     ///
     /// @param bytes the append's payload, or another reference to it; closed as soon as it is no longer needed
     public void append(CheckedBatch batch, ReceivedPayload bytes, Consumer<AppendResult> outcomes) {
+        if (schemas.isOpenFor(batch)) {
+            append(batch, bytes, quotas.refusal(batch), outcomes);
+        } else {
+            schemas.pass(batch, refusal -> append(batch, bytes, refusal.or(() -> quotas.refusal(batch)), outcomes));
+        }
+    }
+
+    /// @param obstacle the partition applies it, because only it can recognise a duplicate, which must succeed
+    private void append(
+            CheckedBatch batch,
+            ReceivedPayload bytes,
+            Optional<AppendRefusal> obstacle,
+            Consumer<AppendResult> outcomes) {
         var append = batch.append();
         var id = append.id();
         if (disk.anyIsFull() && isOnFullDisk(id)) {
@@ -275,14 +291,17 @@ public final class BatchAppends {
                         }),
                         TransactionGate.of(append, transactions, exclusiveTransactions),
                         append.startsAnywhere(),
-                        // The partition applies the quota: only it can recognise a duplicate, which needs no space.
-                        quotas.refusal(batch)));
+                        obstacle));
     }
 
     private boolean isOnFullDisk(TopicPartition id) {
         // If this broker is not the leader, the append is refused for that reason instead.
         return partitions.view(id).orElse(null) instanceof PartitionView.Leading view
                 && disk.isFull(view.log().directory());
+    }
+
+    public SchemaGate schemas() {
+        return schemas;
     }
 
     public StorageQuotas quotas() {

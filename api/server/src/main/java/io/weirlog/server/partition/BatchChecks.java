@@ -7,11 +7,14 @@ import io.weirlog.log.TimestampBounds;
 import io.weirlog.record.BatchFormat;
 import io.weirlog.record.Compression;
 import io.weirlog.record.RecordBatch;
+import io.weirlog.record.RecordReader;
 import io.weirlog.server.request.ClientIdentity;
 import io.weirlog.server.request.RequestMemory;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.function.Function;
 
 /// Checks batches that clients have encoded. A compressed one is unpacked for that, perhaps to a thousand times its
 /// size, and takes request memory meanwhile. Thread-safe.
@@ -38,25 +41,30 @@ final class BatchChecks {
     }
 
     /// @param peer the client that is charged for the memory
+    /// @param schemas receives the records. An attempt that finds the batch too large has added none
     /// @return empty if there is not enough memory for now
     Optional<BatchCheckResult> check(
             Optional<ClientIdentity> peer,
             ByteBuffer batch,
             BatchLimits limits,
             TimestampBounds bounds,
-            Shortage shortage) {
+            Shortage shortage,
+            Optional<NamedSchemas> schemas) {
+        Optional<Consumer<RecordReader>> observer = schemas.map(named -> named::add);
         if (!isCompressed(batch)) {
-            return Optional.of(BatchValidator.validate(batch, limits, bounds));
+            return Optional.of(BatchValidator.validate(batch, limits, bounds, observer));
         }
+        Function<BatchLimits, BatchCheckResult> validator =
+                within -> BatchValidator.validate(batch, within, bounds, observer);
         var usualBytes = Math.max(UNPACKED_BYTES_MIN, (long) batch.remaining() * RATIO);
         var exceedingMax = shortage == Shortage.EXCEED ? usualBytes : 0;
         for (var bytes = usualBytes; bytes < limits.decompressedBytesMax(); bytes *= RATIO) {
-            var verdict = unpack(peer, batch, limits.unpackedTo((int) bytes), bounds, exceedingMax);
+            var verdict = unpack(peer, validator, limits.unpackedTo((int) bytes), exceedingMax);
             if (verdict.isEmpty() || !isTooLarge(verdict.get())) {
                 return verdict;
             }
         }
-        return unpack(peer, batch, limits, bounds, exceedingMax);
+        return unpack(peer, validator, limits, exceedingMax);
     }
 
     private static boolean isCompressed(ByteBuffer batch) {
@@ -72,14 +80,13 @@ final class BatchChecks {
     /// @param exceedingMax the largest reservation that may exceed the memory limit, in bytes
     private Optional<BatchCheckResult> unpack(
             Optional<ClientIdentity> peer,
-            ByteBuffer batch,
+            Function<BatchLimits, BatchCheckResult> validator,
             BatchLimits limits,
-            TimestampBounds bounds,
             long exceedingMax) {
         long bytes = limits.decompressedBytesMax();
         if (takeRoom(peer, bytes, bytes <= exceedingMax)) {
             try {
-                return validated(batch, limits, bounds);
+                return validated(validator, limits);
             } finally {
                 memory.release(peer, bytes);
             }
@@ -88,7 +95,7 @@ final class BatchChecks {
             return Optional.empty();
         }
         try {
-            return validated(batch, limits, bounds);
+            return validated(validator, limits);
         } finally {
             exempt.set(false);
         }
@@ -102,9 +109,10 @@ final class BatchChecks {
         return memory.tryAcquire(peer, bytes) == RequestMemory.Room.TAKEN;
     }
 
-    private static Optional<BatchCheckResult> validated(ByteBuffer batch, BatchLimits limits, TimestampBounds bounds) {
+    private static Optional<BatchCheckResult> validated(
+            Function<BatchLimits, BatchCheckResult> validator, BatchLimits limits) {
         try {
-            return Optional.of(BatchValidator.validate(batch, limits, bounds));
+            return Optional.of(validator.apply(limits));
         } catch (OutOfMemoryError e) {
             return Optional.empty(); // A small heap may have no room for the decompressed batch right now.
         }

@@ -30,12 +30,14 @@ public final class TopicSettings {
     /// @param conversion the codec for the batches of Kafka's producers; empty if they stay as sent
     /// @param minInSyncReplicas `min.insync.replicas`
     /// @param uncleanElection `unclean.leader.election.enable`
+    /// @param schemas empty if the topic demands none
     public record Settings(
             LogConfig logConfig,
             Optional<Compression> compression,
             Optional<Codec> conversion,
             int minInSyncReplicas,
-            boolean uncleanElection) {}
+            boolean uncleanElection,
+            Optional<NamedSchemas.Demand> schemas) {}
 
     /// @param producerExpiration `producer.id.expiration.ms`, which is the node's and not a topic's
     public TopicSettings(Duration producerExpiration) {
@@ -62,7 +64,12 @@ public final class TopicSettings {
                 codec.map(Codec::compression),
                 codec.filter(_ -> topic.configs().containsKey(TopicConfigs.LEADERS_COMPRESS)),
                 effective.intValue(TopicConfigs.MIN_INSYNC_REPLICAS),
-                effective.booleanValue(TopicConfigs.UNCLEAN_LEADER_ELECTION_ENABLE));
+                effective.booleanValue(TopicConfigs.UNCLEAN_LEADER_ELECTION_ENABLE),
+                NamedSchemas.Demand.of(
+                                topic.name(),
+                                effective.booleanValue(TopicConfigs.KEY_SCHEMA_REQUIRED),
+                                effective.booleanValue(TopicConfigs.VALUE_SCHEMA_REQUIRED))
+                        .filter(_ -> !InternalTopics.isReserved(topic.name())));
     }
 
     /// Returns empty for `producer`, which leaves the choice to the writer.

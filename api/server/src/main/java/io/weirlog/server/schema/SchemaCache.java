@@ -3,11 +3,11 @@ package io.weirlog.server.schema;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import io.weirlog.schemas.ParsedSchema;
+import io.weirlog.server.partition.SchemaGate;
 import io.weirlog.server.request.ProblemException;
 import io.weirlog.v1.GetSchemaRequest;
 import io.weirlog.v1.GetSchemaResponse;
 import io.weirlog.v1.SchemaError;
-import io.weirlog.v1.SchemaVersion;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -30,7 +30,7 @@ public final class SchemaCache {
     private final SchemaWork work;
     private final Cache<Integer, Entry> schemas;
     private final Cache<Integer, Parsed> parsed;
-    private final Cache<Use, Confirmation> uses;
+    private final SubjectIds subjects;
 
     /// @param schema has its dependencies
     /// @param subjects some of those that have the id
@@ -39,8 +39,6 @@ public final class SchemaCache {
     private record Entry(Known known, Confirmation confirmation) {}
 
     private record Parsed(ParsedSchema schema, int bytes) {}
-
-    private record Use(int id, String subject) {}
 
     private static final class Confirmation {
         private final AtomicLong atNanos = new AtomicLong(System.nanoTime());
@@ -66,10 +64,7 @@ public final class SchemaCache {
         parsed = bounded(bytesMax * 3 / 8)
                 .weigher((Integer _, Parsed entry) -> entry.bytes())
                 .build();
-        uses = bounded(bytesMax / 8)
-                .weigher((Use use, Confirmation _) ->
-                        ENTRY_BYTES / 2 + use.subject().length())
-                .build();
+        subjects = new SubjectIds(this::idsOf, bytesMax / 8, System::nanoTime);
     }
 
     /// One segment lets a large schema use the whole bound. Reads take no lock.
@@ -143,41 +138,23 @@ public final class SchemaCache {
         return entry.schema();
     }
 
-    /// Returns true if [#isRegistered] is known to be true. It never waits, not even to confirm its answer.
-    public boolean isKnownAsRegistered(int id, String subject) {
-        var use = new Use(id, subject);
-        var confirmation = uses.getIfPresent(use);
-        if (confirmation != null && confirmation.claim()) {
-            var _ = ask(use);
-        }
-        return confirmation != null;
+    /// Returns the ids by subject. They need no parser, so they also work where the registry is off.
+    public SchemaGate.Registry subjects() {
+        return subjects;
     }
 
-    /// Returns whether a version of the subject that is not deleted has the id. It needs no parser, so it also works
-    /// where the registry is off, and creates no topic.
-    public CompletableFuture<Boolean> isRegistered(int id, String subject) {
-        if (isKnownAsRegistered(id, subject)) {
-            return CompletableFuture.completedFuture(true);
-        }
+    /// Creates no topic: a cluster without one has no ids.
+    private CompletableFuture<List<Integer>> idsOf(String subject) {
         return calls.hasTopic()
-                .thenCompose(exists -> exists ? ask(new Use(id, subject)) : CompletableFuture.completedFuture(false));
-    }
-
-    private CompletableFuture<Boolean> ask(Use use) {
-        var version = SchemaVersion.newBuilder().setId(use.id()).setSubject(use.subject());
-        return calls.ask(call -> call.setIsRegistered(version)).thenApply(answer -> {
-            if (answer.getRegistered()) {
-                uses.put(use, new Confirmation());
-            } else {
-                uses.invalidate(use);
-            }
-            return answer.getRegistered();
-        });
+                .thenCompose(exists -> exists
+                        ? calls.ask(call -> call.setIdsOf(subject))
+                                .thenApply(answer -> answer.getIds().getIdsList())
+                        : CompletableFuture.completedFuture(List.<Integer>of()));
     }
 
     /// Lets a deletion show at once on the broker that made it.
     void deleted(String subject) {
-        uses.asMap().keySet().removeIf(use -> use.subject().equals(subject));
+        subjects.forget(subject);
         schemas.asMap()
                 .values()
                 .removeIf(entry -> entry.known().subjects().contains(subject)

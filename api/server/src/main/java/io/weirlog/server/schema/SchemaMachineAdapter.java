@@ -12,6 +12,7 @@ import io.weirlog.coordinator.schemas.SchemaRequests.Deletion;
 import io.weirlog.coordinator.schemas.SchemaRequests.Registration;
 import io.weirlog.internal.v1.AskRegistryRequest;
 import io.weirlog.internal.v1.AskRegistryResponse;
+import io.weirlog.internal.v1.RegisteredIds;
 import io.weirlog.internal.v1.SchemaAddition;
 import io.weirlog.metadata.codec.MalformedRecordException;
 import io.weirlog.server.ServerProblems;
@@ -80,10 +81,9 @@ final class SchemaMachineAdapter implements CoordinatorMachine<AskRegistryReques
             case GET_SETTINGS ->
                 answer.setSettings(reads.settings(request.getGetSettings().getSubject()));
             case RESOLVE -> answer.setResolved(reads.resolve(request.getResolve()));
-            case IS_REGISTERED -> {
-                var use = request.getIsRegistered();
-                yield answer.setRegistered(machine.queries().isRegistered(use.getId(), use.getSubject()));
-            }
+            case IDS_OF ->
+                answer.setIds(
+                        RegisteredIds.newBuilder().addAllIds(machine.queries().ids(request.getIdsOf())));
             case CALL_NOT_SET ->
                 answer.setRefusal(ServerProblems.unsupported("the registry's coordinator does not know this call"));
         };

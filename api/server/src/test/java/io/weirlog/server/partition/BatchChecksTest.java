@@ -95,6 +95,6 @@ class BatchChecksTest {
 
     private static Optional<BatchCheckResult> check(
             BatchChecks checks, ByteBuffer batch, BatchLimits limits, Shortage shortage) {
-        return checks.check(Optional.empty(), batch, limits, ANY_TIME, shortage);
+        return checks.check(Optional.empty(), batch, limits, ANY_TIME, shortage, Optional.empty());
     }
 }

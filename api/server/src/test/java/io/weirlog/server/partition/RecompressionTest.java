@@ -66,7 +66,8 @@ class RecompressionTest {
                 Optional.empty(),
                 false,
                 false);
-        return new CheckedBatch(append, "orders", 1, new MemoryShare(memory, Optional.empty(), bytes.remaining(), 1));
+        return new CheckedBatch(
+                append, "orders", 1, new MemoryShare(memory, Optional.empty(), bytes.remaining(), 1), Optional.empty());
     }
 
     private static Optional<Target> to(Compression compression, int batchBytesMax) {
@@ -131,7 +132,9 @@ class RecompressionTest {
         var batch = batch(LedPartition.ID, Compression.NONE, 1000);
         var urgent = batch.append().withDeadlineNanos(nowNanos + TimeUnit.SECONDS.toNanos(1));
         recompression.pass(
-                new CheckedBatch(urgent, batch.topic(), 1, batch.memory()), to(Compression.GZIP, 1000), passed::add);
+                new CheckedBatch(urgent, batch.topic(), 1, batch.memory(), batch.schemas()),
+                to(Compression.GZIP, 1000),
+                passed::add);
         assertEquals(List.of(Compression.GZIP, Compression.ZSTD), work());
     }
 

@@ -78,8 +78,12 @@ final class RequestedConfigs {
         var strict = new TreeMap<String, String>();
         var levelsHaveEffect = Feature.LEADERS_COMPRESS.isIn(image.featureLevel());
         new TreeMap<>(configs).forEach((name, value) -> {
+            var key = TopicConfigs.keys().get(name);
+            if (key != null && key.since() > image.featureLevel()) {
+                return; // The feature gate refuses it, and names the level.
+            }
             if (lenient || (levelsHaveEffect && LenientConfigs.isLevel(name))) {
-                LenientConfigs.problem(name, value).ifPresent(problems::add);
+                LenientConfigs.problem(name, value, image.featureLevel()).ifPresent(problems::add);
             } else {
                 strict.put(name, value);
             }

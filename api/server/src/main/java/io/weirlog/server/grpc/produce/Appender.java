@@ -13,6 +13,7 @@ import io.weirlog.server.partition.MemoryShare;
 import io.weirlog.server.partition.PartitionChooser;
 import io.weirlog.server.partition.RecordCodec;
 import io.weirlog.server.partition.RecordEncoder;
+import io.weirlog.server.partition.SchemaGate;
 import io.weirlog.server.partition.StorageQuotas;
 import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.server.partition.TopicSettings;
@@ -227,8 +228,10 @@ final class Appender {
                 }
                 case RecordEncoder.Encoded.Batch(var bytes) -> {
                     var append = order.append(new TopicPartition(topic.id(), each.getKey()), bytes, peer.get());
-                    shares.add(
-                            new Share(new CheckedBatch(append, topic.name(), chosen.size(), share), each.getValue()));
+                    var schemas = SchemaGate.collector(config, append.peer(), append.transactionalId())
+                            .map(named -> named.addAll(chosen));
+                    var checked = new CheckedBatch(append, topic.name(), chosen.size(), share, schemas);
+                    shares.add(new Share(checked, each.getValue()));
                 }
             }
         }

@@ -4,9 +4,11 @@ import io.grpc.Context;
 import io.grpc.MethodDescriptor;
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.TopicPartition;
+import io.weirlog.replication.append.AppendResult;
 import io.weirlog.replication.execution.ReplicationClock;
 import io.weirlog.server.partition.BatchAppends;
 import io.weirlog.server.partition.CheckedBatch;
+import io.weirlog.server.partition.SchemaGate;
 import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.server.relay.Relay;
 import io.weirlog.server.relay.RelayedRpc;
@@ -106,6 +108,13 @@ final class ProduceForwarder implements AppendRoute, AppendLane.Ways {
         if (to.isEmpty()) {
             var bytes = batch.append().batch().share();
             appends.append(batch, bytes, outcome -> answers.accept(new LeaderAnswer.Own(outcome)));
+        } else if (SchemaGate.checksAtOrigin(batch)) {
+            appends.schemas()
+                    .pass(
+                            batch,
+                            refusal -> refusal.ifPresentOrElse(
+                                    why -> answers.accept(new LeaderAnswer.Own(new AppendResult.NotAppended(why))),
+                                    () -> link(to.get()).append(batch, answers)));
         } else {
             link(to.get()).append(batch, answers);
         }

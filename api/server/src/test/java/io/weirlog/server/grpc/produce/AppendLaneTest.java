@@ -96,7 +96,10 @@ class AppendLaneTest {
                 false,
                 false);
         var memory = new MemoryShare(new RequestMemory(1, 1), Optional.empty(), 0, 1);
-        lane.append(new CheckedBatch(append, "t", number, memory), false, answer -> told.add(number + outcome(answer)));
+        lane.append(
+                new CheckedBatch(append, "t", number, memory, Optional.empty()),
+                false,
+                answer -> told.add(number + outcome(answer)));
     }
 
     private static String outcome(LeaderAnswer answer) {

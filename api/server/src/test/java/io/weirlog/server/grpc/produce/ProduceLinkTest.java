@@ -121,7 +121,7 @@ class ProduceLinkTest {
                 false,
                 false);
         var memory = new MemoryShare(new RequestMemory(1, 1), Optional.empty(), 0, 1);
-        link.append(new CheckedBatch(append, "t", 1, memory), answer -> {
+        link.append(new CheckedBatch(append, "t", 1, memory, Optional.empty()), answer -> {
             var relayed = assertInstanceOf(LeaderAnswer.Relayed.class, answer);
             result.complete(relayed.result());
         });
