@@ -17,7 +17,6 @@ import java.util.stream.Stream;
 
 /// The errors of the registry, as `weirlog/v1/schemas.proto` describes them.
 public final class SchemaProblems {
-    private static final String ERROR_KEY = "schema_error";
     private static final int NOT_FOUND_STATUS = 404;
     /// A message travels in HTTP/2's trailers, twice and escaped, and clients limit those to 8 KiB.
     private static final int MESSAGE_BYTES_MAX = 1_200;
@@ -27,12 +26,16 @@ public final class SchemaProblems {
     public static Problem of(SchemaRefusal refusal) {
         var error = SchemaError.valueOf("SCHEMA_ERROR_" + refusal.error().name());
         var message = shortened(String.valueOf(refusal.getMessage()));
-        var metadata = Map.of(ERROR_KEY, error.name());
         if (error.getNumber() / 100 == NOT_FOUND_STATUS) {
-            return Problems.problem(Status.Code.NOT_FOUND, ErrorReason.ERROR_REASON_UNKNOWN_SCHEMA, message, metadata);
+            return Problems.problem(
+                    Status.Code.NOT_FOUND,
+                    ErrorReason.ERROR_REASON_UNKNOWN_SCHEMA,
+                    message,
+                    Map.of("schema_error", error.name()));
         }
         var code = error.name().contains("INVALID") ? Status.Code.INVALID_ARGUMENT : Status.Code.FAILED_PRECONDITION;
-        return Problems.problem(code, ErrorReason.ERROR_REASON_SCHEMA_REFUSED, message, metadata);
+        return Problems.problem(
+                code, ErrorReason.ERROR_REASON_SCHEMA_REFUSED, message, Map.of("schema_error", error.name()));
     }
 
     private static String shortened(String message) {
@@ -44,7 +47,7 @@ public final class SchemaProblems {
 
     /// Returns the registry's own error, whose number is Confluent's code. Other problems have none.
     public static Optional<SchemaError> error(Problem problem) {
-        var name = problem.getMetadataOrDefault(ERROR_KEY, "");
+        var name = problem.getMetadataOrDefault("schema_error", "");
         return Stream.of(SchemaError.values())
                 .filter(error ->
                         error != SchemaError.UNRECOGNIZED && error.name().equals(name))
