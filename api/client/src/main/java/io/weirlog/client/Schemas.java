@@ -154,6 +154,11 @@ public final class Schemas {
                 .setForce(force));
     }
 
+    /// Gives new schemas at least this id from now on, so that lower ones stay free for imports. It cannot be undone.
+    public void reserveIdsBelow(int id) {
+        alter(AlterSchemaSettingsRequest.newBuilder().setNextIdMin(id));
+    }
+
     private void alter(AlterSchemaSettingsRequest.Builder request) {
         request.setRequestId(ToProto.newRequestId());
         calls.call(SchemaServiceGrpc.getAlterSchemaSettingsMethod(), request.build(), timeout);

@@ -134,6 +134,15 @@ public final class SchemaMachine {
         return apply(List.of(new SchemaRecord.Settings(subject, next)), receipt, previous);
     }
 
+    /// Keeps the ids below `nextIdMin` free for imports, and returns the next id.
+    public Decided<Long> reserve(int nextIdMin) {
+        var records = nextIdMin > store.nextId()
+                ? List.<SchemaRecord>of(new SchemaRecord.Counter(nextIdMin))
+                : List.<SchemaRecord>of();
+        records.forEach(store::apply);
+        return new Decided<>(records, store.nextId());
+    }
+
     private void checkMayImport(String subject) {
         var live = store.versions(false);
         if (!store.effectiveSettings(subject).is(Policy.Mode.IMPORT)

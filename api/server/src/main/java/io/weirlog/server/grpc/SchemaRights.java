@@ -65,9 +65,11 @@ final class SchemaRights {
                     request -> request.getSubject().isEmpty() ? identity() : subject(DESCRIBE, request.getSubject())),
             Rpc.changing(
                     SchemaServiceGrpc.getAlterSchemaSettingsMethod(),
-                    "ALTER_CONFIGS topic; without a subject, that right on the cluster",
+                    "ALTER_CONFIGS topic; without a subject, that right on the cluster; to reserve ids, the right to alter it",
                     request -> request.getSubject().isEmpty()
-                            ? List.of(RequiredPermission.cluster(ALTER_CONFIGS))
+                            ? all(
+                                    List.of(RequiredPermission.cluster(ALTER_CONFIGS)),
+                                    request.hasNextIdMin() ? List.of(RequiredPermission.cluster(ALTER)) : List.of())
                             : subject(ALTER_CONFIGS, request.getSubject())));
 
     private SchemaRights() {}

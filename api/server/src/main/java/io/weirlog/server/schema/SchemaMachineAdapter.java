@@ -120,11 +120,15 @@ final class SchemaMachineAdapter implements CoordinatorMachine<AskRegistryReques
     }
 
     private AlterSchemaSettingsResponse.Builder alter(AlterSchemaSettingsRequest request, List<KeyedRecord> records) {
+        if (request.hasNextIdMin() && !request.getSubject().isEmpty()) {
+            throw ProblemException.invalid("`next_id_min` concerns the whole registry, so it takes no subject");
+        }
         var values = SchemaMessages.policy(request.getLevel(), request.getMode());
         var alteration = new Alteration(
                 hash(request), request.getSubject(), request.hasLevel(), request.hasMode(), values, request.getForce());
-        return AlterSchemaSettingsResponse.newBuilder()
-                .setPrevious(SchemaMessages.message(written(machine.alter(alteration), records)));
+        var previous = written(machine.alter(alteration), records);
+        var _ = written(machine.reserve(request.getNextIdMin()), records);
+        return AlterSchemaSettingsResponse.newBuilder().setPrevious(SchemaMessages.message(previous));
     }
 
     /// Covers the whole request, so that another request under the same id is no repetition.
