@@ -25,6 +25,7 @@ import io.weirlog.cli.node.ServerCommand;
 import io.weirlog.cli.queue.QueueCommand;
 import io.weirlog.cli.record.ConsumeCommand;
 import io.weirlog.cli.record.ProduceCommand;
+import io.weirlog.cli.schema.SchemaCommand;
 import io.weirlog.cli.topic.TopicCommand;
 import io.weirlog.cli.transaction.TransactionCommand;
 import java.util.List;
@@ -48,6 +49,7 @@ final class Subcommands {
             new Entry("topic", TopicCommand::new),
             new Entry("group", GroupCommand::new),
             new Entry("queue", QueueCommand::new),
+            new Entry("schema", SchemaCommand::new),
             new Entry("transaction", TransactionCommand::new),
             new Entry("explain", ExplainCommand::new),
             new Entry("cluster", ClusterCommand::new),

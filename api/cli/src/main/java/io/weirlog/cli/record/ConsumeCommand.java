@@ -85,6 +85,15 @@ public final class ConsumeCommand extends ClientCommand {
     private RecordPrinter.BytesForm form = RecordPrinter.BytesForm.TEXT;
 
     @Option(
+            names = "--decode",
+            paramLabel = "key,value",
+            split = ",",
+            hideParamSyntax = true,
+            description = "Print keys, values or both as JSON, by the schemas that they name. Those that cannot be"
+                    + " decoded stay in the format above, with a note.")
+    private List<RecordPart> decoded = List.of();
+
+    @Option(
             names = "--null",
             paramLabel = "TEXT",
             defaultValue = "",
@@ -134,7 +143,7 @@ public final class ConsumeCommand extends ClientCommand {
             } else {
                 var options = last.isPresent() ? lastOptions(client, last.get()) : options();
                 try (var consumer = client.consumer(options)) {
-                    print(consumer, NO_LISTENER);
+                    print(client, consumer, NO_LISTENER);
                 }
             }
         }
@@ -147,6 +156,9 @@ public final class ConsumeCommand extends ClientCommand {
         require(last.orElse(0L) >= 0, "--last must not be negative");
         require(last.isEmpty() || group.name().isEmpty(), "--last cannot be used with --group: see weirlog group seek");
         require(maxRecords.orElse(0L) >= 0, "--max-records must not be negative");
+        require(
+                output.json() || !decoded.contains(RecordPart.KEY) || fields.contains(RecordPrinter.Field.KEY),
+                "--decode key needs the key in --print, such as --print key,value");
         if (group.name().isPresent()) {
             require(
                     partition.isEmpty() && !(from instanceof StartAt.AtOffset),
@@ -193,7 +205,7 @@ public final class ConsumeCommand extends ClientCommand {
             options.listener(printed);
         }
         try (var consumer = client.groupConsumer(options.build())) {
-            print(consumer, new PrintListener() {
+            print(client, consumer, new PrintListener() {
                 @Override
                 public void printed(ConsumerRecord record) {
                     printed.printed(record);
@@ -213,8 +225,9 @@ public final class ConsumeCommand extends ClientCommand {
         }
     }
 
-    private void print(Consumer consumer, PrintListener listener) throws CommandFailed {
+    private void print(WeirlogClient client, Consumer consumer, PrintListener listener) throws CommandFailed {
         var printer = new RecordPrinter(streams(), output, fields, form, missing, streams()::report);
+        var decoder = new RecordDecoder(client.schemas()::get, decoded, streams()::report);
         long left = maxRecords.orElse(Long.MAX_VALUE);
         var idle = new IdleTimeout(timeout, System.nanoTime());
         while (left > 0) {
@@ -227,7 +240,7 @@ public final class ConsumeCommand extends ClientCommand {
                 break;
             }
             for (var record : records.subList(0, (int) Math.min(left, records.size()))) {
-                printer.print(record);
+                printer.print(record, decoder.decode(record, RecordPart.KEY), decoder.decode(record, RecordPart.VALUE));
                 listener.printed(record);
             }
             var whole = left >= records.size();
@@ -242,5 +255,6 @@ public final class ConsumeCommand extends ClientCommand {
                 idle = new IdleTimeout(timeout, System.nanoTime());
             }
         }
+        decoder.summarize();
     }
 }

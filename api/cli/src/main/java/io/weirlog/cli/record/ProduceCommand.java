@@ -32,6 +32,9 @@ public final class ProduceCommand extends ClientCommand {
     @Mixin
     private final RecordFlags records = new RecordFlags();
 
+    @Mixin
+    private final EncodeFlags encoding = new EncodeFlags();
+
     @Parameters(paramLabel = "TOPIC", description = "The topic to write to.")
     private String topic = "";
 
@@ -57,7 +60,7 @@ public final class ProduceCommand extends ClientCommand {
 
     @Override
     public Integer call() throws IOException, InterruptedException, CommandFailed {
-        records.mistake().ifPresent(mistake -> {
+        records.mistake().or(encoding::mistake).ifPresent(mistake -> {
             throw usageError(mistake);
         });
         var tally = new SendTally();
@@ -73,6 +76,7 @@ public final class ProduceCommand extends ClientCommand {
                             topic,
                             partition,
                             records,
+                            encoding.encoders(client.schemas(), topic),
                             note -> streams().err().println("weirlog: " + SafeText.of(note))),
                     producer,
                     tally,

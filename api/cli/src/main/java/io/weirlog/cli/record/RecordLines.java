@@ -13,6 +13,7 @@ import java.util.Arrays;
 import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
@@ -33,6 +34,7 @@ public final class RecordLines {
     private final String topic;
     private final Optional<Integer> partition;
     private final RecordFlags flags;
+    private final Map<RecordPart, RecordEncoder> encoders;
     private final Optional<byte[]> keySeparator;
     private final Consumer<String> notes;
     private final Set<String> notedKinds = new HashSet<>();
@@ -46,6 +48,17 @@ public final class RecordLines {
     /// @param partition the partition for all records, or empty to let the producer choose
     /// @param notes receives notices about the input for the user
     public RecordLines(String topic, Optional<Integer> partition, RecordFlags flags, Consumer<String> notes) {
+        this(topic, partition, flags, Map.of(), notes);
+    }
+
+    /// @param encoders for the parts that the input gives as JSON
+    RecordLines(
+            String topic,
+            Optional<Integer> partition,
+            RecordFlags flags,
+            Map<RecordPart, RecordEncoder> encoders,
+            Consumer<String> notes) {
+        this.encoders = encoders;
         this.notes = notes;
         this.topic = topic;
         this.partition = partition;
@@ -70,7 +83,7 @@ public final class RecordLines {
         var plain = plain(line, number);
         try {
             Optional<GivenRecord> given = switch (flags.form()) {
-                case TEXT, HEX -> Optional.of(separated(plain));
+                case TEXT, HEX -> lacksJson(plain) ? Optional.empty() : Optional.of(separated(plain));
                 case JSON -> isBlank(plain) ? Optional.empty() : Optional.of(json(plain, number));
                 case CSV, SPREADSHEET, TABLE -> row(plain, number);
             };
@@ -155,6 +168,20 @@ public final class RecordLines {
         }
     }
 
+    /// A blank line is no JSON value, but `--null` can make it a null.
+    private boolean lacksJson(byte[] line) {
+        return encoders.containsKey(RecordPart.VALUE) && isBlank(line) && !isMissing(line);
+    }
+
+    private boolean isMissing(byte[] bytes) {
+        return flags.missing().filter(text -> Arrays.equals(utf8(text), bytes)).isPresent();
+    }
+
+    /// JSON never ends in a carriage return of its own.
+    private boolean removesReturns() {
+        return flags.crlf() || (encoders.containsKey(RecordPart.VALUE) && flags.form() == RecordFlags.Form.TEXT);
+    }
+
     private static boolean isBlank(byte[] line) {
         return new String(line, StandardCharsets.ISO_8859_1).isBlank();
     }
@@ -169,7 +196,7 @@ public final class RecordLines {
             return line;
         }
         int from = number == 1 && isMarked(line) ? BYTE_ORDER_MARK.length : 0;
-        int to = flags.crlf() && endsWithReturn(line) ? line.length - 1 : line.length;
+        int to = removesReturns() && endsWithReturn(line) ? line.length - 1 : line.length;
         return from == 0 && to == line.length ? line : Arrays.copyOfRange(line, from, Math.max(from, to));
     }
 
@@ -184,7 +211,7 @@ public final class RecordLines {
 
     /// In plain text, every byte is part of the record.
     private boolean keepsAllBytes() {
-        return flags.form() == RecordFlags.Form.TEXT && !flags.crlf();
+        return flags.form() == RecordFlags.Form.TEXT && !removesReturns();
     }
 
     /// Returns a notice if the first line has an invisible byte order mark or carriage return.
@@ -203,7 +230,8 @@ public final class RecordLines {
     /// Applies the options that concern all records.
     private ProducerRecord record(GivenRecord given) throws MalformedInput {
         var key = flags.key().isPresent() ? utf8(flags.key().get()) : given.key();
-        var record = ProducerRecord.of(topic, key, given.value()).withHeaders(given.headers());
+        var record = ProducerRecord.of(topic, encoded(RecordPart.KEY, key), encoded(RecordPart.VALUE, given.value()))
+                .withHeaders(given.headers());
         for (var header : flags.headers()) {
             record = record.withHeader(header.key(), header.value());
         }
@@ -220,6 +248,11 @@ public final class RecordLines {
         } catch (IllegalArgumentException | ArithmeticException refused) {
             throw new MalformedInput("has a timestamp or partition out of range", String.valueOf(refused.getMessage()));
         }
+    }
+
+    private byte @Nullable [] encoded(RecordPart part, byte @Nullable [] given) throws MalformedInput {
+        var encoder = encoders.get(part);
+        return encoder == null || given == null ? given : encoder.encode(given);
     }
 
     private GivenRecord separated(byte[] line) throws MalformedInput {
@@ -241,7 +274,7 @@ public final class RecordLines {
     }
 
     private byte @Nullable [] present(byte[] bytes) throws MalformedInput {
-        return flags.missing().filter(text -> Arrays.equals(utf8(text), bytes)).isPresent() ? null : decoded(bytes);
+        return isMissing(bytes) ? null : decoded(bytes);
     }
 
     private byte[] decoded(byte[] bytes) throws MalformedInput {

@@ -7,6 +7,7 @@ import io.weirlog.common.SafeText;
 import io.weirlog.record.BatchFormat;
 import io.weirlog.record.Record;
 import io.weirlog.record.RecordHeader;
+import io.weirlog.server.text.Decoding;
 import io.weirlog.server.text.JsonRecordWriter;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
@@ -82,10 +83,14 @@ public final class RecordPrinter {
     }
 
     public void print(ConsumerRecord record) {
+        print(record, Decoding.NONE, Decoding.NONE);
+    }
+
+    void print(ConsumerRecord record, Decoding key, Decoding value) {
         if (output.json()) {
             long millis = record.timestampMillis().orElse(BatchFormat.NO_TIMESTAMP);
             var stored = new Record(record.offset(), millis, record.key(), record.value(), record.headers());
-            out.println(JsonRecordWriter.line(record.topic(), record.partition(), stored));
+            out.println(JsonRecordWriter.line(record.topic(), record.partition(), stored, key, value));
             return;
         }
         if (isCsv() && !begun) {
@@ -97,7 +102,7 @@ public final class RecordPrinter {
             if (i > 0) {
                 out.write(isCsv() ? ',' : '\t');
             }
-            print(fields.get(i), record);
+            print(fields.get(i), record, key, value);
         }
         out.write('\n');
     }
@@ -106,7 +111,7 @@ public final class RecordPrinter {
         return form == BytesForm.CSV || form == BytesForm.SPREADSHEET;
     }
 
-    private void print(Field field, ConsumerRecord record) {
+    private void print(Field field, ConsumerRecord record, Decoding key, Decoding value) {
         switch (field) {
             case TOPIC -> printName(record.topic(), record);
             case PARTITION -> out.print(record.partition());
@@ -115,13 +120,21 @@ public final class RecordPrinter {
                 record.timestampMillis()
                         .ifPresent(
                                 millis -> printName(Instant.ofEpochMilli(millis).toString(), record));
-            case KEY -> printBytes(record.key(), record);
-            case VALUE -> printBytes(record.value(), record);
+            case KEY -> printPart(record.key(), key, record);
+            case VALUE -> printPart(record.value(), value, record);
             case HEADERS -> printHeaders(record);
         }
     }
 
-    /// Prints text that is never hexadecimal. A topic or a year may begin with a minus.
+    private void printPart(byte @Nullable [] bytes, Decoding decoding, ConsumerRecord record) {
+        if (decoding instanceof Decoding.Done(var _, var json)) {
+            printName(SafeText.ofJson(json), record);
+        } else {
+            printBytes(bytes, record);
+        }
+    }
+
+    /// Prints text that is never hexadecimal. A topic, a year or a number may begin with a minus.
     private void printName(String text, ConsumerRecord record) {
         if (isCsv()) {
             printBytes(text.getBytes(StandardCharsets.UTF_8), record);

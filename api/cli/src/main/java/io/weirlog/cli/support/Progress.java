@@ -27,6 +27,10 @@ public final class Progress implements AutoCloseable {
         return of(streams, task, total, " records", 1);
     }
 
+    public static Progress ofVersions(Streams streams, String task, long total) {
+        return of(streams, task, total, " versions", 1);
+    }
+
     private static Progress of(Streams streams, String task, long total, String unit, long unitSize) {
         if (!streams.terminal()) {
             return new Progress(null);

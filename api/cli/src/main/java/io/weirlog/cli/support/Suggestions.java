@@ -23,6 +23,7 @@ final class Suggestions {
             "list",
             "describe",
             "get",
+            "show",
             "info",
             "health",
             "explain",
@@ -64,7 +65,7 @@ final class Suggestions {
                 .map(name -> "--" + name);
     }
 
-    /// Asks the cluster for a topic, group or queue with a name like the unknown one.
+    /// Asks the cluster for a topic, group, queue or subject with a name like the unknown one.
     static Optional<String> forName(CommandSpec command, Exception failure) {
         if (!(failure instanceof WeirlogException refused
                 && command.userObject() instanceof ClientCommand asking
@@ -91,6 +92,10 @@ final class Suggestions {
                         asking,
                         parameter,
                         client -> client.queues().list().queues().stream().map(QueueListing::queue));
+            case ERROR_REASON_UNKNOWN_SCHEMA ->
+                command.qualifiedName().startsWith("weirlog schema ") && !parameter.isEmpty()
+                        ? nearest(asking, parameter, client -> client.schemas().subjects("", false).stream())
+                        : Optional.empty();
             default -> Optional.empty();
         };
     }

@@ -1,5 +1,6 @@
 package io.weirlog.server.text;
 
+import com.google.gson.JsonPrimitive;
 import com.google.gson.stream.JsonToken;
 import io.weirlog.record.RecordHeader;
 import io.weirlog.server.ServerProblems;
@@ -11,6 +12,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -25,8 +27,12 @@ import org.jspecify.annotations.Nullable;
 /// | no `value` | a null value, and a doubt |
 /// | an unknown field in a header | it is ignored, with a doubt |
 /// | a field that replaces other content | the later one or that in base64 counts, with a doubt |
+///
+/// A file may also have decoded keys and values. These are read as JSON text, so a string keeps its quotes.
 public final class JsonRecordReader {
     private static final Pattern BASE64_OBJECT = Pattern.compile("\\{\"base64\":\"([^\"]*+)\"}");
+    private static final Set<String> DECODING_FIELDS =
+            Set.of("key_schema_id", "key_error", "value_schema_id", "value_error");
 
     private final JsonInput in;
     private final boolean keepsPartition;
@@ -54,6 +60,9 @@ public final class JsonRecordReader {
         private boolean named;
         private byte @Nullable [] plain;
         private byte @Nullable [] exact;
+        private boolean isDecoded;
+        private JsonToken token = JsonToken.NULL;
+        private String text = "null";
 
         Bytes(String name) {
             this.name = name;
@@ -62,7 +71,9 @@ public final class JsonRecordReader {
         void read(String field) throws MalformedInput {
             named = true;
             if (field.equals(name)) {
-                plain = replacing(plain, in.skipsNull() ? null : bytes(field));
+                token = in.peek();
+                text = in.skipsNull() ? "null" : in.text();
+                plain = replacing(plain, token == JsonToken.NULL ? null : bytes(field, token, text));
             } else {
                 exact = replacing(exact, in.skipsNull() ? null : decoded(text(field), field));
             }
@@ -80,6 +91,10 @@ public final class JsonRecordReader {
         }
 
         byte @Nullable [] content() {
+            if (isDecoded && named && exact == null) {
+                var json = token == JsonToken.STRING ? new JsonPrimitive(text).toString() : text;
+                return json.getBytes(StandardCharsets.UTF_8);
+            }
             return exact == null ? plain : exact;
         }
     }
@@ -100,7 +115,18 @@ public final class JsonRecordReader {
                 case "timestamp" -> timestamp = replacing(name, timestamp, () -> Optional.of(time(in.text())));
                 case "partition" -> partition = replacing(name, partition, () -> partition(in.text()));
                 case "topic", "offset" -> in.text();
-                default -> throw unknown(name, "key, value, headers, timestamp, topic, partition and offset");
+                default -> ofDecoding(name);
+            }
+        }
+
+        private void ofDecoding(String name) throws MalformedInput {
+            if (doubts == null || !DECODING_FIELDS.contains(name)) {
+                throw unknown(name, "key, value, headers, timestamp, topic, partition and offset");
+            }
+            if (!in.skipsNull()) {
+                in.text();
+                key.isDecoded |= name.equals("key_schema_id");
+                value.isDecoded |= name.equals("value_schema_id");
             }
         }
 
@@ -171,9 +197,7 @@ public final class JsonRecordReader {
         in.object(field);
     }
 
-    private byte[] bytes(String name) throws MalformedInput {
-        var token = in.peek();
-        var text = in.text();
+    private byte[] bytes(String name, JsonToken token, String text) throws MalformedInput {
         if (token == JsonToken.BEGIN_OBJECT) {
             var base64 = BASE64_OBJECT.matcher(text);
             if (base64.matches()) {

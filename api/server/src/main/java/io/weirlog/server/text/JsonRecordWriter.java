@@ -29,10 +29,16 @@ public enum JsonRecordWriter {
 
     /// Returns a line of a file, without its end. It is safe for a terminal.
     public static String line(String topic, int partition, Record record) {
+        return line(topic, partition, record, Decoding.NONE, Decoding.NONE);
+    }
+
+    /// Like the method above. A decoded value is nested JSON beside `value_schema_id`, and one that could not be
+    /// decoded stays raw beside `value_error`. The same holds for a key.
+    public static String line(String topic, int partition, Record record, Decoding key, Decoding value) {
         var text = new StringWriter();
         try (var out = new JsonWriter(text)) {
             out.beginObject().name("topic").value(topic).name("partition").value(partition);
-            FILE.fields(out, record);
+            FILE.fields(out, record, key, value);
             out.endObject();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -42,13 +48,17 @@ public enum JsonRecordWriter {
 
     /// Writes a record's fields into an open object.
     public void fields(JsonWriter out, Record record) throws IOException {
+        fields(out, record, Decoding.NONE, Decoding.NONE);
+    }
+
+    private void fields(JsonWriter out, Record record, Decoding key, Decoding value) throws IOException {
         out.name("offset").value(record.offset());
         if (this != FILE || record.timestampMillis() != BatchFormat.NO_TIMESTAMP) {
             out.name("timestamp")
                     .value(Instant.ofEpochMilli(record.timestampMillis()).toString());
         }
-        bytes(out, "key", record.key());
-        bytes(out, "value", record.value());
+        part(out, "key", record.key(), key);
+        part(out, "value", record.value(), value);
         out.name("headers").beginArray();
         for (var header : record.headers()) {
             out.beginObject().name("key").value(header.key());
@@ -56,6 +66,18 @@ public enum JsonRecordWriter {
             out.endObject();
         }
         out.endArray();
+    }
+
+    private void part(JsonWriter out, String name, byte @Nullable [] bytes, Decoding decoding) throws IOException {
+        switch (decoding) {
+            case Decoding.None() -> bytes(out, name, bytes);
+            case Decoding.Done(var id, var json) ->
+                out.name(name).jsonValue(json).name(name + "_schema_id").value(id);
+            case Decoding.Failed(var reason) -> {
+                bytes(out, name, bytes);
+                out.name(name + "_error").value(reason);
+            }
+        }
     }
 
     private void bytes(JsonWriter out, String name, byte @Nullable [] bytes) throws IOException {

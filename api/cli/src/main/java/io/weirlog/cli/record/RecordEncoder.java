@@ -1,0 +1,59 @@
+package io.weirlog.cli.record;
+
+import io.weirlog.cli.schema.SchemaTexts;
+import io.weirlog.cli.support.CommandFailed;
+import io.weirlog.schemas.ParsedSchema;
+import io.weirlog.schemas.SchemaException;
+import io.weirlog.server.text.MalformedInput;
+import io.weirlog.v1.GetSchemaVersionResponse;
+import io.weirlog.v1.SchemaType;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.Optional;
+
+/// Encodes keys or values from JSON, by one version of a subject.
+final class RecordEncoder {
+    private final RecordPart part;
+    private final int id;
+    private final String name;
+    private final ParsedSchema schema;
+    private final Optional<String> message;
+
+    /// @param message the name of a Protobuf message, by default the file's first
+    RecordEncoder(RecordPart part, GetSchemaVersionResponse found, Optional<String> message) throws CommandFailed {
+        var version = found.getVersion();
+        this.part = part;
+        this.id = version.getId();
+        this.name = SchemaTexts.name(version.getSubject(), version.getVersion());
+        this.message = message;
+        if (version.getDeleted()) {
+            throw new CommandFailed(name + " is deleted");
+        }
+        if (message.isPresent() && version.getSchema().getType() != SchemaType.SCHEMA_TYPE_PROTOBUF) {
+            throw new CommandFailed("--" + part + "-message needs a Protobuf schema, and " + name + " is none");
+        }
+        try {
+            this.schema = SchemaTexts.parse(version.getSchema(), found.getDependenciesList());
+        } catch (SchemaException e) {
+            throw new CommandFailed(name + " cannot be parsed: " + e.getMessage(), e);
+        }
+    }
+
+    byte[] encode(byte[] json) throws MalformedInput {
+        try {
+            MalformedInput.requireUtf8(json, "");
+        } catch (MalformedInput binary) {
+            throw new MalformedInput("has a " + part + " that is not UTF-8", RecordLines.TO_UTF_8);
+        }
+        try {
+            var payload = schema.encode(new String(json, StandardCharsets.UTF_8), message);
+            return ByteBuffer.allocate(RecordPart.PREFIX_BYTES + payload.length)
+                    .put(RecordPart.MAGIC)
+                    .putInt(id)
+                    .put(payload)
+                    .array();
+        } catch (SchemaException e) {
+            throw new MalformedInput("has a " + part + " that does not fit " + name, String.valueOf(e.getMessage()));
+        }
+    }
+}

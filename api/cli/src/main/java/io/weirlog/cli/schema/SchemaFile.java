@@ -1,0 +1,158 @@
+package io.weirlog.cli.schema;
+
+import io.weirlog.cli.support.CommandFailed;
+import io.weirlog.client.WeirlogException;
+import io.weirlog.schemas.SchemaLimits;
+import io.weirlog.server.text.MalformedInput;
+import io.weirlog.v1.SchemaDefinition;
+import io.weirlog.v1.SchemaError;
+import io.weirlog.v1.SchemaReference;
+import io.weirlog.v1.SchemaType;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.function.Function;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.TypeConversionException;
+
+/// The arguments that name a subject and a schema for it.
+final class SchemaFile {
+    /// A file in UTF-16 with Windows line endings can take four times the bytes of its schema.
+    private static final int BYTES_MAX = 4 * SchemaLimits.TEXT_BYTES_MAX;
+
+    enum Format {
+        AVRO,
+        PROTOBUF,
+        JSON;
+
+        @Override
+        public String toString() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+
+    static final class ReferenceConverter implements ITypeConverter<SchemaReference> {
+        @Override
+        public SchemaReference convert(String text) {
+            int equals = text.indexOf('=');
+            if (equals < 1 || equals == text.length() - 1) {
+                throw new TypeConversionException("'" + text + "' should be in NAME=SUBJECT[:VERSION] format");
+            }
+            var target = SchemaTexts.Versioned.parse(text.substring(equals + 1));
+            var reference = SchemaReference.newBuilder()
+                    .setName(text.substring(0, equals))
+                    .setSubject(target.subject());
+            target.version().ifPresent(reference::setVersion);
+            return reference.build();
+        }
+    }
+
+    @Parameters(index = "0", paramLabel = "SUBJECT", description = "The subject, such as orders-value.")
+    private String subject = "";
+
+    @Parameters(index = "1", paramLabel = "FILE", description = "The schema's file, or - for standard input.")
+    private Path file = Path.of("-");
+
+    @Option(
+            names = "--format",
+            paramLabel = "FORMAT",
+            description = "avro, protobuf or json (JSON Schema); default: by the extension .avsc, .proto or .json.")
+    private Optional<Format> format = Optional.empty();
+
+    @Option(
+            names = "--reference",
+            paramLabel = "NAME=SUBJECT[:VERSION]",
+            converter = ReferenceConverter.class,
+            description = "A registered schema that this one uses; may be repeated. NAME is the Avro type, the"
+                    + " Protobuf import or the target of $ref.")
+    private List<SchemaReference> references = List.of();
+
+    String subject() {
+        return subject;
+    }
+
+    /// Reads the schema and makes a call with it. If the schema is invalid, the error names its file and format.
+    <T> T send(InputStream standardInput, Function<SchemaDefinition, T> call) throws IOException, CommandFailed {
+        var chosen = format.orElseGet(this::byExtension);
+        var schema = SchemaDefinition.newBuilder()
+                .setType(SchemaType.valueOf("SCHEMA_TYPE_" + chosen.name()))
+                .setText(text(bytes(standardInput)))
+                .addAllReferences(references);
+        try {
+            return call.apply(schema.build());
+        } catch (WeirlogException e) {
+            if (!e.metadata().containsValue(SchemaError.SCHEMA_ERROR_INVALID_SCHEMA.name())) {
+                throw e;
+            }
+            var guessed = format.isEmpty() && chosen == Format.JSON;
+            throw new CommandFailed(
+                    name() + ": " + e.getMessage()
+                            + (guessed ? " (it was read as JSON Schema; Avro needs --format avro)" : ""),
+                    e);
+        }
+    }
+
+    private boolean isStandardInput() {
+        return file.toString().equals("-");
+    }
+
+    private String name() {
+        return isStandardInput() ? "the input" : file.toString();
+    }
+
+    private Format byExtension() {
+        var name = file.toString().toLowerCase(Locale.ROOT);
+        return switch (name.substring(Math.max(0, name.lastIndexOf('.')))) {
+            case ".avsc", ".avro" -> Format.AVRO;
+            case ".proto" -> Format.PROTOBUF;
+            case ".json" -> Format.JSON;
+            default ->
+                throw new IllegalArgumentException(
+                        "the format of " + name() + " is unknown: give --format avro, protobuf or json");
+        };
+    }
+
+    private byte[] bytes(InputStream standardInput) throws IOException, CommandFailed {
+        if (!isStandardInput() && Files.isDirectory(file)) {
+            throw new CommandFailed(name() + " is a directory");
+        }
+        try (var input = isStandardInput() ? standardInput : Files.newInputStream(file)) {
+            var bytes = input.readNBytes(BYTES_MAX + 1);
+            if (bytes.length > BYTES_MAX) {
+                throw new CommandFailed(
+                        name() + " is too large: a schema has at most " + SchemaLimits.TEXT_BYTES_MAX + " bytes");
+            }
+            return bytes;
+        }
+    }
+
+    /// Accepts UTF-8, and UTF-16 with its mark. Line endings are unified, because only a line feed ends a comment.
+    private String text(byte[] bytes) throws CommandFailed {
+        var start = new String(bytes, 0, Math.min(2, bytes.length), StandardCharsets.ISO_8859_1);
+        var isUtf16 = start.equals("\u00ff\u00fe") || start.equals("\u00fe\u00ff");
+        try {
+            if (!isUtf16) {
+                MalformedInput.requireUtf8(bytes, "save it as UTF-8");
+            }
+            var decoder = (isUtf16 ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8).newDecoder();
+            var text = decoder.decode(ByteBuffer.wrap(bytes)).toString();
+            if (text.indexOf(0) >= 0) {
+                throw new CommandFailed(name() + " has zero bytes: it must be text, saved as UTF-8");
+            }
+            return text.replaceFirst("^\ufeff", "").replaceAll("\r\n?", "\n");
+        } catch (MalformedInput fault) {
+            throw new CommandFailed(fault.in(name()));
+        } catch (CharacterCodingException e) {
+            throw new CommandFailed(name() + " is not valid UTF-16: save it as UTF-8", e);
+        }
+    }
+}

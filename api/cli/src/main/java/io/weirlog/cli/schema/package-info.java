@@ -1,0 +1,5 @@
+/// The commands below `weirlog schema`. Begin with `SchemaCommand`.
+@NullMarked
+package io.weirlog.cli.schema;
+
+import org.jspecify.annotations.NullMarked;

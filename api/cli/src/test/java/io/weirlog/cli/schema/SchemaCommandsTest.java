@@ -1,0 +1,242 @@
+package io.weirlog.cli.schema;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.gson.JsonParser;
+import io.weirlog.cli.Console;
+import io.weirlog.cli.Main;
+import io.weirlog.cli.support.Streams;
+import io.weirlog.server.fixture.NodeSetup;
+import io.weirlog.server.fixture.TestNode;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import java.util.OptionalInt;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/// `weirlog schema`, and `produce` and `consume` with schemas. Each test has subjects and topics of its own.
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Timeout(120)
+class SchemaCommandsTest {
+    private static final String ORDER = """
+        {"type":"record","name":"Order","fields":[{"name":"item","type":"string"},
+          {"name":"count","type":["null","int"],"default":null}%s]}""";
+    private static final String SHOP = """
+        // Bücher
+        syntax = "proto3";
+        message Cart { string item = 1; }
+        message Refund { int32 cents = 1; }
+        """;
+
+    @TempDir
+    private static Path folder;
+
+    private TestNode node;
+
+    @BeforeAll
+    void start() throws Exception {
+        node = NodeSetup.in(folder.resolve("data")).withSchemas().start();
+    }
+
+    @AfterAll
+    void stop() {
+        node.close();
+    }
+
+    private String[] words(String line) {
+        return (line + " -b " + node.clientAddress()).split(" ", -1);
+    }
+
+    private Console run(int code, String input, String line) {
+        var done = Console.runWithInput(input, words(line));
+        assertEquals(code, done.code(), done::toString);
+        return done;
+    }
+
+    private String out(String line) {
+        return run(0, "", line).out().strip();
+    }
+
+    private static Path file(String name, String text) throws IOException {
+        return Files.writeString(folder.resolve(name), text);
+    }
+
+    private int register(String subject, String format, String text) {
+        var json = run(0, text, "schema register " + subject + " - -o json --format " + format)
+                .out();
+        return JsonParser.parseString(json).getAsJsonObject().get("id").getAsInt();
+    }
+
+    private static void assertSays(String output, String... words) {
+        List.of(words).forEach(word -> assertTrue(output.contains(word), output));
+    }
+
+    @Test
+    void aRefusedChangeNamesTheFieldAndTheRule() throws IOException {
+        var first = file("first.avsc", ORDER.formatted(""));
+        var broken = file("broken.avsc", ORDER.formatted(",{\"name\":\"price\",\"type\":\"int\"}"));
+        assertSays(run(0, "", "schema check changes " + first).err(), "changes has no versions");
+        assertSays(out("schema register changes " + first), "registered version 1 of changes, id ");
+        assertSays(out("schema register changes " + first), "already registered as version 1");
+        assertSays(run(1, "", "schema check changes " + broken).out(), "Order.price", "FIELD_WITHOUT_DEFAULT");
+        assertSays(run(1, "", "schema check changes -o json " + broken).out(), "\"field\":\"Order.price\"");
+        assertSays(run(1, "", "schema register changes " + broken).err(), "Order.price", "FIELD_WITHOUT_DEFAULT");
+
+        assertEquals("the level of changes is forward", out("schema level FORWARD --subject changes"));
+        assertEquals(
+                new Console(0, "compatible with changes at the level forward\n", ""),
+                run(0, "", "schema check changes " + broken));
+        assertEquals("the mode of changes is readonly", out("schema mode readonly --subject changes"));
+        assertSays(run(1, "", "schema register changes " + broken).err(), "read-only");
+        assertSays(out("schema mode inherit --subject changes"), "readwrite (from the registry)");
+        assertEquals("{\"subject\":\"\",\"level\":\"backward\",\"inherited\":true}", out("schema level -o json"));
+        assertSays(run(2, "", "schema level none --subject=").err(), "--subject is empty");
+        assertSays(run(1, "", "schema show chnages").err(), "did you mean changes?");
+    }
+
+    @Test
+    void aShownSchemaRegistersAsItselfAndDeletionAsksFirst() {
+        int id = register(
+                "shown", "avro", ORDER.formatted("").replace("\"fields\"", "\"doc\":\"\\u202e\\u001b\",\"fields\""));
+        var shown = run(0, "", "schema show shown");
+        assertEquals("version 1 of shown, id " + id + ", avro\n", shown.err());
+        assertSays(shown.out(), "\"doc\": \"\\u202e\\u001b\"", "\"default\": null");
+        assertEquals(id, register("shown", "avro", shown.out()));
+
+        assertSays(run(1, "n\n", "schema delete shown").err(), "nothing was deleted");
+        assertSays(run(1, "", "schema delete shown --permanent -y").err(), "soft-deleted first");
+        assertEquals(
+                "soft-deleted version 1 of shown\n",
+                run(0, "y\n", "schema delete shown 1").out());
+        assertEquals("no subjects", out("schema list --prefix shown"));
+        assertSays(out("schema list shown --deleted"), "avro     deleted");
+        assertEquals(shown.out().strip(), out("schema show --id " + id));
+        assertEquals("permanently deleted 1 version of shown", out("schema delete shown --permanent -y"));
+        assertEquals("[]", out("schema list --prefix shown --deleted -o json"));
+    }
+
+    @Test
+    void filesAreReadAsPeopleSaveThem() throws IOException {
+        int id = register("saved", "protobuf", SHOP);
+        for (var bytes : List.of(
+                ("\ufeff" + SHOP.replace("\n", "\r\n")).getBytes(UTF_8),
+                ("\ufeff" + SHOP.replace("\n", "\r\n")).getBytes(StandardCharsets.UTF_16LE),
+                SHOP.getBytes(StandardCharsets.UTF_16),
+                SHOP.replace('\n', '\r').getBytes(UTF_8))) {
+            var file = Files.write(folder.resolve("SHOP.PROTO"), bytes);
+            assertEquals("already registered as version 1 of saved, id " + id, out("schema register saved " + file));
+        }
+        var latin = Files.write(folder.resolve("latin.proto"), SHOP.getBytes(StandardCharsets.ISO_8859_1));
+        assertSays(run(1, "", "schema check saved " + latin).err(), "invalid UTF-8 at line 1, column 5");
+        assertSays(run(2, "", "schema check saved " + file("shop.txt", SHOP)).err(), "give --format");
+        assertSays(
+                run(1, "", "schema check saved " + file("a.json", ORDER.formatted("")))
+                        .err(),
+                "--format avro");
+        assertSays(
+                run(1, " ".repeat(3 << 20), "schema check saved - --format json")
+                        .err(),
+                "at most 524288 bytes");
+    }
+
+    @Test
+    void recordsWithReferencesGoThroughEachFormat() {
+        register("shop.Order", "avro", ORDER.formatted(""));
+        int id = register(
+                "carts-value", "avro --reference Order=shop.Order:1", "{\"type\":\"array\",\"items\":\"Order\"}");
+        int keyId = register("carts-key", "avro", "\"string\"");
+        assertSays(run(0, "", "schema show carts-value").err(), "reference Order=shop.Order:1");
+        node.create("carts", 1);
+        run(
+                0,
+                "\ufeff\"ann\"|[{\"item\":\"pen\",\"count\":2}]\r\n\r\n",
+                "produce carts --encode key,value --key-separator |");
+
+        var read = "consume carts -n 1 --print key,value";
+        var hex = "00%08x06616e6e\t00%08x020670656e020400".formatted(keyId, id);
+        assertEquals(hex, out(read + " --format hex"));
+        var json = "[{\"item\":\"pen\",\"count\":2}]";
+        assertEquals("\"ann\"\t" + json, out(read + " --decode key,value"));
+        assertEquals("00%08x06616e6e\t%s".formatted(keyId, json), out(read + " --decode value --format hex"));
+        assertSays(out(read + " -o json --decode value"), "\"value\":" + json + ",\"value_schema_id\":" + id);
+        for (var format : List.of("json", "csv", "spreadsheet")) {
+            var printed = run(
+                            0,
+                            "",
+                            read + " --decode key,value " + (format.equals("json") ? "-o " : "--format ") + format)
+                    .out();
+            node.create(format, 1);
+            run(
+                    0,
+                    printed,
+                    "produce " + format + " --key-subject carts-key --value-subject carts-value:1 --format " + format);
+            assertEquals(hex, out("consume " + format + " -n 1 --print key,value --format hex"), format);
+        }
+    }
+
+    @Test
+    void aDecodedNullIsNoTombstone() {
+        int id = register("nulls-value", "avro", "[\"null\",\"int\"]");
+        node.create("nulls", 1);
+        run(0, "null\n\n", "produce nulls --encode value --null=");
+        run(0, out("consume nulls -n 2 --decode value -o json"), "produce nulls --encode value --format json");
+        assertEquals(
+                "00%08x00\nnone\n".formatted(id).repeat(2).strip(), out("consume nulls -n 4 --format hex --null none"));
+    }
+
+    @Test
+    void aLineThatDoesNotFitStopsTheInput() {
+        register("refunds-value", "protobuf", SHOP);
+        register("limits", "json", "{\"type\":\"object\",\"required\":[\"cents\"]}");
+        node.create("refunds", 1);
+        var refused =
+                run(1, "{\"cents\":5}\n{\"item\":\"pen\"}\n", "produce refunds --encode value --value-message Refund");
+        assertSays(refused.err(), "line 2 has a value that does not fit version 1 of refunds-value", "item");
+        assertSays(
+                run(1, "{\"cents\": 6}\n{}\n", "produce refunds --value-subject limits")
+                        .err(),
+                "line 2",
+                "cents");
+        assertEquals("{\"cents\":5}\n{\"cents\":6}", out("consume refunds -n 2 --decode value"));
+        assertSays(run(2, "", "produce refunds --key-message Cart").err(), "needs --encode key");
+        var _ = node.client().schemas().delete("limits", OptionalInt.empty(), false);
+        assertSays(run(1, "", "produce refunds --value-subject limits:1").err(), "version 1 of limits is deleted");
+    }
+
+    @Test
+    void whatCannotBeDecodedStaysRawWithItsReason() {
+        int id = register("mixed-value", "avro", "\"string\"");
+        node.create("mixed", 1);
+        run(0, "6869\n6869\n007fffffff00\n00%08x7e\n".formatted(id), "produce mixed --format hex");
+        var read = run(0, "", "consume mixed -n 4 --decode value --format hex");
+        assertEquals(out("consume mixed -n 4 --format hex"), read.out().strip());
+        assertSays(
+                read.err(),
+                "offset 0 of mixed",
+                "byte 0",
+                "2147483647",
+                "does not fit schema " + id,
+                "4 keys or values");
+        assertSays(out("consume mixed -n 1 --decode value -o json"), "\"value\":\"hi\",\"value_error\":\"it does not");
+
+        run(0, "\"\\u001b[2J\\u009b\\u202e\"\n", "produce mixed --encode value");
+        var screen = new ByteArrayOutputStream();
+        var terminal = Streams.of(InputStream.nullInputStream(), screen, screen, false, true, false);
+        assertEquals(0, Main.run(terminal, words("consume mixed -n 5 --decode value")));
+        assertSays(screen.toString(UTF_8).toLowerCase(Locale.ROOT), "\"\\u001b[2j\\u009b\\u202e\"");
+        assertFalse(screen.toString(UTF_8).chars().anyMatch(one -> one != '\n' && Character.isISOControl(one)));
+    }
+}
