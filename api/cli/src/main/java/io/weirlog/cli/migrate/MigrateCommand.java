@@ -4,27 +4,25 @@ import io.weirlog.cli.support.ClientCommand;
 import io.weirlog.cli.support.CommandFailed;
 import io.weirlog.cli.support.Converters;
 import io.weirlog.cli.support.Interruption;
+import io.weirlog.cli.support.Json;
 import io.weirlog.cli.support.Progress;
+import io.weirlog.client.WeirlogClient;
 import io.weirlog.kafka.migrate.KafkaSource;
+import io.weirlog.server.schema.Subjects;
 import java.io.IOException;
-import java.io.StringReader;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.Properties;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 @Command(
@@ -33,10 +31,14 @@ import picocli.CommandLine.Option;
             "Move topics from a Kafka cluster: records at their offsets, configs, and the offsets of groups.",
             "Copies and verifies the existing records; run it again to continue. Until --finish, Kafka stays in use"
                     + " and other clients cannot write to the copies. Exits with 1 if anything was not moved.",
+            "With --from-registry it also moves a schema registry.",
             "With --access it moves ACLs and quotas instead of topics."
         })
 public final class MigrateCommand extends ClientCommand {
     private static final String ADDRESSES = "bootstrap.servers";
+
+    @Mixin
+    private final RegistryFlags registry = new RegistryFlags(System.getenv());
 
     @Option(names = "--from", paramLabel = "HOST:PORT,...", description = "Brokers of the Kafka cluster.")
     private Optional<String> from = Optional.empty();
@@ -113,12 +115,62 @@ public final class MigrateCommand extends ClientCommand {
         if (anonymous && !access) {
             throw usageError("--anonymous needs --access");
         }
-        return access ? moveAccess() : moveTopics();
+        registry.mistake().ifPresent(mistake -> {
+            throw usageError(mistake);
+        });
+        if (access) {
+            return moveAccess();
+        }
+        return registry.isGiven() && from.isEmpty() && fromConfig.isEmpty() ? moveRegistry() : moveTopics();
+    }
+
+    private boolean hasTopicOptions() {
+        boolean selects = !topics.isEmpty() || !groups.isEmpty() || !skippedGroups.isEmpty() || skipsHiddenGroups;
+        return selects || noCompare || replicationFactor.isPresent() || !configs.isEmpty();
+    }
+
+    private int moveRegistry() throws CommandFailed, IOException, InterruptedException {
+        if (hasTopicOptions()) {
+            throw usageError("the options for topics and groups need --from");
+        }
+        try (var target = bootstrap.client()) {
+            var schemas = moveSchemas(target).orElseThrow();
+            boolean isComplete = schemas.result().isComplete();
+            var next = isComplete && !dryRun ? "\n" + MigrateOutput.afterRegistry(finish) : "";
+            print(() -> schemas.table() + next, () -> Json.object("schemas", schemas.json()));
+            return isComplete ? ExitCode.OK : ExitCode.SOFTWARE;
+        }
+    }
+
+    /// Reports its problems at once, because the records may take hours.
+    private Optional<SchemaOutput> moveSchemas(WeirlogClient target)
+            throws CommandFailed, IOException, InterruptedException {
+        if (!registry.isGiven()) {
+            return Optional.empty();
+        }
+        SourceRegistry source;
+        try (var routes = registry.open()) {
+            source = new RegistryReader(routes, Runtime.getRuntime().maxMemory() / 4).read();
+        }
+        var options = new SchemaMigration.Options(
+                dryRun,
+                finish,
+                subject -> Subjects.resource(subject).equals(subject) || matches(topics, Subjects.resource(subject)));
+        SchemaOutput schemas;
+        try (var progress =
+                Progress.ofVersions(streams(), "schemas", source.versions().size())) {
+            schemas =
+                    new SchemaOutput(new SchemaMigration(source, target.schemas(), options).run(progress::at), dryRun);
+        }
+        schemas.remark(streams());
+        return Optional.of(schemas);
     }
 
     private int moveAccess() throws CommandFailed, IOException {
-        boolean selects = !topics.isEmpty() || !groups.isEmpty() || !skippedGroups.isEmpty() || skipsHiddenGroups;
-        if (selects || finish || noCompare || replicationFactor.isPresent() || !configs.isEmpty()) {
+        if (registry.isGiven()) {
+            throw usageError("--access and --from-registry need a run each");
+        }
+        if (hasTopicOptions() || finish) {
             throw usageError("--access moves all ACLs and quotas, and takes no options for topics or groups");
         }
         try (var source = KafkaSource.open(properties());
@@ -150,13 +202,15 @@ public final class MigrateCommand extends ClientCommand {
             if (plan.isEmpty()) {
                 throw new CommandFailed("the Kafka cluster has no such topic");
             }
+            // The plan has fixed the last records to copy, so the source has their schemas by now.
+            var schemas = moveSchemas(target);
             if (dryRun) {
-                return tell(migration.forecast(plan));
+                return tell(migration.forecast(plan), schemas);
             }
             tellLeftOut(plan);
             // After a signal, the process exits as soon as `interruption` is closed.
             try (var interruption = new Interruption(streams().out())) {
-                return tell(run(migration, plan, interruption));
+                return tell(run(migration, plan, interruption), schemas);
             }
         }
     }
@@ -169,34 +223,13 @@ public final class MigrateCommand extends ClientCommand {
     private Map<String, String> properties() throws IOException, CommandFailed {
         var properties = new HashMap<String, String>();
         if (fromConfig.isPresent()) {
-            var file = new Properties();
-            try {
-                file.load(new StringReader(text(fromConfig.get())));
-            } catch (IllegalArgumentException malformedEscape) {
-                throw new CommandFailed(fromConfig.get()
-                        + " has a malformed Unicode escape: write a backslash before a u as two backslashes");
-            }
-            file.stringPropertyNames().forEach(name -> properties.put(name, file.getProperty(name)));
+            properties.putAll(PropertiesFile.read(fromConfig.get()));
         }
         from.ifPresent(addresses -> properties.put(ADDRESSES, addresses));
         if (!properties.containsKey(ADDRESSES)) {
             throw usageError("name the Kafka cluster: --from host:port");
         }
         return properties;
-    }
-
-    /// Latin-1 is the encoding of properties files, but many are written in UTF-8.
-    private static String text(Path file) throws IOException {
-        var bytes = Files.readAllBytes(file);
-        try {
-            var text = StandardCharsets.UTF_8
-                    .newDecoder()
-                    .decode(ByteBuffer.wrap(bytes))
-                    .toString();
-            return text.startsWith("\ufeff") ? text.substring(1) : text;
-        } catch (CharacterCodingException notUtf8) {
-            return new String(bytes, StandardCharsets.ISO_8859_1);
-        }
     }
 
     private MigrationResult run(Migration migration, List<TopicPlan> plan, Interruption interruption)
@@ -228,17 +261,33 @@ public final class MigrateCommand extends ClientCommand {
         }
     }
 
-    private int tell(MigrationResult outcome) {
-        print(() -> MigrateOutput.table(outcome, finish), () -> MigrateOutput.json(outcome));
+    private int tell(MigrationResult outcome, Optional<SchemaOutput> schemas) {
+        var json = MigrateOutput.json(outcome);
+        schemas.ifPresent(moved -> json.add("schemas", moved.json()));
+        print(() -> above(schemas) + MigrateOutput.table(outcome, finish, isComplete(schemas)), () -> json);
         outcome.topics().forEach(topic -> remark("topic " + topic.name(), topic.notes(), topic.problem()));
         outcome.groups().forEach(group -> remark("group " + group.name(), List.of(), group.problem()));
-        return outcome.isComplete() ? ExitCode.OK : ExitCode.SOFTWARE;
+        return outcome.isComplete() && isComplete(schemas) ? ExitCode.OK : ExitCode.SOFTWARE;
     }
 
-    private int tell(List<DryRunResult> forecasts) {
-        print(() -> MigrateOutput.table(forecasts), () -> MigrateOutput.json(forecasts));
+    private int tell(List<DryRunResult> forecasts, Optional<SchemaOutput> schemas) {
+        var json = Json.object("topics", MigrateOutput.json(forecasts));
+        schemas.ifPresent(foreseen -> json.add("schemas", foreseen.json()));
+        print(
+                () -> above(schemas) + MigrateOutput.table(forecasts),
+                () -> schemas.isPresent() ? json : json.get("topics"));
         forecasts.forEach(topic -> remark("topic " + topic.plan().name(), topic.notes(), topic.problem()));
-        return forecasts.stream().allMatch(topic -> topic.problem().isEmpty()) ? ExitCode.OK : ExitCode.SOFTWARE;
+        return forecasts.stream().allMatch(topic -> topic.problem().isEmpty()) && isComplete(schemas)
+                ? ExitCode.OK
+                : ExitCode.SOFTWARE;
+    }
+
+    private static String above(Optional<SchemaOutput> schemas) {
+        return schemas.map(one -> one.table() + "\n\n").orElse("");
+    }
+
+    private static boolean isComplete(Optional<SchemaOutput> schemas) {
+        return schemas.map(one -> one.result().isComplete()).orElse(true);
     }
 
     private void remark(String what, List<String> notes, Optional<String> problem) {

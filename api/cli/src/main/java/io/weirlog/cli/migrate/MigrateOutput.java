@@ -68,7 +68,7 @@ final class MigrateOutput {
         });
     }
 
-    static String table(MigrationResult outcome, boolean finish) {
+    static String table(MigrationResult outcome, boolean finish, boolean hasAllSchemas) {
         var table = new TextTable("TOPIC", "PARTITIONS", "OFFSETS COPIED", "RECORDS COMPARED", "STATE");
         outcome.topics()
                 .forEach(topic -> table.row(
@@ -83,9 +83,16 @@ final class MigrateOutput {
             outcome.groups().forEach(group -> groupTable.row(group.name(), group.partitions()));
             text.append(System.lineSeparator()).append(System.lineSeparator()).append(groupTable);
         }
-        return outcome.isComplete()
+        return outcome.isComplete() && hasAllSchemas
                 ? text + System.lineSeparator() + System.lineSeparator() + (finish ? MOVED : AGAIN)
                 : text.toString();
+    }
+
+    /// Returns the next step after a complete run that moved only a registry.
+    static String afterRegistry(boolean finish) {
+        return finish
+                ? "Next: give your programs the address of Weirlog's schemas.port as schema.registry.url."
+                : "Next: run the same command again to copy new versions. --finish opens the subjects to new schemas.";
     }
 
     static String table(AccessMigration.Result result) {

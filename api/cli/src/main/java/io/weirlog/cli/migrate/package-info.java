@@ -1,5 +1,5 @@
-/// The command `migrate`, which moves topics and group offsets from a Kafka cluster. Begin with `MigrateCommand`, then
-/// `Migration`.
+/// The command `migrate`, which moves topics and group offsets from a Kafka cluster, and schemas from its registry.
+/// Begin with `MigrateCommand`, then `Migration` or `SchemaMigration`.
 @NullMarked
 package io.weirlog.cli.migrate;
 

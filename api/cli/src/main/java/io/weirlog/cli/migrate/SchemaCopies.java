@@ -1,0 +1,157 @@
+package io.weirlog.cli.migrate;
+
+import io.weirlog.cli.migrate.SourceRegistry.Version;
+import io.weirlog.cli.migrate.SourceRegistry.VersionKey;
+import io.weirlog.cli.schema.SchemaTexts;
+import io.weirlog.client.Schemas;
+import io.weirlog.schemas.ParsedSchema;
+import io.weirlog.schemas.SchemaException;
+import io.weirlog.v1.ListSchemaVersionsRequest;
+import io.weirlog.v1.RegisterSchemaRequest;
+import io.weirlog.v1.SchemaMode;
+import io.weirlog.v1.SchemaVersion;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalInt;
+import java.util.Set;
+
+/// Copies single versions into Weirlog, and compares their schemas with the originals.
+final class SchemaCopies {
+    private final SourceRegistry source;
+    private final Schemas target;
+    private final boolean dryRun;
+    private final Map<VersionKey, SchemaVersion> before;
+    private final Set<Integer> idsBefore = new HashSet<>();
+    private final Set<VersionKey> copies = new HashSet<>();
+
+    SchemaCopies(SourceRegistry source, Schemas target, boolean dryRun) {
+        this.source = source;
+        this.target = target;
+        this.dryRun = dryRun;
+        this.before = list(target);
+        before.values().forEach(version -> idsBefore.add(version.getId()));
+    }
+
+    /// Returns Weirlog's versions without their texts.
+    static Map<VersionKey, SchemaVersion> list(Schemas target) {
+        var versions = new LinkedHashMap<VersionKey, SchemaVersion>();
+        target.versions(ListSchemaVersionsRequest.newBuilder()
+                        .setIncludeDeleted(true)
+                        .build())
+                .forEach(version -> versions.put(new VersionKey(version.getSubject(), version.getVersion()), version));
+        return versions;
+    }
+
+    /// Returns Weirlog's versions before this run.
+    Map<VersionKey, SchemaVersion> before() {
+        return before;
+    }
+
+    /// Returns whether the version has an equal copy, or would have one after a real run.
+    boolean has(VersionKey key) {
+        return copies.contains(key);
+    }
+
+    /// Must follow the calls for the version's references.
+    void copy(Version version, SubjectMove subject) throws MigrationFailed {
+        var parsed = parse(version);
+        var existing = before.get(version.key());
+        if (existing != null && existing.getId() != version.id()) {
+            throw new MigrationFailed("Weirlog has this version with the id " + existing.getId());
+        }
+        boolean isKnown = idsBefore.contains(version.id());
+        if (isKnown) {
+            compare(version, parsed);
+        }
+        if (existing == null && !dryRun) {
+            register(version, subject);
+            if (!isKnown) {
+                compare(version, parsed);
+            }
+        }
+        subject.copied += existing == null ? 1 : 0;
+        subject.compared += existing != null || !dryRun ? 1 : 0;
+        copies.add(version.key());
+    }
+
+    private ParsedSchema parse(Version version) throws MigrationFailed {
+        if (version.obstacle().isPresent()) {
+            throw new MigrationFailed(version.obstacle().get());
+        }
+        for (var reference : version.references()) {
+            if (!has(reference)) {
+                throw new MigrationFailed("it references " + reference
+                        + (source.has(reference) ? ", which is not moved" : ", which the source lacks"));
+            }
+        }
+        try {
+            return SchemaTexts.parse(version.schema(), source.dependencies(version.schema()));
+        } catch (SchemaException e) {
+            throw new MigrationFailed("Weirlog's parser refuses it: " + e.getMessage());
+        }
+    }
+
+    private void register(Version version, SubjectMove subject) {
+        var request = RegisterSchemaRequest.newBuilder()
+                .setSubject(subject.name())
+                .setVersion(version.key().version())
+                .setId(version.id())
+                .setSchema(version.schema());
+        if (subject.wasOpen) {
+            target.setMode(subject.name(), SchemaMode.SCHEMA_MODE_IMPORT, true);
+        }
+        try {
+            var _ = target.register(request.build());
+        } finally {
+            if (subject.wasOpen) {
+                target.setMode(subject.name(), subject.before.getMode(), false);
+            }
+        }
+    }
+
+    /// Reads the schema by its id, as a consumer does.
+    private void compare(Version version, ParsedSchema original) throws MigrationFailed {
+        var found = target.get(version.id());
+        var copy = found.getSchema();
+        try {
+            if (copy.getType() == version.schema().getType()
+                    && Set.copyOf(copy.getReferencesList())
+                            .equals(Set.copyOf(version.schema().getReferencesList()))
+                    && (copy.getText().equals(original.canonical())
+                            || SchemaTexts.parse(copy, found.getDependenciesList())
+                                    .normalized()
+                                    .equals(original.normalized()))) {
+                return;
+            }
+        } catch (SchemaException e) {
+            throw new MigrationFailed("its copy cannot be parsed: " + e.getMessage());
+        }
+        throw new MigrationFailed("the id names another schema in Weirlog, so its records would be misread");
+    }
+
+    /// Soft-deletes a copy if its original is deleted. Must follow the calls for the version's referrers.
+    void followDeletion(Version version, SubjectMove subject) throws MigrationFailed {
+        var existing = before.get(version.key());
+        boolean isDeleted = existing != null && existing.getDeleted();
+        if (!has(version.key()) || isDeleted == version.deleted()) {
+            return;
+        }
+        if (isDeleted || (existing != null && subject.wasOpen)) {
+            subject.differs("version " + version.key().version() + " is deleted only in "
+                    + (isDeleted ? "Weirlog" : "the source"));
+            return;
+        }
+        // A later run could not import a schema whose reference is deleted.
+        List<VersionKey> missing = source.referrers(version.key()).stream()
+                .filter(key -> !has(key))
+                .toList();
+        if (!missing.isEmpty()) {
+            throw new MigrationFailed(missing.getFirst() + " references it, and is not moved");
+        }
+        if (!dryRun) {
+            var _ = target.delete(subject.name(), OptionalInt.of(version.key().version()), false);
+        }
+    }
+}

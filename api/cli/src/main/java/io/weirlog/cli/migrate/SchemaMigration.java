@@ -1,0 +1,219 @@
+package io.weirlog.cli.migrate;
+
+import io.weirlog.cli.migrate.SourceRegistry.Version;
+import io.weirlog.cli.migrate.SourceRegistry.VersionKey;
+import io.weirlog.cli.schema.SchemaTexts;
+import io.weirlog.cli.support.Quantities;
+import io.weirlog.client.Schemas;
+import io.weirlog.v1.CompatibilityLevel;
+import io.weirlog.v1.SchemaMode;
+import io.weirlog.v1.SchemaSettings;
+import io.weirlog.v1.SchemaVersion;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.LongConsumer;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/// Moves a schema registry, in as many runs as it takes. A subject's mode in Weirlog is the only state between runs.
+///
+/// | A subject in Weirlog | A run |
+/// |---|---|
+/// | without versions | closes it by the mode IMPORT |
+/// | closed | adds versions, deletions and the level; `--finish` gives it the source's mode if it is equal |
+/// | open | only adds versions, because programs may have changed the rest |
+final class SchemaMigration {
+    /// The least distance between the source's ids and new ones. The source may stay in use, and its records may name
+    /// ids that it has permanently deleted.
+    private static final int ID_GAP = 1_000_000;
+
+    private final SourceRegistry source;
+    private final Schemas target;
+    private final Options options;
+    private final Map<String, SubjectMove> subjects = new LinkedHashMap<>();
+    private final List<String> notes = new ArrayList<>();
+    private final List<String> problems = new ArrayList<>();
+
+    /// @param opens selects the subjects that `finishes` concerns
+    record Options(boolean dryRun, boolean finishes, Predicate<String> opens) {}
+
+    /// The notes and problems are those of the registry as a whole.
+    record Result(List<SubjectMove> subjects, int nextIdMin, List<String> notes, List<String> problems) {
+        boolean isComplete() {
+            return problems.isEmpty() && subjects.stream().allMatch(subject -> subject.problems.isEmpty());
+        }
+    }
+
+    SchemaMigration(SourceRegistry source, Schemas target, Options options) {
+        this.source = source;
+        this.target = target;
+        this.options = options;
+        source.subjects().forEach(subject -> subjects.put(subject.name(), new SubjectMove(subject)));
+    }
+
+    /// The result is a round number, so that most later runs leave it as it is.
+    static int nextIdMin(int highestId) {
+        long round = (highestId / ID_GAP + 2L) * ID_GAP;
+        return (int) Math.min(round, (highestId + 1L + Integer.MAX_VALUE) / 2);
+    }
+
+    /// @param progress receives the number of versions done
+    Result run(LongConsumer progress) {
+        int nextIdMin =
+                nextIdMin(source.versions().stream().mapToInt(Version::id).reduce(0, Math::max));
+        if (!options.dryRun()) {
+            target.reserveIdsBelow(nextIdMin);
+        }
+        var copies = new SchemaCopies(source, target, options.dryRun());
+        var present = copies.before().keySet().stream().map(VersionKey::subject).collect(Collectors.toSet());
+        subjects.values().forEach(subject -> prepare(subject, present.contains(subject.name())));
+        var order = source.inOrder().stream()
+                .filter(version -> subjectOf(version).isUsable)
+                .toList();
+        long done = 0;
+        for (var version : order) {
+            var subject = subjectOf(version);
+            subject.attempt(name(version) + " is not moved: ", () -> copies.copy(version, subject));
+            progress.accept(++done);
+        }
+        for (var version : order.reversed()) {
+            var subject = subjectOf(version);
+            subject.attempt(name(version) + " is not deleted: ", () -> copies.followDeletion(version, subject));
+        }
+        var after = options.dryRun() ? copies.before() : SchemaCopies.list(target);
+        findSurplus(after, nextIdMin);
+        subjects.values().stream()
+                .filter(subject -> subject.isUsable)
+                .forEach(subject -> subject.attempt("", () -> conclude(subject, after)));
+        moveOwnSettings();
+        return new Result(List.copyOf(subjects.values()), nextIdMin, notes, problems);
+    }
+
+    private SubjectMove subjectOf(Version version) {
+        return Objects.requireNonNull(subjects.get(version.key().subject()));
+    }
+
+    private static String name(Version version) {
+        return "version " + version.key().version() + " (id " + version.id() + ")";
+    }
+
+    private void prepare(SubjectMove subject, boolean hasVersions) {
+        var settings = subject.source.settings();
+        reportLosses(settings, subject.notes, subject.problems);
+        if (subject.source.versions().stream().anyMatch(Version::hasMetadata)) {
+            subject.notes.add("the metadata of its versions are left out");
+        }
+        subject.isUsable = subject.attempt("it is not moved: ", () -> {
+            if (subject.name().isEmpty()) {
+                throw new MigrationFailed("its name is empty");
+            }
+            subject.found(target.settings(subject.name()).getOwn(), hasVersions);
+            if (options.dryRun() || subject.wasOpen) {
+                return;
+            }
+            if (subject.before.getMode() != SchemaMode.SCHEMA_MODE_IMPORT) {
+                target.setMode(subject.name(), SchemaMode.SCHEMA_MODE_IMPORT, true);
+            }
+            if (subject.before.getLevel() != settings.values().getLevel()) {
+                target.setLevel(subject.name(), settings.values().getLevel());
+            }
+        });
+    }
+
+    private static void reportLosses(SourceRegistry.Settings settings, List<String> notes, List<String> problems) {
+        settings.leftOut().forEach(name -> notes.add(name + " is left out"));
+        settings.obstacles().forEach(name -> problems.add(name + " is not moved: Weirlog does not support it"));
+    }
+
+    /// Names what only Weirlog has. It stays, because records may need it.
+    private void findSurplus(Map<VersionKey, SchemaVersion> after, int nextIdMin) {
+        after.forEach((key, version) -> {
+            var subject = subjects.get(key.subject());
+            if (subject != null && !subject.wasOpen && !source.has(key) && !version.getDeleted()) {
+                subject.problems.add("the source lacks version " + key.version() + ": delete it in Weirlog");
+            }
+        });
+        var ids = source.versions().stream().map(Version::id).collect(Collectors.toSet());
+        var own = after.entrySet().stream()
+                .filter(entry -> entry.getValue().getId() < nextIdMin
+                        && !ids.contains(entry.getValue().getId()))
+                .map(Map.Entry::getKey)
+                .toList();
+        if (!own.isEmpty()) {
+            notes.add("Weirlog has " + Quantities.count(own.size(), "version")
+                    + " with an id that the source has deleted or may still give out, such as " + own.getFirst());
+        }
+    }
+
+    /// Reads the subject's versions and level back, and opens it in the last run.
+    private void conclude(SubjectMove subject, Map<VersionKey, SchemaVersion> after) throws MigrationFailed {
+        var wanted = subject.source.settings().values();
+        if (subject.wasOpen && !subject.before.equals(wanted)) {
+            subject.notes.add("it is open in Weirlog and keeps its level and mode, which differ from the source's");
+        }
+        if (options.dryRun() || !subject.problems.isEmpty()) {
+            return;
+        }
+        for (var version : subject.source.versions()) {
+            var copy = after.get(version.key());
+            if (copy == null
+                    || copy.getId() != version.id()
+                    || (!subject.wasOpen && copy.getDeleted() != version.deleted())) {
+                throw new MigrationFailed(name(version) + " has changed in Weirlog during this run: run again");
+            }
+        }
+        if (subject.wasOpen) {
+            return;
+        }
+        if (target.settings(subject.name()).getOwn().getLevel() != wanted.getLevel()) {
+            throw new MigrationFailed("its level has changed in Weirlog during this run: run again");
+        }
+        if (options.finishes() && options.opens().test(subject.name())) {
+            target.setMode(subject.name(), wanted.getMode(), true);
+            subject.isOpened = true;
+        }
+    }
+
+    /// These settings also govern Weirlog's other subjects, so they wait for the last run and replace no choice.
+    private void moveOwnSettings() {
+        reportLosses(source.settings(), notes, problems);
+        if (source.subjects().isEmpty()) {
+            notes.add("the source lists no subjects to this user");
+        }
+        if (!options.dryRun() && !options.finishes()) {
+            return;
+        }
+        var wanted = source.settings().values();
+        var now = target.settings("");
+        if (wanted.getLevel() != CompatibilityLevel.COMPATIBILITY_LEVEL_UNSPECIFIED
+                && wanted.getLevel() != now.getEffective().getLevel()) {
+            boolean takes = now.getOwn().getLevel() == CompatibilityLevel.COMPATIBILITY_LEVEL_UNSPECIFIED
+                    && isWritable(now.getEffective());
+            take(takes, "level " + SchemaTexts.word(wanted.getLevel()), () -> target.setLevel("", wanted.getLevel()));
+        }
+        if (wanted.getMode() != SchemaMode.SCHEMA_MODE_UNSPECIFIED
+                && wanted.getMode() != now.getEffective().getMode()) {
+            boolean takes = now.getOwn().getMode() == SchemaMode.SCHEMA_MODE_UNSPECIFIED;
+            take(takes, "mode " + SchemaTexts.word(wanted.getMode()), () -> target.setMode("", wanted.getMode(), true));
+        }
+    }
+
+    private static boolean isWritable(SchemaSettings settings) {
+        return settings.getMode() == SchemaMode.SCHEMA_MODE_READWRITE
+                || settings.getMode() == SchemaMode.SCHEMA_MODE_IMPORT;
+    }
+
+    /// @param setting its name and value, as `weirlog schema` takes them
+    private void take(boolean takes, String setting, Runnable change) {
+        if (takes && !options.dryRun()) {
+            change.run();
+        }
+        notes.add(
+                takes
+                        ? "--finish gives all of Weirlog's registry the source's " + setting
+                        : "Weirlog keeps its own setting; for the source's, run: weirlog schema " + setting);
+    }
+}

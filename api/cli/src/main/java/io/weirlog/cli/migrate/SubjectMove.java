@@ -1,0 +1,79 @@
+package io.weirlog.cli.migrate;
+
+import io.grpc.Status;
+import io.weirlog.client.WeirlogException;
+import io.weirlog.v1.ErrorReason;
+import io.weirlog.v1.SchemaMode;
+import io.weirlog.v1.SchemaSettings;
+import java.util.ArrayList;
+import java.util.List;
+
+/// The state of one subject during a run.
+final class SubjectMove {
+    final SourceRegistry.Subject source;
+    final List<String> notes = new ArrayList<>();
+    final List<String> problems = new ArrayList<>();
+    /// The subject's own settings in Weirlog before this run.
+    SchemaSettings before = SchemaSettings.getDefaultInstance();
+    /// Whether programs may have changed the subject in Weirlog. It then no longer follows the source.
+    boolean wasOpen;
+    /// Whether Weirlog accepts the subject's name, and lets this user change it.
+    boolean isUsable;
+    boolean isOpened;
+    int copied;
+    int compared;
+
+    @FunctionalInterface
+    interface Step {
+        void run() throws MigrationFailed;
+    }
+
+    SubjectMove(SourceRegistry.Subject source) {
+        this.source = source;
+    }
+
+    String name() {
+        return source.name();
+    }
+
+    void found(SchemaSettings own, boolean hasVersions) {
+        before = own;
+        wasOpen = hasVersions && own.getMode() != SchemaMode.SCHEMA_MODE_IMPORT;
+    }
+
+    /// Records a refusal as a problem of this subject, and returns whether there was none.
+    ///
+    /// @param context begins the problem's text
+    /// @throws WeirlogException for any other failure, which would only repeat for each subject
+    boolean attempt(String context, Step step) {
+        try {
+            step.run();
+            return true;
+        } catch (MigrationFailed e) {
+            problems.add(context + e.getMessage());
+        } catch (WeirlogException e) {
+            if (e.reason() != ErrorReason.ERROR_REASON_SCHEMA_REFUSED
+                    && e.reason() != ErrorReason.ERROR_REASON_UNKNOWN_SCHEMA
+                    && e.code() != Status.Code.PERMISSION_DENIED) {
+                throw e;
+            }
+            problems.add(context + e.getMessage());
+        }
+        return false;
+    }
+
+    /// Records a difference from the source, which an open subject may have.
+    void differs(String text) {
+        (wasOpen ? notes : problems).add(text);
+    }
+
+    String state(boolean dryRun) {
+        if (!problems.isEmpty()) {
+            return dryRun ? "cannot be moved" : "incomplete";
+        }
+        if (wasOpen || isOpened) {
+            return "moved";
+        }
+        return dryRun ? "to move" : "copied";
+    }
+}
