@@ -133,6 +133,13 @@ kafka:
     annotations: {}
     loadBalancerSourceRanges: []
 
+# The schema registry, at the Service for clients: see docs/schemas.md.
+schemas:
+  enabled: false
+  port: 8081
+  # true adds the port to the Service of `external`.
+  external: false
+
 persistence:
   # false: data are gone with the pod. For trying it out only.
   enabled: true

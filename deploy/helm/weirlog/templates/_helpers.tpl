@@ -78,6 +78,11 @@ ipFamilies: {{ toJson . }}
 {{- mergeOverwrite (dict "enabled" false "port" 9092 "external" $external) (default dict .Values.kafka) | toJson -}}
 {{- end -}}
 
+{{/* The values of schemas, with defaults for the same reason. */}}
+{{- define "weirlog.schemas" -}}
+{{- mergeOverwrite (dict "enabled" false "port" 8081 "external" false) (default dict .Values.schemas) | toJson -}}
+{{- end -}}
+
 {{/* The names and addresses at which Kafka's clients outside reach the brokers, as far as they are known. */}}
 {{- define "weirlog.kafkaHosts" -}}
 {{- $external := (include "weirlog.kafka" . | fromJson).external -}}
@@ -122,12 +127,13 @@ ipFamilies: {{ toJson . }}
 {{- if lt (int .Values.terminationGracePeriodSeconds) (int $least) -}}
 {{- fail (printf "terminationGracePeriodSeconds is %d, but draining may take %d s (drain.waitSeconds + drain.timeoutSeconds + shutdown.grace + 20): raise it, or lower those" (int .Values.terminationGracePeriodSeconds) (int $least)) -}}
 {{- end -}}
-{{- range $key := list "node.id" "roles" "cluster.id" "controller.quorum" "data.dir" "data.dirs" "client.host" "client.port" "client.advertised.host" "internal.host" "internal.port" "internal.advertised.host" "raft.port" "http.port" "http.tls" "http.metrics.plaintext" "kafka.port" "kafka.advertised.host" "kafka.advertised.port" "kafka.external.port" "kafka.external.advertised.host" "kafka.external.advertised.port" "broker.rack" "tls.mode" "tls.certificate" "tls.key" "tls.ca" "tls.client.auth" "tls.min.version" "auth.mode" "auth.admin.token.file" "auth.metrics.token.file" -}}
+{{- range $key := list "node.id" "roles" "cluster.id" "controller.quorum" "data.dir" "data.dirs" "client.host" "client.port" "client.advertised.host" "internal.host" "internal.port" "internal.advertised.host" "raft.port" "http.port" "http.tls" "http.metrics.plaintext" "kafka.port" "kafka.advertised.host" "kafka.advertised.port" "kafka.external.port" "kafka.external.advertised.host" "kafka.external.advertised.port" "schemas.port" "broker.rack" "tls.mode" "tls.certificate" "tls.key" "tls.ca" "tls.client.auth" "tls.min.version" "auth.mode" "auth.admin.token.file" "auth.metrics.token.file" -}}
 {{- if hasKey $.Values.config $key -}}
-{{- fail (printf "config.%s is set by the chart: use clusterId, listeners, service, kafka, persistence, rack, controllers, metrics, tls or auth instead" $key) -}}
+{{- fail (printf "config.%s is set by the chart: use clusterId, listeners, service, kafka, schemas, persistence, rack, controllers, metrics, tls or auth instead" $key) -}}
 {{- end -}}
 {{- end -}}
 {{- include "weirlog.checkKafka" . -}}
+{{- include "weirlog.checkSchemas" . -}}
 {{- if and .Values.rack.lookup.enabled (not .Values.rack.lookup.image) (include "weirlog.isImageBefore04" .) -}}
 {{- fail "before Weirlog 0.4, rack.lookup.enabled needs rack.lookup.image, an image with kubectl and sh" -}}
 {{- end -}}
@@ -177,6 +183,28 @@ ipFamilies: {{ toJson . }}
 {{- end -}}
 {{- if and .Values.tls.enabled .Values.tls.certManager.enabled (not $external.host) -}}
 {{- fail "kafka.external.host is needed with tls.certManager: a certificate cannot name machines that are not known yet" -}}
+{{- end -}}
+{{- end -}}
+{{- end -}}
+
+{{- define "weirlog.checkSchemas" -}}
+{{- $schemas := include "weirlog.schemas" . | fromJson -}}
+{{- if and $schemas.external (not (and $schemas.enabled .Values.external.enabled)) -}}
+{{- fail "schemas.external needs schemas.enabled and external.enabled" -}}
+{{- end -}}
+{{- if $schemas.enabled -}}
+{{- if include "weirlog.isImageBefore04" . -}}
+{{- fail "schemas.enabled needs Weirlog 0.4 or newer" -}}
+{{- end -}}
+{{- $kafka := include "weirlog.kafka" . | fromJson -}}
+{{- $others := dict "kafka.port" $kafka "kafka.external.port" $kafka.external "external.port" (dict "enabled" $schemas.external "port" .Values.external.port) -}}
+{{- range $name, $listener := .Values.listeners -}}
+{{- $_ := set $others (printf "listeners.%s.port" $name) (dict "enabled" true "port" $listener.port) -}}
+{{- end -}}
+{{- range $name, $other := $others -}}
+{{- if and $other.enabled (eq (int $other.port) (int $schemas.port)) -}}
+{{- fail (printf "schemas.port is %d, which is %s too: choose another" (int $schemas.port) $name) -}}
+{{- end -}}
 {{- end -}}
 {{- end -}}
 {{- end -}}

@@ -97,6 +97,11 @@ firstNodeId, volumes. */}}
   value: {{ $values.drain.timeoutSeconds | quote }}
 - name: WEIRLOG_BOOTSTRAP_SERVER
   value: 127.0.0.1:{{ $values.listeners.client.port }}
+{{- $schemas := include "weirlog.schemas" .root | fromJson }}
+{{- if $schemas.enabled }}
+- name: WEIRLOG_SCHEMAS_PORT
+  value: {{ $schemas.port | quote }}
+{{- end }}
 {{- $kafka := include "weirlog.kafka" .root | fromJson }}
 {{- if $kafka.enabled }}
 {{- /* Not in the file: pods of an older version, which do not know the key, may start with it during an upgrade. */}}

@@ -8,6 +8,7 @@ The StatefulSet of brokers, or that of controllers. Given:
 {{- $root := .root -}}
 {{- $values := .root.Values -}}
 {{- $kafka := include "weirlog.kafka" $root | fromJson -}}
+{{- $schemas := include "weirlog.schemas" $root | fromJson -}}
 {{- $auth := include "weirlog.auth" $root | fromJson -}}
 {{- $archive := ternary (default dict $values.archive) dict (eq .kind "broker") -}}
 {{- $files := include "weirlog.files" $root | fromYaml -}}
@@ -127,6 +128,10 @@ spec:
             {{- if $kafka.external.enabled }}
             - name: kafka-external
               containerPort: {{ $kafka.external.port }}
+            {{- end }}
+            {{- if $schemas.enabled }}
+            - name: schemas
+              containerPort: {{ $schemas.port }}
             {{- end }}
             {{- end }}
             - name: internal

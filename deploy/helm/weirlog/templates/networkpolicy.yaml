@@ -1,4 +1,5 @@
 {{- $kafka := include "weirlog.kafka" . | fromJson }}
+{{- $schemas := include "weirlog.schemas" . | fromJson }}
 {{- if .Values.networkPolicy.enabled }}
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
@@ -28,6 +29,9 @@ spec:
         {{- end }}
         {{- if $kafka.external.enabled }}
         - {port: {{ $kafka.external.port }}, protocol: TCP}
+        {{- end }}
+        {{- if $schemas.enabled }}
+        - {port: {{ $schemas.port }}, protocol: TCP}
         {{- end }}
       {{- with .Values.networkPolicy.clients }}
       from:

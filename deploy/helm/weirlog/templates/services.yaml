@@ -1,4 +1,5 @@
 {{- $kafka := include "weirlog.kafka" . | fromJson -}}
+{{- $schemas := include "weirlog.schemas" . | fromJson -}}
 # Names for each node, also while it is not ready: a quorum must form before any node is.
 apiVersion: v1
 kind: Service
@@ -22,6 +23,9 @@ spec:
     - {name: http, port: {{ .Values.listeners.http.port }}, targetPort: http, appProtocol: {{ include "weirlog.httpScheme" . }}}
     {{- if $kafka.enabled }}
     - {name: kafka, port: {{ $kafka.port }}, targetPort: {{ $kafka.port }}, appProtocol: tcp}
+    {{- end }}
+    {{- if $schemas.enabled }}
+    - {name: schemas, port: {{ $schemas.port }}, targetPort: {{ $schemas.port }}, appProtocol: tcp}
     {{- end }}
 ---
 {{- with include "weirlog.exposureWarning" . }}
@@ -51,6 +55,9 @@ spec:
     - {name: client, port: {{ .Values.listeners.client.port }}, targetPort: client, {{ include "weirlog.appProtocol" . }}}
     {{- if $kafka.enabled }}
     - {name: kafka, port: {{ $kafka.port }}, targetPort: kafka, appProtocol: tcp}
+    {{- end }}
+    {{- if $schemas.enabled }}
+    - {name: schemas, port: {{ $schemas.port }}, targetPort: schemas, appProtocol: tcp}
     {{- end }}
 {{- if .Values.external.enabled }}
 ---
@@ -93,5 +100,8 @@ spec:
     {{- if $kafka.external.enabled }}
     # Where Kafka's clients may begin: they are told where each broker is.
     - {name: kafka, port: {{ $kafka.external.port }}, targetPort: kafka-external, appProtocol: tcp}
+    {{- end }}
+    {{- if $schemas.external }}
+    - {name: schemas, port: {{ $schemas.port }}, targetPort: schemas, appProtocol: tcp}
     {{- end }}
 {{- end }}

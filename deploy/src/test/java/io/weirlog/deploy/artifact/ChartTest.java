@@ -37,7 +37,7 @@ class ChartTest {
                         "external.enabled=true external.loadBalancerSourceRanges[0]=10.0.0.0/8",
                         "external.enabled=true external.type=NodePort external.nodePort=30171",
                         "service.type=LoadBalancer service.annotations.a=b service.appProtocol=none",
-                        "kafka.enabled=true networkPolicy.enabled=true controllers.separate=true",
+                        "kafka.enabled=true schemas.enabled=true networkPolicy.enabled=true controllers.separate=true",
                         "kafka.enabled=true kafka.external.enabled=true kafka.external.host=kafka-{broker}.example.org"
                                 + " kafka.external.annotations.a=b kafka.external.loadBalancerSourceRanges[0]=10.0.0.0/8"
                                 + " external.enabled=true networkPolicy.enabled=true",
