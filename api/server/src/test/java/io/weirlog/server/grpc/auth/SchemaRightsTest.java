@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.weirlog.v1.AclOperation;
 import io.weirlog.v1.AclResourceType;
+import io.weirlog.v1.AlterSchemaSettingsRequest;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.GetSchemaRequest;
 import io.weirlog.v1.ListSchemaVersionsRequest;
@@ -63,6 +64,18 @@ class SchemaRightsTest {
             assertDenied(() -> writer.registerSchema(referring.build()));
             writer.registerSchema(schema("orders-value", "int").build());
             assertEquals(id, reader.getSchema(get).getId());
+
+            var cluster = AclResourceType.ACL_RESOURCE_TYPE_CLUSTER;
+            node.allow(Callers.rule("tuner", AclOperation.ACL_OPERATION_ALTER_CONFIGS, cluster, "cluster"));
+            var tuner = SchemaServiceGrpc.newBlockingStub(node.as("tuner"));
+            var settings = AlterSchemaSettingsRequest.newBuilder();
+            tuner.alterSchemaSettings(settings.build());
+            assertDenied(
+                    () -> tuner.alterSchemaSettings(settings.setNextIdMin(9).build()));
+            assertEquals(
+                    ErrorReason.ERROR_REASON_INVALID_REQUEST,
+                    Callers.refusal(() -> admin.alterSchemaSettings(
+                            settings.setSubject("secret").build())));
 
             var list = ListSubjectsRequest.newBuilder().setPageSize(1);
             var page = reader.listSubjects(list.build());
