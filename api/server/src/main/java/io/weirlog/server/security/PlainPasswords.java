@@ -10,12 +10,14 @@ import io.weirlog.wire.ScramKeys;
 import java.nio.CharBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
+import java.util.Arrays;
 import java.util.Optional;
 
 /// Checks plaintext passwords. A check takes tens of milliseconds of CPU, so few run at once. Correct passwords are
 /// cached, because clients may send them with every call.
 final class PlainPasswords {
     private static final int REMEMBERED_MAX = 10_000;
+    private static final ScramKeys QUICK = new ScramKeys(ScramMechanism.SCRAM_SHA_256.keyBytes());
 
     private final KnownPasswords passwords;
     private final LruCache<String, Proof> proofs = new LruCache<>(REMEMBERED_MAX);
@@ -56,7 +58,7 @@ final class PlainPasswords {
                 var known = passwords.find(user, mechanism);
                 if (known.real()
                         && proof.get().credential().equals(known.credential())
-                        && proof.get().hash().isEqualTo(quickHash(new ScramKeys(mechanism.keyBytes()), password))) {
+                        && proof.get().hash().isEqualTo(quickHash(password))) {
                     return Optional.of(login(user, known.credential()));
                 }
             }
@@ -87,8 +89,7 @@ final class PlainPasswords {
     }
 
     private Attempt attempt(String user, char[] password) {
-        var keys = new ScramKeys(ScramMechanism.SCRAM_SHA_256.keyBytes());
-        return new Attempt(user, SecretBytes.of(quickHash(keys, password)));
+        return new Attempt(user, SecretBytes.of(quickHash(password)));
     }
 
     private Optional<Login> verified(String user, char[] password) {
@@ -106,7 +107,7 @@ final class PlainPasswords {
         if (!credential.storedKey().isEqualTo(stored) || !known.real()) {
             return Optional.empty();
         }
-        proofs.put(key(user, mechanism), new Proof(credential, SecretBytes.of(quickHash(keys, password))));
+        proofs.put(key(user, mechanism), new Proof(credential, SecretBytes.of(quickHash(password))));
         return Optional.of(login(user, credential));
     }
 
@@ -114,11 +115,13 @@ final class PlainPasswords {
         return mechanism + " " + user;
     }
 
-    private byte[] quickHash(ScramKeys keys, char[] password) {
+    /// An HTTP request needs this hash three times. It never leaves the process, so a secret prefix does instead of the
+    /// slower HMAC.
+    private byte[] quickHash(char[] password) {
         var bytes = StandardCharsets.UTF_8.encode(CharBuffer.wrap(password));
-        var exact = new byte[bytes.remaining()];
-        bytes.get(exact);
-        return keys.hmac(secret, exact);
+        var keyed = Arrays.copyOf(secret, secret.length + bytes.remaining());
+        bytes.get(keyed, secret.length, bytes.remaining());
+        return QUICK.hash(keyed);
     }
 
     private static Login login(String user, ScramCredential credential) {
