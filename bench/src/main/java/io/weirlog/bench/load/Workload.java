@@ -45,6 +45,14 @@ final class Workload {
         }
     }
 
+    /// Overwrites the first bytes of every value.
+    Workload beginningWith(byte[] prefix) {
+        for (var value : values) {
+            System.arraycopy(prefix, 0, value, 0, prefix.length);
+        }
+        return this;
+    }
+
     String topic() {
         return topic;
     }

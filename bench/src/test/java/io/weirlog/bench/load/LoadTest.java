@@ -72,6 +72,14 @@ class LoadTest {
 
     @Test
     @Tag("long")
+    void aSmallRunOfSchemasEndsWell() {
+        var exitCode = new SchemaCost()
+                .execute("--schemas=20,40", "--rounds=1", "--lookups=10", "--failovers=1", "--records=1000");
+        assertEquals(0, exitCode);
+    }
+
+    @Test
+    @Tag("long")
     void aSmallRunOfQuotasEndsWell() {
         var exitCode = new GreedyNeighbour()
                 .execute(
