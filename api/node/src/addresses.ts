@@ -60,6 +60,12 @@ export class Addresses {
       .reduce((best, next) => (next[1].failedAt < best[1].failedAt ? next : best))[0];
   }
 
+  /** Returns the next usable address in turn, which is this one if there is no other. */
+  after(address: string, now: number): string {
+    const usable = [...this.#known.keys()].filter((one) => this.isUsable(one, now));
+    return usable[(usable.indexOf(address) + 1) % usable.length] ?? address;
+  }
+
   failed(address: string, now: number): void {
     const state = this.#known.get(address);
     if (state) state.failedAt = now;

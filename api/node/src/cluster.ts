@@ -24,6 +24,10 @@ const INTERRUPTED_MS = 5000;
 /** Another address may not share these refusals. */
 const OF_ADDRESS = new Set<Reason>(['TLS_FAILED', 'CLUSTER_MISMATCH']);
 const OF_BROKER = new Set<Reason>([...OF_ADDRESS, 'UNREACHABLE', 'TIMED_OUT', 'SHUTTING_DOWN', 'METADATA_UNAVAILABLE']);
+/** A broker that is cut off from the controllers may be alone with these, and so may a starting one before 0.4.0. */
+const OF_STALE_BROKER = new Set<Reason>(['NO_LEADER', 'NOT_LEADER', 'NOT_COORDINATOR']);
+/** Any broker gives one or two of those during an election. */
+const STALE_REFUSALS_MAX = 3;
 const OF_LAG = new Set<Reason>(['UNKNOWN_TOPIC', 'UNKNOWN_PARTITION']);
 
 export interface RetryOptions extends Partial<Limits> {
@@ -108,8 +112,9 @@ export class Cluster {
     const { waitMs = 0, deadline = began + this.timeoutMs + waitMs, signal = this.#life.signal, once } = options;
     let attemptMs = once ? Infinity : ATTEMPT_MS + waitMs;
     let uncertain = false;
+    let prefer = options.prefer ?? '';
     for (let failures = 1; ; failures++) {
-      const address = this.#addresses.choose(options.prefer ?? '', performance.now());
+      const address = this.#addresses.choose(prefer, performance.now());
       try {
         signal.throwIfAborted();
         const limits = { deadline: Math.min(deadline, performance.now() + attemptMs), signal };
@@ -123,6 +128,7 @@ export class Cluster {
         uncertain ||= error.outcome === 'UNKNOWN';
         if (error.reason === 'TIMED_OUT') attemptMs *= 2;
         this.failed(address, error);
+        if (OF_STALE_BROKER.has(error.reason) && failures >= STALE_REFUSALS_MAX) prefer = this.#addresses.after(address, now);
         const mayPass = isTransient(error)
           || (OF_LAG.has(error.reason) && now - began < METADATA_LAG_MS)
           || (OF_ADDRESS.has(error.reason) && failures < this.#addresses.count);

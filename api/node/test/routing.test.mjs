@@ -44,6 +44,13 @@ for (const group of [undefined, 'g']) {
     await readsAt(0, '4@0 5@0');
   });
 
+  for (const reason of ['SHUTTING_DOWN', 'METADATA_UNAVAILABLE', 'NO_LEADER', 'NOT_COORDINATOR']) {
+    scripted(`${who} leaves a broker that keeps answering ${reason}`, async ({ cluster, open }) => {
+      cluster.change({ leader: 1, log: [0], refusing: { id: 0, reason } });
+      assert.equal(await next(open({ group }, { timeoutMs: 10_000 })), '0@1');
+    });
+  }
+
   scripted(`${who} needs only the address that it was given`, async ({ cluster, open }) => {
     cluster.change({ leader: 1, log: [0, 0] });
     assert.equal(await next(open({ group }, { bootstrapOnly: true }), 2), '0@0 1@0');

@@ -12,6 +12,14 @@ const decode = (name, bytes) => type(name).toObject(type(name).decode(bytes), { 
 export const PLACE = { topic: 't', partition: 0 };
 const topicId = Buffer.alloc(16);
 
+function refusal(reason) {
+  const info = root.lookupType('google.rpc.ErrorInfo').encode({ reason }).finish();
+  const details = [{ typeUrl: '/google.rpc.ErrorInfo', value: info }];
+  const metadata = new grpc.Metadata();
+  metadata.set('grpc-status-details-bin', Buffer.from(root.lookupType('google.rpc.Status').encode({ details }).finish()));
+  return { code: grpc.status.UNAVAILABLE, details: reason, metadata };
+}
+
 class ScriptedCluster {
   /** The leader epoch of each record. Its value is the id of the broker that serves it. */
   log = [];
@@ -21,6 +29,8 @@ class ScriptedCluster {
   committed = { nextOffset: 0 };
   /** The offsets of the last `Write`. */
   written;
+  /** The `id` of a broker that refuses consumers, and its `reason`. */
+  refusing;
   addresses = [];
   servers = [];
   streams = new Set();
@@ -70,6 +80,7 @@ class ScriptedCluster {
       answer(null, {});
     });
     serve('ConsumerService', 'Consume', 'bidi', (call) => {
+      if (this.refusing?.id === id) return call.emit('error', refusal(this.refusing.reason));
       const stream = { id, call, cursors: new Map(), last: 0 };
       call.on('data', (request) => this.#receive(stream, request));
       call.on('end', () => this.streams.delete(stream) && call.end()).on('cancelled', () => this.streams.delete(stream));

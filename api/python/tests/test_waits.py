@@ -74,6 +74,15 @@ class SendTest(FakeBrokerTest):
         for one in unsent:
             self.assertRaises(weirlog.ClosedError, one.result, 0)
 
+    def test_a_broker_that_keeps_refusing_is_left(self) -> None:
+        other = self.start_broker()
+        for reason in ("SHUTTING_DOWN", "METADATA_UNAVAILABLE", "NO_LEADER", "NOT_COORDINATOR"):
+            for method in ("DescribeCluster", "Append"):
+                self.broker.before = {method: functools.partial(refuse, code="UNAVAILABLE", reason=reason)}
+                with weirlog.Client([self.broker.address, other.address], timeout=10) as client:
+                    client.producer().send("t", reason).result()
+                self.assertEqual(reason, other.records.pop().value.decode())
+
     def test_a_close_between_retries_keeps_their_outcome(self) -> None:
         for outcome in ("NOT_APPENDED", "UNKNOWN"):
             self.broker.before["Append"] = functools.partial(

@@ -32,6 +32,10 @@ _AVOID_SECONDS = 30.0
 _PROPAGATION_SECONDS = 1.0
 # A topic counts as unknown if no broker says within this time why the metadata leaves it out.
 _REASON_SECONDS = 2.0
+# A broker that is cut off from the controllers may be alone with these, and so may a starting one before 0.4.0.
+_OF_STALE_BROKER = {"NO_LEADER", "NOT_LEADER", "NOT_COORDINATOR"}
+# Any broker gives one or two of those during an election.
+_STALE_REFUSALS_MAX = 3
 
 Attempt = Callable[[Connection, float], Awaitable[T]]
 # A "repeatable" write has a sequence or a request id. A write "once" is repeated only after a certain refusal.
@@ -93,6 +97,8 @@ class Cluster:
             maybe_stored |= failure.uncertain and writes is not None
             if failure.reason == "DEADLINE_EXCEEDED":
                 limit *= 2  # A slow network or a quota may need longer.
+            if failure.reason in _OF_STALE_BROKER and attempts >= _STALE_REFUSALS_MAX:
+                prefer = self._after(connection.address)
             delay = max(min(0.01 * 2 ** min(attempts, 7), 1) * random.uniform(0.8, 1.2), failure.retry_delay or 0)
             # An attempt that the deadline cuts off would make a certain outcome unknown.
             late = monotonic() + delay + 0.1 >= deadline
@@ -256,6 +262,11 @@ class Cluster:
             self._identity = found
         self._foreign_at.pop(to.address, None)
         to.verified_at = monotonic()
+
+    def _after(self, address: str) -> str:
+        """Returns the next usable address in turn, which is this one if there is no other."""
+        start = self._addresses.index(address) + 1 if address in self._addresses else 0
+        return next(filter(self.usable, self._addresses[start:] + self._addresses[:start]), address)
 
     def _connection(self, prefer: str) -> Connection:
         """Returns the preferred broker if it is usable, or else the one whose last failure is the oldest."""

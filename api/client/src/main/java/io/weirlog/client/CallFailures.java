@@ -57,8 +57,16 @@ final class CallFailures {
         return UnaryCalls.isSilence(problem) || (RetryPolicy.isConnectionLoss(problem) && !neverConnected(failure));
     }
 
-    private static boolean neverConnected(Throwable failure) {
+    /// Returns whether the attempt failed before it was sent, for a cause that says nothing about the broker. Another
+    /// thread may have discarded its channel, which gRPC reports only as text.
+    static boolean isLocal(Throwable failure) {
         return TlsContext.needsJdk(failure)
+                || "Channel shutdown invoked"
+                        .equals(Status.fromThrowable(failure).getDescription());
+    }
+
+    private static boolean neverConnected(Throwable failure) {
+        return isLocal(failure)
                 || Stream.iterate(failure, cause -> cause != null, Throwable::getCause)
                         .anyMatch(cause -> cause instanceof ConnectException
                                 || cause instanceof NoRouteToHostException

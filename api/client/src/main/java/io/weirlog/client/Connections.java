@@ -12,6 +12,7 @@ import io.netty.channel.WriteBufferWaterMark;
 import io.weirlog.v1.ClusterServiceGrpc;
 import io.weirlog.v1.DescribeClusterRequest;
 import io.weirlog.v1.DescribeClusterResponse;
+import io.weirlog.v1.Problem;
 import java.time.Duration;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
@@ -131,10 +132,31 @@ final class Connections implements AutoCloseable {
         return headers;
     }
 
+    /// Takes the failure of a whole call or stream, and leaves the broker if another one may do better.
+    void failed(Address address, ManagedChannel channel, Problem problem) {
+        if (RetryPolicy.isConnectionLoss(problem)) {
+            unreachable(address, channel);
+        } else if (RetryPolicy.isOutOfService(problem)) {
+            // The retries of a client that waits for a whole cluster's start must not prolong the avoidance.
+            if (avoided.isWorthTrying(address, System.nanoTime())) {
+                avoided.failed(address, System.nanoTime());
+            }
+            lookElsewhere(address);
+            // A new connection to the same address may reach another broker.
+            discard(address, channel);
+        } else if (RetryPolicy.mayBeLocal(problem)) {
+            brokers.refused(address);
+        }
+    }
+
     /// Marks a broker as unreachable or stopping, so that others are tried first. Discards the channel, so that the
     /// next attempt skips gRPC's reconnect backoff. Calls in progress continue.
     void unreachable(Address address, ManagedChannel channel) {
         avoid(address);
+        discard(address, channel);
+    }
+
+    private void discard(Address address, ManagedChannel channel) {
         if (channels.remove(address, channel)) {
             channel.shutdown();
         }

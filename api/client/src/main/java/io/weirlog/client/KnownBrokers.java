@@ -13,10 +13,13 @@ final class KnownBrokers {
     private static final int BROKERS_MAX = 100;
     /// The minimum interval between refreshes of the broker list.
     private static final long AGE_NANOS = Duration.ofSeconds(30).toNanos();
+    /// The refusals after which a broker is left. Any broker gives one or two during an election.
+    private static final int REFUSALS_MAX = 3;
 
     private final List<Address> bootstrap;
     private volatile List<Address> all;
     private volatile Address current;
+    private int refusals;
     private boolean asked;
     private long askedNanos;
 
@@ -38,6 +41,15 @@ final class KnownBrokers {
     synchronized void next(Address failed) {
         if (failed.equals(current)) {
             current = all.get((all.indexOf(failed) + 1) % all.size());
+            refusals = 0;
+        }
+    }
+
+    /// Counts a refusal that other brokers may not share. Successes do not reset the count, because a broker with stale
+    /// metadata still answers many requests.
+    synchronized void refused(Address address) {
+        if (address.equals(current) && ++refusals >= REFUSALS_MAX) {
+            next(address);
         }
     }
 

@@ -147,9 +147,7 @@ public final class PartitionImport implements AutoCloseable {
                         ErrorReason.ERROR_REASON_SHUTTING_DOWN,
                         current.address() + " is shutting down"));
             } else if (event.get() instanceof ImportStream.Ended ended) {
-                if (RetryPolicy.isConnectionLoss(ended.problem())) {
-                    calls.connections().unreachable(current.address(), current.channel());
-                }
+                calls.connections().failed(current.address(), current.channel(), ended.problem());
                 if (!RetryPolicy.DEFAULT.isRetriable(ended.problem())) {
                     throw WeirlogException.of(ended.problem());
                 }

@@ -203,9 +203,7 @@ final class ProduceRoutes {
         if (!streams.remove(stream.address(), stream)) {
             return;
         }
-        if (RetryPolicy.isConnectionLoss(problem)) {
-            connections.unreachable(stream.address(), stream.channel());
-        }
+        connections.failed(stream.address(), stream.channel(), problem);
         delayNext(stream.address());
     }
 

@@ -224,9 +224,7 @@ final class ReconnectingStream {
     private void lost(ConsumeStream current, Problem problem) {
         LOG.debug("lost {}: {}", current.address(), problem.getMessage());
         over(current, "it broke");
-        if (RetryPolicy.isConnectionLoss(problem)) {
-            connections.unreachable(current.address(), current.channel());
-        }
+        connections.failed(current.address(), current.channel(), problem);
         var nowNanos = System.nanoTime();
         delayNext(nowNanos);
         var givesUp = nowNanos - lostSinceNanos

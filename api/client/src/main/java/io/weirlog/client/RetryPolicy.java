@@ -5,6 +5,7 @@ import io.weirlog.common.Backoff;
 import io.weirlog.v1.AppendOutcome;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.Problem;
+import java.util.Set;
 
 /// Decides whether and when to retry a failed request. Pure: time and randomness are arguments.
 ///
@@ -18,6 +19,11 @@ record RetryPolicy(Backoff backoff) {
     static final RetryPolicy DEFAULT = new RetryPolicy(new Backoff(20, 1_000));
 
     private static final double JITTER_SPREAD = 0.4;
+    private static final Set<ErrorReason> LOCAL_REASONS = Set.of(
+            ErrorReason.ERROR_REASON_NO_LEADER,
+            ErrorReason.ERROR_REASON_NOT_LEADER,
+            ErrorReason.ERROR_REASON_NOT_COORDINATOR,
+            ErrorReason.ERROR_REASON_METADATA_UNAVAILABLE);
 
     /// The action to take after a failure.
     sealed interface Decision {}
@@ -86,6 +92,17 @@ record RetryPolicy(Backoff backoff) {
     static boolean isConnectionLoss(Problem problem) {
         return problem.getReason() == ErrorReason.ERROR_REASON_UNSPECIFIED
                 && problem.getCode() == Status.Code.UNAVAILABLE.value();
+    }
+
+    /// Whether the broker serves nobody, because it is stopping or starting.
+    static boolean isOutOfService(Problem problem) {
+        return problem.getReason() == ErrorReason.ERROR_REASON_SHUTTING_DOWN;
+    }
+
+    /// Whether other brokers may not share the refusal. A broker that is cut off from the controllers keeps its last
+    /// metadata, and a starting one before version 0.4.0 answers `NO_LEADER`.
+    static boolean mayBeLocal(Problem problem) {
+        return LOCAL_REASONS.contains(problem.getReason());
     }
 
     private static RetryAction action(Problem problem) {

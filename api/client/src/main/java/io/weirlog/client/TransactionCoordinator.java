@@ -134,6 +134,10 @@ final class TransactionCoordinator {
                     silent = address;
                     coordinator = Optional.empty();
                 } else if (!RetryPolicy.isConnectionLoss(e.problem())) {
+                    if (RetryPolicy.DEFAULT.isRetriable(e.problem())) {
+                        // The broker may have restarted or lost its role, so the retry goes to any broker.
+                        coordinator = Optional.empty();
+                    }
                     throw e;
                 }
                 lost.set(true);

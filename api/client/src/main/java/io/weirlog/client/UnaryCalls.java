@@ -104,9 +104,9 @@ final class UnaryCalls {
                     return done.get();
                 }
                 answerLost |= CallFailures.mayHaveArrived(failure.problem(), e);
+                connections.failed(address, channel, failure.problem());
                 if (RetryPolicy.isConnectionLoss(failure.problem())) {
-                    connections.unreachable(address, channel);
-                    if (!TlsContext.needsJdk(e) && ++unreached >= connections.brokerCount()) {
+                    if (!CallFailures.isLocal(e) && ++unreached >= connections.brokerCount()) {
                         throw failure;
                     }
                 } else {
@@ -158,11 +158,10 @@ final class UnaryCalls {
                     pauseOrThrow(failure, unreached, deadlineNanos);
                     continue;
                 }
-                if (begun || !RetryPolicy.isConnectionLoss(failure.problem())) {
-                    throw failure;
-                }
-                connections.unreachable(address, channel);
-                if (unreached >= connections.brokerCount()) {
+                connections.failed(address, channel, failure.problem());
+                var isGone = RetryPolicy.isConnectionLoss(failure.problem())
+                        || RetryPolicy.isOutOfService(failure.problem());
+                if (begun || !isGone || unreached >= connections.brokerCount()) {
                     throw failure;
                 }
             }
@@ -212,9 +211,7 @@ final class UnaryCalls {
             return ClientCalls.blockingUnaryCall(channel, method, options(timeout.toNanos()), request);
         } catch (StatusRuntimeException e) {
             var failure = CallFailures.of(method, address, timeout, e);
-            if (RetryPolicy.isConnectionLoss(failure.problem())) {
-                connections.unreachable(address, channel);
-            }
+            connections.failed(address, channel, failure.problem());
             throw failure;
         }
     }
@@ -292,9 +289,8 @@ final class UnaryCalls {
         @Override
         public void onError(Throwable failure) {
             var problem = WeirlogException.explain("cannot reach " + address, failure);
-            if (RetryPolicy.isConnectionLoss(problem)) {
-                connections.unreachable(address, channel);
-            } else if (isSilence(problem)) {
+            connections.failed(address, channel, problem);
+            if (isSilence(problem)) {
                 connections.lookElsewhere(address);
             }
             done.failed(problem);

@@ -184,11 +184,8 @@ final class WorkSession {
 
     private void backOff(Call call) throws InterruptedException {
         var problem = call.problem;
-        if (RetryPolicy.isConnectionLoss(problem) || problem.getReason() == ErrorReason.ERROR_REASON_SHUTTING_DOWN) {
-            connections.unreachable(call.address, call.channel);
-        } else {
-            connections.lookElsewhere(call.address);
-        }
+        connections.failed(call.address, call.channel, problem);
+        connections.lookElsewhere(call.address);
         var decision = RetryPolicy.DEFAULT.repeatable(
                 problem, ++losses, Long.MAX_VALUE, ThreadLocalRandom.current().nextDouble());
         if (!(decision instanceof RetryPolicy.Retry retry)) {

@@ -4,7 +4,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.protobuf.ByteString;
 import io.grpc.Attributes;
+import io.grpc.Metadata;
 import io.grpc.Server;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
 import io.grpc.ServerTransportFilter;
 import io.grpc.Status;
 import io.grpc.netty.NettyServerBuilder;
@@ -66,6 +70,7 @@ final class InMemoryBroker implements AutoCloseable {
     private int requestBytesMax = REQUEST_BYTES_MAX;
     private final Map<String, Leader> leadersElsewhere = new HashMap<>();
     private Function<List<Record>, Optional<Problem>> check = records -> Optional.empty();
+    private volatile Optional<Problem> refusalOfAll = Optional.empty();
     private boolean mute;
     private boolean holdsAssignments;
     private int namedAppends;
@@ -93,8 +98,26 @@ final class InMemoryBroker implements AutoCloseable {
                 .addService(new TestCluster(this))
                 .addService(transactions);
         logins.ifPresent(door -> builder.addService(door).intercept(door));
-        server = builder.build().start();
+        server = builder.intercept(new Gate()).build().start();
         this.port = server.getPort();
+    }
+
+    private final class Gate implements ServerInterceptor {
+        @Override
+        public <Q, R> ServerCall.Listener<Q> interceptCall(
+                ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
+            var refusal = refusalOfAll.map(Problems::toStatus);
+            if (refusal.isEmpty()) {
+                return next.startCall(call, headers);
+            }
+            call.close(refusal.get().getStatus(), refusal.get().getTrailers());
+            return new ServerCall.Listener<>() {};
+        }
+    }
+
+    /// Every new call gets this problem; with none, calls are served again.
+    void refuseAll(Optional<Problem> problem) {
+        refusalOfAll = problem;
     }
 
     /// A broker on a free port.

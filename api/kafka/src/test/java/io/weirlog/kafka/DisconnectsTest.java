@@ -12,6 +12,7 @@ import io.weirlog.server.request.Throttle;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.HexFormat;
@@ -77,6 +78,21 @@ class DisconnectsTest {
     private static void assertServed(Wire client) throws IOException {
         var answer = client.ask(ApiKeys.API_VERSIONS, 0, Samples.request(ApiKeys.API_VERSIONS, 0));
         assertEquals(ApiKeys.API_VERSIONS, answer.apiKey());
+    }
+
+    @Test
+    void aLongStartClosesConnectionsUntilThePortServes() throws IOException {
+        var timing = new KafkaListener.Timing(clock, Duration.ofMillis(5));
+        try (var starting = new OpenPort(Throttle.NONE, timing, 10, List.of())) {
+            try (var early = new Socket(InetAddress.getLoopbackAddress(), starting.listener.port())) {
+                early.setSoTimeout(20_000);
+                assertEquals(-1, early.getInputStream().read());
+            }
+            starting.listener.serve();
+            try (var client = starting.connect()) {
+                assertServed(client);
+            }
+        }
     }
 
     @Test

@@ -65,9 +65,16 @@ final class OpenPort implements AutoCloseable {
 
     OpenPort(Throttle throttle, KafkaListener.Timing timing, int connectionsMax, StubHandler... rows)
             throws IOException {
+        this(throttle, timing, connectionsMax, List.of(rows));
+        listener.serve();
+    }
+
+    /// Opens a port that does not serve yet.
+    OpenPort(Throttle throttle, KafkaListener.Timing timing, int connectionsMax, List<StubHandler> rows)
+            throws IOException {
         var limits = new NodeConfig.ClientLimits(connectionsMax, connectionsMax, 1000, 100);
         var apis = new HandlerRegistry(
-                List.of(rows),
+                List.copyOf(rows),
                 new HandlerRegistry.Identity("cluster", 1),
                 () -> MetadataImage.EMPTY,
                 Authorizer.OPEN,
@@ -97,7 +104,6 @@ final class OpenPort implements AutoCloseable {
                         throttle,
                         timing),
                 plainText(registry));
-        listener.serve();
     }
 
     Wire connect() throws IOException {

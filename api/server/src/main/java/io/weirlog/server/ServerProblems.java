@@ -324,11 +324,15 @@ public final class ServerProblems {
                 "the broker is stopping: use another broker, or retry after its restart");
     }
 
+    /// Returns the error of a broker that does not serve yet. It has the reason of a stopping broker, because released
+    /// clients know that one as a cause to try another broker.
     public static Problem starting() {
-        return unavailable(
-                ErrorReason.ERROR_REASON_NO_LEADER,
+        return retryable(Problems.problem(
+                Status.Code.UNAVAILABLE,
+                ErrorReason.ERROR_REASON_SHUTTING_DOWN,
                 "the broker is starting: it waits for a majority of the controllers, or recovers its partitions;"
-                        + " try again, and if this lasts, its log says which");
+                        + " try again, and if this lasts, its log says which",
+                Map.of(Problems.OUTCOME_KEY, "NOT_APPENDED")));
     }
 
     public static Problem internalTopic(String topic) {

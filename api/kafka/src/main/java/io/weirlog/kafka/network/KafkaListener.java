@@ -48,6 +48,7 @@ public final class KafkaListener implements ClientListener {
     private final LogRateLimiter budget = new LogRateLimiter(1, QUIET);
     private final ChannelGroup connections = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
     private final Channel listening;
+    private volatile boolean serves;
     private volatile boolean drains;
 
     /// The request handlers and their dependencies.
@@ -132,11 +133,26 @@ public final class KafkaListener implements ClientListener {
             throw new IOException(bound.cause().getMessage(), bound.cause());
         }
         listening = bound.channel();
+        // Connections wait in the backlog during a quick start. A long one closes them, so that clients try another
+        // broker before their requests time out.
+        var _ = listening
+                .eventLoop()
+                .schedule(this::accept, limits.timing().checkInterval().toNanos(), TimeUnit.NANOSECONDS);
+    }
+
+    private void accept() {
+        if (listening.isOpen()) {
+            listening.config().setAutoRead(true);
+        }
     }
 
     private final class Connections extends ChannelInitializer<Channel> {
         @Override
         protected void initChannel(Channel channel) {
+            if (!serves) {
+                var _ = channel.close();
+                return;
+            }
             var client = ClientIdentity.at(dependencies.listener(), Optional.ofNullable(channel.remoteAddress()));
             switch (limits.connections().tryEnter(client)) {
                 case ClientConnections.Entry.Open(var leave) -> {
@@ -266,7 +282,8 @@ public final class KafkaListener implements ClientListener {
 
     @Override
     public void serve() {
-        listening.config().setAutoRead(true);
+        serves = true;
+        accept();
     }
 
     /// Each connection closes once its requests are answered. The protocol has no other way to notify clients.
