@@ -120,7 +120,10 @@ public final class FullCluster implements AutoCloseable {
                                 .filter(disk -> !leftOut.contains(disk))
                                 .map(Path::toString)
                                 .collect(Collectors.joining(","))));
-        if (!upgraded.contains(id)) {
+        if (releasePrefix.isEmpty() || upgraded.contains(id)) {
+            // The releases do not know this key.
+            prefix.add("WEIRLOG_SCHEMAS_PORT=8081");
+        } else {
             prefix.addAll(releasePrefix);
         }
         return prefix;

@@ -12,6 +12,8 @@ public enum Activity {
     ARCHIVE,
     TRANSACTIONS,
     JOBS,
+    /// Registrations, and the writes that need their ids.
+    SCHEMAS,
     LOOKUPS;
 
     public String label() {

@@ -30,6 +30,11 @@ public sealed interface Event {
         }
     }
 
+    /// @param name stands for the schema's text
+    record Schema(int id, String name) {}
+
+    record Version(String subject, int number, Schema schema) {}
+
     enum Outcome {
         WRITTEN,
         NOT_WRITTEN,
@@ -85,4 +90,14 @@ public sealed interface Event {
 
     /// The final read found a committed record. A partition's rows are recorded in their order.
     record Stored(Place place, Row row) implements Event {}
+
+    record Registered(Version version) implements Event {}
+
+    record SchemaRead(Schema schema) implements Event {}
+
+    /// A broker answered that an acknowledged id does not exist.
+    record IdDenied(String client, int id, String error) implements Event {}
+
+    /// The final list of the registry has this version.
+    record Kept(Version version) implements Event {}
 }

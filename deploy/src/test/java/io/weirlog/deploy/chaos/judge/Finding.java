@@ -26,6 +26,8 @@ public record Finding(Kind kind, String subject, String message) {
         DELETED_KEY_RETURNED,
         JOB_EARLY,
         JOB_OUT_OF_ORDER,
+        ID_REUSED,
+        ID_UNKNOWN,
         REPLICAS_DIFFER,
         CLIENT_CRASHED,
         OPERATION_FAILED,

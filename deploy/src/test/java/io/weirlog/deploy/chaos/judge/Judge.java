@@ -25,8 +25,9 @@ public final class Judge {
                 case TABLE -> TableRules.check(recording, findings);
                 case QUEUE -> QueueRules.checkOrdered(recording, evidence.spans(), findings);
                 case SHARES -> QueueRules.checkShared(recording, findings);
+                case SCHEMAS -> SchemaRules.check(recording, findings);
             }
-            ProgressRules.check(recording, evidence.calmMillis(), findings);
+            ProgressRules.check(recording, evidence, findings);
         }
         ClusterRules.check(evidence, new Findings("the cluster", all, counts));
         return new Verdict(all, counts, Outage.of(evidence), evidence.skipped());

@@ -9,8 +9,10 @@ import static io.weirlog.deploy.chaos.judge.SoundRun.LANE;
 import static io.weirlog.deploy.chaos.judge.SoundRun.item;
 import static io.weirlog.deploy.chaos.judge.SoundRun.row;
 import static io.weirlog.deploy.chaos.judge.SoundRun.value;
+import static io.weirlog.deploy.chaos.judge.SoundRun.version;
 import static io.weirlog.deploy.chaos.judge.Workload.ARCHIVE;
 import static io.weirlog.deploy.chaos.judge.Workload.QUEUE;
+import static io.weirlog.deploy.chaos.judge.Workload.SCHEMAS;
 import static io.weirlog.deploy.chaos.judge.Workload.SHARES;
 import static io.weirlog.deploy.chaos.judge.Workload.STREAM;
 import static io.weirlog.deploy.chaos.judge.Workload.TABLE;
@@ -88,8 +90,23 @@ class JudgeTest {
                 .write(Outcome.WRITTEN, item(51))
                 .store(INPUT, row(50));
         run.in(SHARES).add(new Event.Worked(item(3), true), new Event.Failed("client", "no leader"));
+        run.in(SCHEMAS).add(new Event.Kept(version("unanswered", 50, "schema-50")));
+        run.add(new Event.Registered(version("other", 3, "schema-3")), new Event.Kept(version("other", 3, "schema-3")));
         runEarly(run).spans.add(new Span(Span.Type.FAULT, "clock step", "node 1", 0, END_MILLIS, 0, ""));
         assertEquals(List.of(), Judge.judge(run.evidence()).findings());
+    }
+
+    @Test
+    void aWorkloadThatBeganLateMayMeetOnlyAnOutageUnlessItRanLong() {
+        var run = new SoundRun().in(SCHEMAS);
+        run.events().removeIf(timed -> timed.event() instanceof Event.Succeeded || timed.atMillis() < 60_000);
+        run.add(new Event.Opened(LANE));
+        IntStream.range(0, COUNT).forEach(_ -> run.add(new Event.Succeeded(LANE, 5)));
+        assertEquals(List.of(), Judge.judge(run.evidence()).findings());
+        run.spans.add(new Span(Span.Type.FAULT, "pause", "node 1", 300_000, 400_000, 0, ""));
+        assertTrue(Judge.judge(run.evidence()).findings().stream()
+                .anyMatch(finding ->
+                        finding.kind() == Kind.VACUOUS && finding.subject().equals(SCHEMAS.label())));
     }
 
     @Test
@@ -118,7 +135,7 @@ class JudgeTest {
     }
 
     static Stream<Spoil> spoils() {
-        return Stream.of(logs(), transfers(), tablesAndQueues(), progress(), cluster())
+        return Stream.of(logs(), transfers(), tablesAndQueues(), schemas(), progress(), cluster())
                 .flatMap(List::stream);
     }
 
@@ -238,6 +255,34 @@ class JudgeTest {
                         "a skipped share",
                         Kind.NOT_PROCESSED,
                         run -> run.in(SHARES).remove(new Event.Worked(item(3), true))));
+    }
+
+    private static List<Spoil> schemas() {
+        return List.of(
+                new Spoil(
+                        "an id given out twice",
+                        Kind.ID_REUSED,
+                        run -> run.in(SCHEMAS).add(new Event.Kept(version("other", 3, "new")))),
+                new Spoil(
+                        "a stale cache",
+                        Kind.ID_REUSED,
+                        run -> run.in(SCHEMAS).add(new Event.SchemaRead(new Event.Schema(3, "old")))),
+                new Spoil(
+                        "a retry with a new id",
+                        Kind.DUPLICATE,
+                        run -> run.in(SCHEMAS).add(new Event.Kept(version("subject", 50, "schema-3")))),
+                new Spoil(
+                        "a lost version",
+                        Kind.LOST,
+                        run -> run.in(SCHEMAS).remove(new Event.Kept(version("subject", 3, "schema-3")))),
+                new Spoil(
+                        "a lagging broker",
+                        Kind.ID_UNKNOWN,
+                        run -> run.in(SCHEMAS).add(new Event.IdDenied("reader", 3, "not found"))),
+                new Spoil(
+                        "unread schemas",
+                        Kind.VACUOUS,
+                        run -> run.in(SCHEMAS).events().removeIf(timed -> timed.event() instanceof Event.SchemaRead)));
     }
 
     private static List<Spoil> progress() {

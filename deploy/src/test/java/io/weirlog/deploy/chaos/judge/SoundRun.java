@@ -51,6 +51,7 @@ final class SoundRun {
                     case TRANSFERS -> transfer(number);
                     case TABLE -> update(number);
                     case QUEUE, SHARES -> put(number);
+                    case SCHEMAS -> register(number);
                 }
             }
         }
@@ -67,6 +68,15 @@ final class SoundRun {
 
     static Row row(int number) {
         return new Row(0, number, item(number));
+    }
+
+    static Event.Version version(String subject, int id, String name) {
+        return new Event.Version(subject, id, new Event.Schema(id, name));
+    }
+
+    private void register(int number) {
+        var version = version("subject", number, "schema-" + number);
+        add(new Event.Registered(version), new Event.SchemaRead(version.schema()), new Event.Kept(version));
     }
 
     private void send(int number) {

@@ -10,7 +10,8 @@ public enum Workload {
     TRANSFERS,
     TABLE,
     QUEUE,
-    SHARES;
+    SHARES,
+    SCHEMAS;
 
     public String label() {
         return name().toLowerCase(Locale.ROOT);

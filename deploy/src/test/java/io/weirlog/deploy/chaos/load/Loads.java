@@ -14,7 +14,8 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
 
-/// All workloads at once, with about 15 writes a second together. They need feature level 3.
+/// All workloads at once, with about 15 writes a second together. They need feature level 3, and that of
+/// schemas level 4.
 public final class Loads implements AutoCloseable {
     /// The only topic of the workloads that may get more partitions.
     public static final String GROWING_TOPIC = StreamLoad.TOPIC;
@@ -22,31 +23,34 @@ public final class Loads implements AutoCloseable {
     private final List<Load> loads = new ArrayList<>();
     private final List<String> skipped = new ArrayList<>();
 
-    private Loads() {}
+    private final Target target;
+    private final Path folder;
+    private final LongSupplier clock;
 
-    /// Returns once every client has succeeded.
+    private Loads(Target target, Path folder, LongSupplier clock) {
+        this.target = target;
+        this.folder = folder;
+        this.clock = clock;
+    }
+
+    /// Starts all workloads but that of schemas, and returns once every client has succeeded.
     ///
     /// @param folder gets one history for each workload
     /// @param clock the monotonic milliseconds since the start of the run
     public static Loads start(Target target, Path folder, LongSupplier clock) throws IOException {
         Files.createDirectories(folder);
-        var all = new Loads();
+        var all = new Loads(target, folder, clock);
         try {
             for (var workload : Workload.values()) {
                 if (workload == Workload.ARCHIVE && !target.archive()) {
                     all.skipped.add("readers of archived records: the cluster has no store");
-                } else {
-                    all.add(target, new Recorder(workload, folder, clock));
+                } else if (workload != Workload.SCHEMAS) {
+                    all.add(workload);
                 }
             }
             // Starting clients keep a small machine so busy that creations and other clients' logins could time out.
             for (var load : all.loads) {
-                load.start();
-                var stalled = awaitProgress(List.of(load), Load.PATIENCE);
-                if (!stalled.isEmpty()) {
-                    throw new IllegalStateException(
-                            stalled + " made no progress; the histories in " + folder + " have their errors");
-                }
+                all.start(load);
             }
             return all;
         } catch (IOException | RuntimeException e) {
@@ -55,14 +59,31 @@ public final class Loads implements AutoCloseable {
         }
     }
 
-    private void add(Target target, Recorder recorder) {
-        var load = switch (recorder.workload()) {
+    /// Starts the workload of schemas, and returns once its clients have succeeded. The cluster must be healthy.
+    public void startSchemas() throws IOException {
+        add(Workload.SCHEMAS);
+        start(loads.getLast());
+    }
+
+    private void start(Load load) {
+        load.start();
+        var stalled = awaitProgress(List.of(load), Load.PATIENCE);
+        if (!stalled.isEmpty()) {
+            throw new IllegalStateException(
+                    stalled + " made no progress; the histories in " + folder + " have their errors");
+        }
+    }
+
+    private void add(Workload workload) throws IOException {
+        var recorder = new Recorder(workload, folder, clock);
+        var load = switch (workload) {
             case STREAM -> new StreamLoad(target, recorder, installedLibraries());
             case ARCHIVE -> new ArchiveLoad(target, recorder);
             case TRANSFERS -> new TransferLoad(target, recorder);
             case TABLE -> new TableLoad(target, recorder);
             case QUEUE -> new OrderedQueueLoad(target, recorder);
             case SHARES -> new ShareLoad(target, recorder);
+            case SCHEMAS -> new SchemaLoad(target, recorder);
         };
         loads.add(load);
         load.create();

@@ -44,16 +44,24 @@ public record Target(
             .build();
 
     WeirlogClient connectWithToken() {
-        return builder().token(token).build();
+        return builder(addresses()).token(token).build();
     }
 
     WeirlogClient connectWithScram() {
-        return builder().login(user, password.toCharArray()).build();
+        return builder(addresses()).login(user, password.toCharArray()).build();
     }
 
-    private WeirlogClient.Builder builder() {
+    WeirlogClient connectOnlyTo(String address) {
+        return builder(List.of(address)).bootstrapOnly(true).token(token).build();
+    }
+
+    List<String> addresses() {
+        return Splitter.on(',').splitToList(bootstrap);
+    }
+
+    private WeirlogClient.Builder builder(List<String> addresses) {
         return WeirlogClient.builder()
-                .bootstrap(Splitter.on(',').splitToList(bootstrap))
+                .bootstrap(addresses)
                 .tls(TlsOptions.trusting(ca))
                 .requestTimeout(TIMEOUT)
                 .metadataMaxAge(METADATA_AGE);
