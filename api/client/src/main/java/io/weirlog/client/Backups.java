@@ -155,6 +155,7 @@ public final class Backups {
                 .setAcceptLoss(settings.acceptLoss())
                 .setSkipReading(settings.skipReading())
                 .setTakeNewerHeads(settings.newerHeads())
+                .setWithoutSchemas(settings.withoutSchemas())
                 .setBackup(options.backup().orElse(""))
                 .setTopic(options.topic().orElse(""))
                 .setNewName(options.newName().orElse(""))

@@ -36,6 +36,7 @@ import io.weirlog.storage.v1.BrokerLifeRecord;
 import io.weirlog.storage.v1.CommandRecord;
 import io.weirlog.storage.v1.FenceBrokersRecord;
 import io.weirlog.storage.v1.FinalizeFeatureLevelRecord;
+import io.weirlog.storage.v1.ReserveSchemaIdsRecord;
 import java.nio.ByteBuffer;
 import java.util.List;
 
@@ -72,6 +73,9 @@ public final class CommandCodec {
             case AlterRebalance alter -> record.setAlterRebalance(RebalanceCodec.encoded(alter.request()));
             case AllocateProducerIds allocate ->
                 record.setAllocateProducerIds(life(allocate.brokerId(), allocate.epoch()));
+            case MetadataCommand.ReserveSchemaIds(var _, var first, var end) ->
+                record.setReserveSchemaIds(
+                        ReserveSchemaIdsRecord.newBuilder().setFirst(first).setEnd(end));
             case CreateTopic create -> record.setCreateTopic(TopicCodec.encoded(create.topic()));
             case DeleteTopic delete -> record.setDeleteTopic(TopicCodec.encoded(delete.topic()));
             case CreateTopics create -> record.setCreateTopics(TopicCodec.encoded(create));
@@ -118,6 +122,11 @@ public final class CommandCodec {
             case ALTER_HISTORY ->
                 new MetadataCommand.AlterHistory(requestId, HistoryCodec.decoded(record.getAlterHistory()));
             case ALTER_REBALANCE -> new AlterRebalance(requestId, RebalanceCodec.decoded(record.getAlterRebalance()));
+            case RESERVE_SCHEMA_IDS ->
+                new MetadataCommand.ReserveSchemaIds(
+                        requestId,
+                        record.getReserveSchemaIds().getFirst(),
+                        record.getReserveSchemaIds().getEnd());
             case ALLOCATE_PRODUCER_IDS -> life(requestId, record.getAllocateProducerIds(), AllocateProducerIds::new);
             case CREATE_TOPIC -> new CreateTopic(requestId, TopicCodec.decoded(record.getCreateTopic()));
             case DELETE_TOPIC -> new DeleteTopic(requestId, TopicCodec.decoded(record.getDeleteTopic()));

@@ -66,6 +66,7 @@ public final class EventCodec {
                 record.setArchivePrefixesChanged(ArchiveCodec.encoded(prefix, adopted));
             case MetadataEvent.ArchivesForgotten(var upTo) -> record.setArchivesForgottenUpToIndex(upTo);
             case MetadataEvent.RestoreAdvanced(var step) -> record.setRestoreAdvanced(RestoreCodec.encoded(step));
+            case MetadataEvent.SchemaIdsReserved(var next) -> record.setNextSchemaId(next);
             case MetadataEvent.ProducerIdsAllocated(var next) ->
                 record.setProducerIdsAllocated(
                         ProducerIdsAllocatedEventRecord.newBuilder().setNextProducerId(next));
@@ -109,6 +110,7 @@ public final class EventCodec {
             case ARCHIVES_FORGOTTEN_UP_TO_INDEX ->
                 new MetadataEvent.ArchivesForgotten(record.getArchivesForgottenUpToIndex());
             case RESTORE_ADVANCED -> new MetadataEvent.RestoreAdvanced(RestoreCodec.step(record.getRestoreAdvanced()));
+            case NEXT_SCHEMA_ID -> new MetadataEvent.SchemaIdsReserved(record.getNextSchemaId());
             case PRODUCER_IDS_ALLOCATED ->
                 new MetadataEvent.ProducerIdsAllocated(
                         record.getProducerIdsAllocated().getNextProducerId());

@@ -79,7 +79,10 @@ public final class SnapshotCodec {
     }
 
     private static byte[] body(MetadataState state) {
-        var record = SnapshotRecord.newBuilder().setIndex(state.index()).setNextProducerId(state.nextProducerId());
+        var record = SnapshotRecord.newBuilder()
+                .setIndex(state.index())
+                .setNextProducerId(state.nextProducerId())
+                .setNextSchemaId(state.nextSchemaId());
         state.brokers().values().forEach(broker -> record.addBrokers(ImageCodec.record(broker)));
         state.controllers().values().forEach(controller -> record.addControllers(ImageCodec.record(controller)));
         state.topics().byNames().forEach(topic -> record.addTopics(ImageCodec.record(topic)));
@@ -122,6 +125,9 @@ public final class SnapshotCodec {
         }
         if (record.hasFeatureLevel()) {
             events.add(new MetadataEvent.FeatureLevelFinalized(record.getFeatureLevel()));
+        }
+        if (record.getNextSchemaId() != 0) {
+            events.add(new MetadataEvent.SchemaIdsReserved(record.getNextSchemaId()));
         }
         if (record.getNextProducerId() != 0) {
             events.add(new MetadataEvent.ProducerIdsAllocated(record.getNextProducerId()));

@@ -196,6 +196,10 @@ public sealed interface MetadataCommand {
     /// Gives a broker a block of `MetadataLimits.PRODUCER_ID_BLOCK_IDS` producer ids that nobody else has.
     record AllocateProducerIds(RequestId requestId, BrokerId brokerId, BrokerEpoch epoch) implements MetadataCommand {}
 
+    /// Takes the schema ids from `first` to before `end`, unless one of them is taken. All lower ids then count as
+    /// taken, so an empty range skips ids, and is never refused.
+    record ReserveSchemaIds(RequestId requestId, long first, long end) implements MetadataCommand {}
+
     record CreateTopic(RequestId requestId, NewTopic topic) implements MetadataCommand {
         /// A topic whose replicas the machine places.
         public CreateTopic(

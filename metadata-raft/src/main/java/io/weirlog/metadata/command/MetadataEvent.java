@@ -93,6 +93,9 @@ public sealed interface MetadataEvent {
     /// @param next the lowest producer id that is still free
     record ProducerIdsAllocated(long next) implements MetadataEvent {}
 
+    /// @param next the lowest schema id that is still free
+    record SchemaIdsReserved(long next) implements MetadataEvent {}
+
     /// @param election present if and only if the leader epoch is new, even if the partition is left without a leader
     record PartitionChanged(TopicId topicId, String topic, PartitionImage partition, Optional<Election> election)
             implements MetadataEvent {}

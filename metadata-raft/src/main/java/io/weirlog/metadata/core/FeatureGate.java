@@ -75,6 +75,7 @@ public final class FeatureGate {
                     AlterRebalance _,
                     AlterArchive _,
                     MetadataCommand.AlterHistory _,
+                    MetadataCommand.ReserveSchemaIds _,
                     AllocateProducerIds _,
                     DeleteTopic _,
                     DeleteTopics _,
@@ -127,6 +128,7 @@ public final class FeatureGate {
             case AlterArchive(var _, ArchiveRequest.Move _), AlterArchive(var _, ArchiveRequest.TakeHeads _) ->
                 Feature.ARCHIVE_OWNERS.since();
             case MetadataCommand.AlterHistory _ -> Feature.HISTORY.since();
+            case MetadataCommand.ReserveSchemaIds _ -> Feature.SCHEMAS.since();
             case AlterArchive(var _, ArchiveRequest.RecordRestore _) -> Feature.RECORDED_RESTORES.since();
             case AlterArchive(var _, ArchiveRequest.RestoreTopic restore)
             when restore.origin().isPresent() -> Feature.RECORDED_RESTORES.since();

@@ -118,6 +118,7 @@ final class HistoryRules {
         events.add(new MetadataEvent.HistoryChanged(
                 state.history().with(era, index - state.index()).with(recovery)));
         events.add(new MetadataEvent.ProducerIdsAllocated(producerIdAfter(state.nextProducerId(), cause, era)));
+        events.addAll(IdRules.reservedUpTo(state, IdRules.schemaIdAfter(state.nextSchemaId(), cause.atMillis())));
         for (var topic : state.topics().byNames()) {
             for (var partition : topic.partitions()) {
                 events.add(new ReviewChange(state, topic, partition)
@@ -140,9 +141,14 @@ final class HistoryRules {
     }
 
     static LeaderEpoch epochAfter(int known, Recovery.Cause cause) {
-        int byClock = (int) ((millis(cause) - CLOCK_MILLIS_MIN) / 1_000);
+        int byClock = seconds(cause.atMillis());
         // Elections can come faster than one a second, so a clock that is only just ahead does not suffice.
         return new LeaderEpoch(Math.max(byClock, Math.addExact(known, Recovery.EPOCH_MARGIN)));
+    }
+
+    /// Returns the seconds since 2020, which fit 31 bits.
+    static int seconds(long millis) {
+        return (int) ((Math.clamp(millis, CLOCK_MILLIS_MIN, CLOCK_MILLIS_MAX) - CLOCK_MILLIS_MIN) / 1_000);
     }
 
     private static long millis(Recovery.Cause cause) {

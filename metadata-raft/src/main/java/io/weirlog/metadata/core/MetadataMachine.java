@@ -64,7 +64,8 @@ public final class MetadataMachine {
             case MetadataCommand.AlterRebalance alter -> RebalanceRules.alter(state, alter);
             case MetadataCommand.AlterArchive alter -> ArchiveRules.alter(state, alter.request());
             case MetadataCommand.AlterHistory alter -> HistoryRules.alter(state, alter, formerIndex);
-            case MetadataCommand.AllocateProducerIds allocate -> ProducerIdRules.allocate(state, allocate);
+            case MetadataCommand.AllocateProducerIds allocate -> IdRules.allocate(state, allocate);
+            case MetadataCommand.ReserveSchemaIds reserve -> IdRules.reserve(state, reserve);
             case MetadataCommand.CreateTopic create -> TopicRules.create(state, create);
             case MetadataCommand.DeleteTopic delete -> TopicRules.delete(state, delete);
             case MetadataCommand.CreateTopics create -> TopicRules.createAll(state, create);

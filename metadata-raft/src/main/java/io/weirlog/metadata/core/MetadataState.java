@@ -27,21 +27,23 @@ import org.pcollections.TreePMap;
 /// one, so old states are cheap to keep and readers need no lock.
 public final class MetadataState {
     public static final MetadataState EMPTY =
-            new MetadataState(0, Nodes.NONE, TopicTable.EMPTY, 0, AccessImage.EMPTY, RequestLog.EMPTY);
+            new MetadataState(0, Nodes.NONE, TopicTable.EMPTY, new NextIds(0, 0), AccessImage.EMPTY, RequestLog.EMPTY);
 
     private final long index;
     private final Nodes nodes;
     private final TopicTable topics;
-    private final long nextProducerId;
+    private final NextIds ids;
     private final AccessImage access;
     private final RequestLog requests;
 
+    private record NextIds(long producer, long schema) {}
+
     private MetadataState(
-            long index, Nodes nodes, TopicTable topics, long nextProducerId, AccessImage access, RequestLog requests) {
+            long index, Nodes nodes, TopicTable topics, NextIds ids, AccessImage access, RequestLog requests) {
         this.index = index;
         this.nodes = nodes;
         this.topics = topics;
-        this.nextProducerId = nextProducerId;
+        this.ids = ids;
         this.access = access;
         this.requests = requests;
     }
@@ -60,7 +62,7 @@ public final class MetadataState {
         for (var answer : answers) {
             requests = requests.plus(answer);
         }
-        return new MetadataState(index, state.nodes, state.topics, state.nextProducerId, state.access, requests);
+        return new MetadataState(index, state.nodes, state.topics, state.ids, state.access, requests);
     }
 
     /// Returns the index of the last applied command, or 0 before the first. No command has index 0, because the log
@@ -136,7 +138,12 @@ public final class MetadataState {
 
     /// The lowest producer id that is still free.
     public long nextProducerId() {
-        return nextProducerId;
+        return ids.producer();
+    }
+
+    /// The lowest schema id that is still free.
+    public long nextSchemaId() {
+        return ids.schema();
     }
 
     /// Returns the users, tokens, roles, rules and quotas.
@@ -233,9 +240,10 @@ public final class MetadataState {
             case MetadataEvent.ArchivesForgotten(var upTo) ->
                 withArchives(archives().without(one -> one.index() <= upTo));
             case MetadataEvent.RestoreAdvanced(var step) -> after(step);
-            case MetadataEvent.ProducerIdsAllocated(var next) -> withNextProducerId(next);
+            case MetadataEvent.ProducerIdsAllocated(var next) -> with(new NextIds(next, ids.schema()));
+            case MetadataEvent.SchemaIdsReserved(var next) -> with(new NextIds(ids.producer(), next));
             case MetadataEvent.AccessChanged(var change) ->
-                new MetadataState(index, nodes, topics, nextProducerId, access.evolve(change), requests);
+                new MetadataState(index, nodes, topics, ids, access.evolve(change), requests);
         };
     }
 
@@ -268,8 +276,8 @@ public final class MetadataState {
         return with(topics.remembering(deleted));
     }
 
-    private MetadataState withNextProducerId(long next) {
-        Invariant.check(next > nextProducerId, "producer ids from %s after %s", next, nextProducerId);
+    private MetadataState with(NextIds next) {
+        Invariant.check(next.producer() > ids.producer() || next.schema() > ids.schema(), "%s after %s", next, ids);
         return new MetadataState(index, nodes, topics, next, access, requests);
     }
 
@@ -279,11 +287,11 @@ public final class MetadataState {
     }
 
     private MetadataState with(Nodes changed) {
-        return new MetadataState(index, changed, topics, nextProducerId, access, requests);
+        return new MetadataState(index, changed, topics, ids, access, requests);
     }
 
     private MetadataState with(TopicTable changed) {
-        return new MetadataState(index, nodes, changed, nextProducerId, access, requests);
+        return new MetadataState(index, nodes, changed, ids, access, requests);
     }
 
     /// Applies the `events` of the log entry at index `at`. Nodes outside the quorum follow the metadata this way.
@@ -297,13 +305,13 @@ public final class MetadataState {
 
     /// Returns this state without the cached replies, which nodes outside the quorum do not need.
     public MetadataState withoutRequests() {
-        return new MetadataState(index, nodes, topics, nextProducerId, access, RequestLog.EMPTY);
+        return new MetadataState(index, nodes, topics, ids, access, RequestLog.EMPTY);
     }
 
     /// Advances the index to `at`, and drops the cached replies that fall out of the window.
     MetadataState advancedTo(long at) {
         Invariant.check(at > index, "M2: index %s after %s", at, index);
-        return new MetadataState(at, nodes, topics, nextProducerId, access, requests.expiredAt(at));
+        return new MetadataState(at, nodes, topics, ids, access, requests.expiredAt(at));
     }
 
     /// Caches the reply to the command at [#index] for retries.
@@ -314,6 +322,6 @@ public final class MetadataState {
                 ? command.requestId()
                 : command.requestId().withoutOwner();
         var kept = requests.plus(new RequestLog.Answer(id, index, reply, subject));
-        return new MetadataState(index, nodes, topics, nextProducerId, access, kept);
+        return new MetadataState(index, nodes, topics, ids, access, kept);
     }
 }

@@ -69,6 +69,7 @@ final class RequestSubject {
             case MetadataCommand.RecordGeneration record -> "generation of broker " + record.brokerId();
             case MetadataCommand.UnregisterBroker unregister -> "unregister broker " + unregister.brokerId();
             case MetadataCommand.AllocateProducerIds allocate -> "producer ids for " + allocate.brokerId();
+            case MetadataCommand.ReserveSchemaIds reserve -> "schema ids from " + reserve.first();
             case MetadataCommand.RegisterController register -> "register controller " + register.controllerId();
             case MetadataCommand.UnregisterController unregister ->
                 "unregister controller " + unregister.controllerId();

@@ -187,6 +187,7 @@ class CodecTest {
                 new MetadataCommand.AlterSettings(
                         REQUEST, Optional.of(new BrokerId(0)), Map.of("a", "1"), Set.of("b"), OptionalLong.of(9), 7),
                 REQUEST_HEX + "ca0111" + "0800" + "12060a0161120131" + "1a0162" + "20092807");
+        golden.put(new MetadataCommand.ReserveSchemaIds(REQUEST, 1, 101), REQUEST_HEX + "8a0204" + "08011065");
         putRebalanceCommands(golden);
         putArchiveCommands(golden);
         putTopicCommands(golden);

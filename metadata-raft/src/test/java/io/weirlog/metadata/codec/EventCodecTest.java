@@ -99,6 +99,7 @@ class EventCodecTest {
                 new MetadataEvent.ControllerUnregistered(new BrokerId(3)),
                 new MetadataEvent.FeatureLevelFinalized(2),
                 new MetadataEvent.ProducerIdsAllocated(1_000),
+                new MetadataEvent.SchemaIdsReserved(101),
                 new MetadataEvent.ArchiveHeadChanged(new TopicPartition(TOPIC, 2), CodecTest.head("a/b")),
                 new MetadataEvent.ArchivePrefixesChanged("new", List.of("old")),
                 new MetadataEvent.ArchivesForgotten(0),

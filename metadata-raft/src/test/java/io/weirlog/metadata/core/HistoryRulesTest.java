@@ -54,6 +54,24 @@ class HistoryRulesTest extends RecoveryScenario {
     }
 
     @Test
+    void schemaIdsAreReservedOnceAndJumpAgainForTheSameCopy() {
+        cluster.accepted(new MetadataCommand.ReserveSchemaIds(Commands.request(), 1, 101));
+        cluster.rejection(new MetadataCommand.ReserveSchemaIds(Commands.request(), 100, 200));
+        cluster.accepted(new MetadataCommand.ReserveSchemaIds(Commands.request(), 50, 50));
+        assertEquals(101, cluster.state().nextSchemaId());
+
+        var first = after(image(), force(NOW));
+        long next = first.state().nextSchemaId();
+        assertTrue(next > 100 * IdRules.SCHEMA_ID_MARGIN, "beyond the ids that registries usually import");
+        assertEquals(next + 600, after(image(), force(NOW + 600_000)).state().nextSchemaId());
+        for (long millis : List.of(0L, NOW, NOW + 600_000)) {
+            long later = after(first, force(millis)).state().nextSchemaId();
+            assertTrue(later >= next + IdRules.SCHEMA_ID_MARGIN && later < next + 2 * IdRules.SCHEMA_ID_MARGIN);
+        }
+        assertEquals(IdRules.SCHEMA_IDS_END, IdRules.schemaIdAfter(Integer.MAX_VALUE, NOW));
+    }
+
+    @Test
     void countersJumpAgainForTheSameCopyAndWithAClockThatIsBehind() {
         var first = after(image(), force(NOW));
         for (var later : List.of(after(image(), force(NOW + 600_000)), after(first, force(0)))) {

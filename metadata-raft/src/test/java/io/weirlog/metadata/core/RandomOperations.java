@@ -125,7 +125,11 @@ public final class RandomOperations {
     private MetadataCommand aboutBroker(RequestId id, BrokerImage broker, MetadataState state) {
         var epoch = random.nextInt(8) == 0 ? new BrokerEpoch(0) : broker.epoch();
         var directory = any(broker.directories());
-        return switch (random.nextInt(9)) {
+        return switch (random.nextInt(10)) {
+            case 9 -> {
+                long first = state.nextSchemaId() + random.nextInt(-1, 3);
+                yield new MetadataCommand.ReserveSchemaIds(id, first, first + random.nextInt(3));
+            }
             case 0 -> new MetadataCommand.CancelDrain(id, broker.id(), epoch);
             case 1 ->
                 new MetadataCommand.FenceBrokers(

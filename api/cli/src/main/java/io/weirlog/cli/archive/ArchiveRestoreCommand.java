@@ -34,7 +34,7 @@ final class ArchiveRestoreCommand extends ClientCommand {
     @Parameters(
             arity = "0..1",
             paramLabel = "TOPIC",
-            description = "A topic's name, or a deleted one's id; default with --from: everything.")
+            description = "A topic's name, a deleted one's id, or __schemas; default with --from: everything.")
     private Optional<String> topic = Optional.empty();
 
     @Option(
@@ -74,6 +74,9 @@ final class ArchiveRestoreCommand extends ClientCommand {
     @Option(names = "--without-offsets", description = "Leave groups and queues out.")
     private boolean withoutOffsets;
 
+    @Option(names = "--without-schemas", description = "With --from: leave the schema registry out.")
+    private boolean withoutSchemas;
+
     @Option(names = "--dry-run", description = "Only show the plan.")
     private boolean dryRun;
 
@@ -92,7 +95,8 @@ final class ArchiveRestoreCommand extends ClientCommand {
                     newName.isPresent() ? "--as needs a TOPIC" : "name a deleted TOPIC, or a cluster with --from");
         }
         var options = new RestoreOptions(backup, topic, newName, !withoutOffsets);
-        var settings = new RestoreSettings(at, Converters.plainConfigs(configs), acceptLoss, skipReading, newerHeads);
+        var settings = new RestoreSettings(
+                at, Converters.plainConfigs(configs), acceptLoss, skipReading, newerHeads, withoutSchemas);
         try (var client = bootstrap.client()) {
             var plan = client.backups().plan(options, settings, timeout);
             if (dryRun || !RestoreOutput.hasWork(plan)) {

@@ -11,6 +11,7 @@ import io.weirlog.cli.support.TextTable;
 import io.weirlog.v1.ResumeArchiveResponse;
 import java.time.Duration;
 import java.util.StringJoiner;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Mixin;
@@ -81,7 +82,8 @@ final class ArchiveResumeCommand extends ClientCommand {
 
     private static String resultText(ResumeArchiveResponse result) {
         var text = "this cluster uploads to " + result.getFolder() + " now; the backup " + result.getFormerFolder()
-                + " stays as it is";
+                + " stays as it is"
+                + result.getNotesList().stream().map(note -> "\nnote: " + note).collect(Collectors.joining());
         return result.getTakenCount() == 0
                 ? text
                 : text + "\ntook " + result.getTakenCount() + " of "
@@ -105,6 +107,7 @@ final class ArchiveResumeCommand extends ClientCommand {
             return one;
         }));
         json.add("other_topics", Json.array(result.getOtherTopicsList(), JsonPrimitive::new));
+        json.add("notes", Json.strings(result.getNotesList()));
         return json;
     }
 }

@@ -27,7 +27,7 @@ final class RestoreOutput {
     static boolean hasWork(RestoreReport plan) {
         var overview = plan.overview();
         return count(plan, RestoreState.RESTORE_STATE_PLANNED) > 0
-                || overview.getUsers() + overview.getRules() + overview.getOtherEntries() > 0;
+                || overview.getUsers() + overview.getRules() + overview.getOtherEntries() + overview.getSchemas() > 0;
     }
 
     static String plan(RestoreReport plan) {
@@ -60,11 +60,16 @@ final class RestoreOutput {
                         Quantities.count(overview.getQueues(), "queue"),
                         Quantities.count(overview.getUsers(), "user"),
                         Quantities.count(overview.getRules(), "rule"))
+                + schemas(overview)
                 + (overview.getOtherEntries() == 0
                         ? ""
                         : "; roles, tokens, quotas and settings: " + overview.getOtherEntries())
                 + missing(plan)
                 + notes(plan.notes().stream());
+    }
+
+    private static String schemas(RestoreOverview overview) {
+        return overview.getSchemas() == 0 ? "" : ", " + Quantities.count(overview.getSchemas(), "schema");
     }
 
     static String line(RestoreProgress progress) {
@@ -89,6 +94,7 @@ final class RestoreOutput {
         }
         long failed = count(result, RestoreState.RESTORE_STATE_FAILED);
         return table + "\n\nrestored " + Quantities.count(count(result, RestoreState.RESTORE_STATE_RESTORED), "topic")
+                + schemas(result.overview())
                 + "; new records begin at END"
                 + (failed == 0
                         ? ""
@@ -112,6 +118,7 @@ final class RestoreOutput {
         json.addProperty("queues", overview.getQueues());
         json.addProperty("users", overview.getUsers());
         json.addProperty("rules", overview.getRules());
+        json.addProperty("schemas", overview.getSchemas());
         json.addProperty("other_entries", overview.getOtherEntries());
         json.add("notes", Json.strings(report.notes()));
         json.add("problems", Json.strings(report.problems()));

@@ -5,14 +5,17 @@ import io.weirlog.coordinator.schemas.SchemaRequests.Registration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// Decides on new versions. It returns records and changes nothing.
 final class Registrations {
     private final SchemaStore store;
     private final SchemaQueries queries;
+    private final IdBlock block;
     private final long bytesMax;
 
-    Registrations(SchemaStore store, SchemaQueries queries, long bytesMax) {
+    Registrations(SchemaStore store, SchemaQueries queries, IdBlock block, long bytesMax) {
+        this.block = block;
         this.store = store;
         this.queries = queries;
         this.bytesMax = bytesMax;
@@ -60,6 +63,7 @@ final class Registrations {
             bytes += SchemaStore.bytes(stored) - former.map(SchemaStore::bytes).orElse(0L);
         }
         store.checkRoom(bytes, bytesMax);
+        store.checkIds(former.isEmpty() ? 1 : 0);
         records.add(new SchemaRecord.Version(key, id, false));
         return records;
     }
@@ -102,9 +106,13 @@ final class Registrations {
             return request.id().getAsInt();
         }
         var former = store.idsOf(fingerprint);
-        if (former.isEmpty() && store.nextId() > Integer.MAX_VALUE) {
+        if (former.isEmpty() && block.next() > Integer.MAX_VALUE) {
             throw new SchemaRefusal(SchemaRefusal.Reason.FULL, "the highest id, " + Integer.MAX_VALUE + ", is taken");
         }
-        return former.isEmpty() ? (int) store.nextId() : former.getFirst().id();
+        // An id that is in use comes first, because an import or a restore may have given the schema several.
+        return Stream.concat(former.stream().filter(one -> one.schema().isPresent()), former.stream())
+                .map(SchemaRecord.Id::id)
+                .findFirst()
+                .orElse((int) block.next());
     }
 }

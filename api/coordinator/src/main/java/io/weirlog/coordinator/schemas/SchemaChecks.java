@@ -9,6 +9,9 @@ public final class SchemaChecks {
     /// Bounds the records of one deletion, and the work of a transitive check.
     public static final int VERSIONS_MAX = 10_000;
 
+    /// Includes the permanently deleted ids. It bounds the ids that a lost history can have given out (S5).
+    public static final int IDS_MAX = 1_000_000;
+
     // These three equal the parsers' limits. They bound records and answers, whatever a broker has parsed.
     public static final int TEXT_BYTES_MAX = 512 << 10;
     public static final int DEPENDENCIES_MAX = 256;

@@ -23,6 +23,7 @@ public final class SchemaMachine {
     private final SchemaQueries queries = new SchemaQueries(store);
     private final SchemaLists lists = new SchemaLists(store, queries);
     private final Deletions deletions = new Deletions(store, queries);
+    private final IdBlock block = new IdBlock(store);
     private final Registrations registrations;
     private final long bytesMax;
 
@@ -37,12 +38,15 @@ public final class SchemaMachine {
 
         /// The caller must parse the schema again.
         record ReferencesChanged() implements Addition {}
+
+        /// The caller must ask again once [SchemaMachine#ids] has got the block that it wants.
+        record OutOfIds() implements Addition {}
     }
 
     /// @param bytesMax limits growth only, so a larger log is still loaded
     public SchemaMachine(long bytesMax) {
         this.bytesMax = bytesMax;
-        this.registrations = new Registrations(store, queries, bytesMax);
+        this.registrations = new Registrations(store, queries, block, bytesMax);
     }
 
     public void replay(SchemaRecord record) {
@@ -55,6 +59,20 @@ public final class SchemaMachine {
 
     public SchemaLists lists() {
         return lists;
+    }
+
+    public IdBlock ids() {
+        return block;
+    }
+
+    /// Returns the records that make this state, without the receipts.
+    public List<SchemaRecord> snapshot() {
+        return store.snapshot();
+    }
+
+    /// Plans to add all that this registry lacks of a copy. The caller carries the plan out with [#replay].
+    public SchemaMerge.Plan merge(SchemaMachine copy, SchemaMerge.Options options) {
+        return new SchemaMerge(store, copy.store, options).plan(bytesMax);
     }
 
     /// Returns an estimate of the state's heap.
@@ -90,8 +108,12 @@ public final class SchemaMachine {
             }
         }
         var records = registrations.records(request, fingerprint);
+        var version = (SchemaRecord.Version) records.getLast();
+        if (store.id(version.id()).isEmpty() && !block.covers(version.id())) {
+            return new Decided<>(List.of(), new Addition.OutOfIds());
+        }
         records.forEach(store::apply);
-        return new Decided<>(records, done((SchemaRecord.Version) records.getLast(), true));
+        return new Decided<>(records, done(version, true));
     }
 
     private Addition done(SchemaRecord.Version version, boolean created) {

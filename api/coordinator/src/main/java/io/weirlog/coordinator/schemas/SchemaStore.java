@@ -199,6 +199,26 @@ final class SchemaStore {
         }
     }
 
+    void checkIds(int moreIds) {
+        if (moreIds > 0 && ids.size() + moreIds > SchemaChecks.IDS_MAX) {
+            throw new SchemaRefusal(
+                    SchemaRefusal.Reason.FULL, "the registry has its limit of " + SchemaChecks.IDS_MAX + " ids");
+        }
+    }
+
+    /// Returns the records that make this state, without the receipts.
+    List<SchemaRecord> snapshot() {
+        var records = new ArrayList<SchemaRecord>(List.of(new SchemaRecord.Counter(nextId)));
+        records.addAll(ids.values());
+        records.addAll(all.values());
+        settings.forEach((subject, values) -> records.add(new SchemaRecord.Settings(subject, values)));
+        return records;
+    }
+
+    int idCount() {
+        return ids.size();
+    }
+
     Optional<SchemaRecord.Receipt> receipt(ByteString request) {
         return receipts.values().stream()
                 .filter(receipt -> receipt.request().equals(request))

@@ -1,6 +1,7 @@
 package io.weirlog.coordinator.schemas;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -69,6 +70,10 @@ final class VersionIndex {
             use = useAfter(id, use.get().key());
         }
         return use;
+    }
+
+    Collection<SchemaRecord.Version> values() {
+        return byKey.values();
     }
 
     boolean isEmpty() {

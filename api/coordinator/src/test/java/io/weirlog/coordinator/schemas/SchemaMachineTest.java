@@ -20,10 +20,12 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -45,7 +47,7 @@ class SchemaMachineTest {
     private final TreeMap<Integer, Content> everGiven = new TreeMap<>();
     private final Map<String, Policy> policies = new HashMap<>();
     private final Set<String> outcomes = new TreeSet<>();
-    private SchemaMachine machine = new SchemaMachine(Long.MAX_VALUE);
+    private SchemaMachine machine = withAllIds(Long.MAX_VALUE);
     private SplittableRandom random = new SplittableRandom(0);
     private int requests;
 
@@ -53,7 +55,7 @@ class SchemaMachineTest {
     void agreesWithTheModel() {
         for (int seed = 0; seed < 30; seed++) {
             random = new SplittableRandom(seed);
-            machine = new SchemaMachine(Long.MAX_VALUE);
+            machine = withAllIds(Long.MAX_VALUE);
             List.of(log, rows).forEach(List::clear);
             List.of(everGiven, policies).forEach(Map::clear);
             for (int step = 0; step < 200; step++) {
@@ -73,7 +75,7 @@ class SchemaMachineTest {
 
     @Test
     void aFullRegistryRefusesUntilSchemasAreDeletedPermanently() {
-        machine = new SchemaMachine(3_000);
+        machine = withAllIds(3_000);
         var none = OptionalInt.empty();
         Function<String, Registration> large = name ->
                 new Registration(name, new Definition(Definition.Type.AVRO, name.repeat(1_500), List.of()), none, none);
@@ -83,6 +85,39 @@ class SchemaMachineTest {
         var _ = machine.delete(new Deletion(requestId(), "a", true, none, true));
         var _ = machine.add(large.apply("b"), List.of(), UNCHECKED);
         assertEquals(2, machine.queries().version("b", none, false).schema().id());
+    }
+
+    @Test
+    void aNewIdWaitsForABlockThatNoEarlierMachineHad() {
+        machine = new SchemaMachine(Long.MAX_VALUE);
+        var none = OptionalInt.empty();
+        BiFunction<String, OptionalInt, SchemaMachine.Addition> add = (name, id) -> machine.add(
+                        new Registration(name, new Definition(Definition.Type.AVRO, name, List.of()), id, none),
+                        List.of(),
+                        UNCHECKED)
+                .answer();
+        assertEquals(new SchemaMachine.Addition.OutOfIds(), add.apply("a", none));
+        assertEquals(OptionalLong.of(1), machine.ids().wanted());
+        machine.ids().add(301, 401);
+        assertDone(new Row(new VersionKey("a", 1), 301, false), true, add.apply("a", none));
+        assertEquals(OptionalLong.empty(), machine.ids().wanted());
+
+        machine.replay(new SchemaRecord.Settings("b", new Policy(Optional.empty(), Optional.of(Policy.Mode.IMPORT))));
+        assertEquals(new SchemaMachine.Addition.OutOfIds(), add.apply("b", OptionalInt.of(900)));
+        assertEquals(OptionalLong.of(900), machine.ids().wanted());
+        machine.ids().add(900, 1_000);
+        assertDone(new Row(new VersionKey("b", 1), 900, false), true, add.apply("b", OptionalInt.of(900)));
+
+        machine.replay(new SchemaRecord.Counter(999));
+        assertEquals(OptionalLong.of(1_000), machine.ids().wanted());
+        machine.ids().add(1_000, 1_100);
+        assertDone(new Row(new VersionKey("c", 1), 999, false), true, add.apply("c", none));
+    }
+
+    static SchemaMachine withAllIds(long bytesMax) {
+        var machine = new SchemaMachine(bytesMax);
+        machine.ids().add(0, Integer.MAX_VALUE + 1L);
+        return machine;
     }
 
     private void add(String subject) {
@@ -138,7 +173,9 @@ class SchemaMachineTest {
     private Row added(String subject, Content content, OptionalInt imported) {
         int id = imported.orElseGet(() -> everGiven.keySet().stream()
                 .filter(former -> content.equals(everGiven.get(former)))
-                .findFirst()
+                .min(Comparator.comparing((Integer former) ->
+                                rows(row -> row.id() == former).isEmpty())
+                        .thenComparing(Comparator.naturalOrder()))
                 .orElse(everGiven.isEmpty() ? 1 : everGiven.lastKey() + 1));
         var revived = everGiven.containsKey(id) && rows(row -> row.id() == id).isEmpty();
         outcomes.add(imported.isPresent() ? "imported" : revived ? "revived" : "added");
@@ -222,7 +259,7 @@ class SchemaMachineTest {
         log.subList(0, point).clear();
         log.addAll(0, latest.values());
         long bytes = machine.bytes();
-        machine = new SchemaMachine(Long.MAX_VALUE);
+        machine = withAllIds(Long.MAX_VALUE);
         log.forEach(machine::replay);
         assertEquals(bytes, machine.bytes());
     }

@@ -54,6 +54,12 @@ import org.slf4j.LoggerFactory;
 public final class ArchiveUploader {
     private static final Logger LOG = LoggerFactory.getLogger(ArchiveUploader.class);
 
+    @FunctionalInterface
+    public interface Schemas {
+        /// Blocks until the store has all schemas that were acknowledged before this call.
+        void save() throws IOException;
+    }
+
     /// The uploader's dependencies, which must be thread-safe.
     ///
     /// @param appendedBytes all that clients have appended at this broker
@@ -64,7 +70,8 @@ public final class ArchiveUploader {
             Function<TopicPartition, Optional<PartitionView>> views,
             LongSupplier appendedBytes,
             ReplicationClock clock,
-            RandomGenerator random) {
+            RandomGenerator random,
+            Schemas schemas) {
         Optional<PartitionView.Leading> leading(TopicPartition partition, LeaderEpoch epoch) {
             return views.apply(partition).orElse(null) instanceof PartitionView.Leading view
                             && view.epoch().equals(epoch)

@@ -82,6 +82,8 @@ final class UploadRound {
             stage = Stage.PUT_MANIFEST;
             return;
         }
+        // A restore can find an object that no checkpoint names, so its records' schemas must precede it (S6).
+        ports.schemas().save();
         var upload = new ObjectUpload(log, config);
         var object = upload.put(ports.store(), newKey(ArchiveKey.Kind.RECORDS), end, limit);
         if (target.compacted() && hasMissedDeletes(log)) {

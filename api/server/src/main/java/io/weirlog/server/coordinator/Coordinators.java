@@ -134,6 +134,7 @@ public final class Coordinators<Q, R> implements MetadataListener, AutoCloseable
                     MetadataEvent.HistoryChanged _ -> true;
             case MetadataEvent.PartitionChanged _,
                     MetadataEvent.ProducerIdsAllocated _,
+                    MetadataEvent.SchemaIdsReserved _,
                     MetadataEvent.RebalanceChanged _,
                     MetadataEvent.ArchiveHeadChanged _,
                     MetadataEvent.ArchivePrefixesChanged _,

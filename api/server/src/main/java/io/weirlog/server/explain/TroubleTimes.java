@@ -174,6 +174,7 @@ public final class TroubleTimes implements MetadataListener {
                 case MetadataEvent.PartitionsCreated created -> created(created.topicId(), created.added(), now);
                 case MetadataEvent.TopicConfigsChanged _,
                         MetadataEvent.ProducerIdsAllocated _,
+                        MetadataEvent.SchemaIdsReserved _,
                         MetadataEvent.RebalanceChanged _,
                         MetadataEvent.ArchiveHeadChanged _,
                         MetadataEvent.ArchivePrefixesChanged _,

@@ -94,7 +94,8 @@ final class AdminServices implements BrokerPart {
                     broker.topics,
                     metadata,
                     broker.openings,
-                    local);
+                    local,
+                    archive.get().schemas());
             var sweeper = archive.get().sweeper();
             var checkpointer =
                     broker.resources.opened(new Checkpointer(context, sweeper::sweep, devices.clock()::trustedMillis));

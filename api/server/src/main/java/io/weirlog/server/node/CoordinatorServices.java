@@ -81,9 +81,12 @@ final class CoordinatorServices implements BrokerPart {
                 broker.metadata.requests(),
                 broker.openings,
                 broker.relay,
-                broker.executor);
-        return broker.resources.opened(
+                broker.executor,
+                broker.storage.archive().map(NodeArchive::schemaFolder));
+        var services = broker.resources.opened(
                 new SchemaServices(broker.config.coordination().schemas(), parts, broker.registry));
+        broker.storage.archive().ifPresent(archive -> archive.saveSchemasWith(services.archiver()));
+        return services;
     }
 
     private static MoverServices movers(

@@ -24,6 +24,7 @@ import io.weirlog.server.config.ArchiveConfig;
 import io.weirlog.server.restore.ArchiveFlush;
 import io.weirlog.server.restore.FolderOwnership;
 import io.weirlog.server.restore.MarkWatch;
+import io.weirlog.server.schema.SchemaArchiver;
 import io.weirlog.server.status.ArchiveReporter;
 import io.weirlog.server.status.ArchiveRisk;
 import io.weirlog.server.status.UploadFlushes;
@@ -68,6 +69,9 @@ final class NodeArchive implements AutoCloseable {
     private final Executor downloads;
     private volatile Optional<ArchiveVerifier> verifier = Optional.empty();
     private volatile Optional<UploadFlushes.Local> uploading = Optional.empty();
+
+    /// The registry is wired after the uploader, but before the broker leads a partition.
+    private volatile Optional<SchemaArchiver> schemas = Optional.empty();
 
     NodeArchive(
             ArchiveConfig config,
@@ -146,6 +150,23 @@ final class NodeArchive implements AutoCloseable {
         return store;
     }
 
+    SchemaArchiver.Folder schemaFolder() {
+        return new SchemaArchiver.Folder(
+                store,
+                metered,
+                ownership::isStarting,
+                () -> ownership.conflict().isPresent());
+    }
+
+    void saveSchemasWith(SchemaArchiver archiver) {
+        schemas = Optional.of(archiver);
+    }
+
+    /// May be called only after [#saveSchemasWith].
+    SchemaArchiver schemas() {
+        return schemas.orElseThrow();
+    }
+
     /// Begins to upload and verify the partitions that this broker leads.
     void startUploads(BrokerId self, BrokerMetadata metadata, ReplicaManager partitions, ReplicationClock clock) {
         var settings = devices.uploads();
@@ -156,7 +177,8 @@ final class NodeArchive implements AutoCloseable {
                 partitions::view,
                 partitions.traffic()::bytesWritten,
                 clock,
-                new Random(ThreadLocalRandom.current().nextLong()));
+                new Random(ThreadLocalRandom.current().nextLong()),
+                () -> schemas().save(false));
         var verifying = new ArchiveVerifier(
                 new ArchiveVerifier.Setup(
                         self, settings, config.verifyInterval().toMillis(), ownership::isOwner),

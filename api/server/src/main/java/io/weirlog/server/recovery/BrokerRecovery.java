@@ -23,6 +23,7 @@ import io.weirlog.server.coordinator.CoordinatorTopic;
 import io.weirlog.server.delay.DelayedTopic;
 import io.weirlog.server.group.OffsetsTopic;
 import io.weirlog.server.queue.QueuesTopic;
+import io.weirlog.server.schema.SchemaKind;
 import io.weirlog.server.transaction.TransactionsTopic;
 import java.io.IOException;
 import java.time.Duration;
@@ -43,8 +44,8 @@ import org.slf4j.LoggerFactory;
 public final class BrokerRecovery implements MetadataListener {
     private static final Logger LOG = LoggerFactory.getLogger(BrokerRecovery.class);
     private static final Duration INTERVAL = Duration.ofMillis(250);
-    private static final List<CoordinatorTopic> INTERNAL_TOPICS =
-            List.of(OffsetsTopic.TOPIC, TransactionsTopic.TOPIC, QueuesTopic.TOPIC, DelayedTopic.TOPIC);
+    private static final List<CoordinatorTopic> INTERNAL_TOPICS = List.of(
+            OffsetsTopic.TOPIC, TransactionsTopic.TOPIC, QueuesTopic.TOPIC, DelayedTopic.TOPIC, SchemaKind.TOPIC);
 
     private final BrokerId self;
     private final MetadataFeed feed;

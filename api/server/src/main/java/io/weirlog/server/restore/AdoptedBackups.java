@@ -2,6 +2,7 @@ package io.weirlog.server.restore;
 
 import io.weirlog.log.store.ObjectStore;
 import io.weirlog.metadata.MetadataImage;
+import io.weirlog.server.schema.SchemaCopies;
 import io.weirlog.server.store.ClusterMarker;
 import io.weirlog.server.store.OwnerNotes;
 import java.io.IOException;
@@ -33,6 +34,9 @@ final class AdoptedBackups {
                         name);
             } else if (isReleased(notes, floor)) {
                 if (keys.isEmpty()) {
+                    for (var key : new SchemaCopies(store, name).keys().reversed()) {
+                        store.delete(key);
+                    }
                     continue;
                 }
                 for (var key : keys) {

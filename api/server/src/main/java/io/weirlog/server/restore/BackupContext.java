@@ -7,6 +7,7 @@ import io.weirlog.metadata.MetadataImage;
 import io.weirlog.server.config.ArchiveConfig;
 import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.server.peer.TopicOpenings;
+import io.weirlog.server.schema.SchemaArchiver;
 import java.io.IOException;
 import java.util.Optional;
 
@@ -20,7 +21,8 @@ public record BackupContext(
         TopicLookup topics,
         MetadataClient metadata,
         TopicOpenings openings,
-        Channel services) {
+        Channel services,
+        SchemaArchiver schemas) {
     MetadataImage image() {
         return topics.image();
     }

@@ -6,6 +6,7 @@ import io.weirlog.log.store.ObjectStore;
 import io.weirlog.log.store.StoreException;
 import io.weirlog.server.ServerProblems;
 import io.weirlog.server.request.ProblemException;
+import io.weirlog.server.schema.SchemaCopies;
 import io.weirlog.server.store.OwnerNotes;
 import io.weirlog.server.store.UseMarks;
 import java.io.IOException;
@@ -148,6 +149,10 @@ record BackupFolder(ObjectStore store, String name) {
 
     List<String> users() throws IOException {
         return marks().users();
+    }
+
+    SchemaCopies schemas() {
+        return new SchemaCopies(store, name);
     }
 
     UseMarks marks() {

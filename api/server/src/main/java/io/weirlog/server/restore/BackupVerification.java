@@ -28,6 +28,8 @@ public final class BackupVerification {
     private final List<CheckpointKey> keys;
     private final CheckpointKey checkpoint;
     private final MetadataImage image;
+    private final String schemas;
+    private final boolean isNewest;
     private final List<TopicImage> topics;
     private final ArchiveCheck.Depth depth;
 
@@ -52,6 +54,8 @@ public final class BackupVerification {
         var chosen = RestoreSource.choose(folder, keys, point.at(), _ -> {});
         checkpoint = chosen.key();
         image = chosen.image();
+        schemas = chosen.body().getSchemas();
+        isNewest = point.at().isEmpty();
         topics = (topic.isPresent()
                         ? Stream.of(BackupTopics.require(image, topic.get()))
                         : Stream.concat(image.topics().stream(), RestoredTopics.deleted(image).stream()))
@@ -82,6 +86,7 @@ public final class BackupVerification {
         var rest = new FolderVerification(folder, listener::found);
         rest.checkOwner(image);
         rest.checkCheckpoints(keys, key -> depth != ArchiveCheck.Depth.CONTENT && isBefore(key, checkpoint));
+        rest.checkSchemas(schemas, isNewest, depth == ArchiveCheck.Depth.CONTENT);
         run(_ -> List.of(OffsetRange.of(0, Long.MAX_VALUE)), listener);
         if (folder.checkpoints().stream().allMatch(key -> isBefore(checkpoint, key))) {
             listener.found(

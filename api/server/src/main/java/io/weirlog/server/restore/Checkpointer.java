@@ -15,6 +15,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
@@ -122,7 +123,8 @@ public final class Checkpointer implements AutoCloseable {
                 .setMetadata(UnsafeByteOperations.unsafeWrap(
                         SnapshotCodec.encode(image.state().withoutRequests())))
                 .setUploadIntervalMillis(context.config().interval().toMillis())
-                .setCheckpointIntervalMillis(intervalMillis);
+                .setCheckpointIntervalMillis(intervalMillis)
+                .setSchemas(savedSchemas(context, backup));
         var key = CheckpointKey.of(
                 backup.name(),
                 image.index(),
@@ -134,6 +136,18 @@ public final class Checkpointer implements AutoCloseable {
                 .namingKept(keys, context.ownership().keepMillis());
         context.store().put(key.text(), ObjectStore.Body.of(checkpoint.encode()));
         return checkpoint;
+    }
+
+    /// Returns the last object of the registry's copy. An earlier one serves while the coordinator does not answer,
+    /// because each upload of records has waited for its schemas.
+    private static String savedSchemas(BackupContext context, BackupFolder backup) throws IOException {
+        try {
+            return context.schemas().save(true).orElse("");
+        } catch (IOException e) {
+            LOG.warn("the checkpoint repeats earlier schemas: {}", e.getMessage());
+            var keys = backup.schemas().keys();
+            return keys.isEmpty() ? "" : keys.last();
+        }
     }
 
     /// Returns the earlier checkpoints, listed anew if the metadata have changed. A flush may just have written the
@@ -188,10 +202,28 @@ public final class Checkpointer implements AutoCloseable {
                 // Catch up first, so that the sweep sees the topics restored from checkpoints that are now deleted.
                 context.ownership().catchUp();
                 sweep.run(image, spared);
+                sweepSchemas(checkpoint.orElseThrow().body().getSchemas());
             }
         } catch (IOException | RuntimeException e) {
             warn("the archive's sweep", e);
         }
+    }
+
+    /// Deletes the copies of the registry that no checkpoint names. A later checkpoint can name an earlier copy than
+    /// the floor's, if two brokers wrote at once.
+    private void sweepSchemas(String ofFloor) throws IOException {
+        var own = context.own();
+        if (ofFloor.isEmpty() || !own.schemas().hasSeriesBefore(ofFloor)) {
+            return;
+        }
+        var named = new TreeSet<>(List.of(ofFloor));
+        for (var key : own.checkpoints()) {
+            own.read(key, LOG::warn)
+                    .map(checkpoint -> checkpoint.body().getSchemas())
+                    .filter(name -> !name.isEmpty())
+                    .ifPresent(named::add);
+        }
+        own.schemas().deleteBefore(named.first());
     }
 
     private void warn(String task, Exception failure) {

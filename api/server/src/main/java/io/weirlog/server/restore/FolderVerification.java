@@ -4,6 +4,7 @@ import io.weirlog.log.archive.Loss;
 import io.weirlog.log.store.ObjectStore;
 import io.weirlog.log.store.StoreException;
 import io.weirlog.metadata.MetadataImage;
+import io.weirlog.server.schema.SchemaCopies;
 import io.weirlog.server.store.ClusterMarker;
 import io.weirlog.server.store.OwnerNotes;
 import java.io.ByteArrayOutputStream;
@@ -11,6 +12,8 @@ import java.io.IOException;
 import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -78,6 +81,24 @@ record FolderVerification(BackupFolder folder, Consumer<BackupFinding> findings)
                 missing.forEach(lost -> findings.accept(BackupFinding.warning(
                         lost, "the checkpoint " + lost + " is missing, so its time cannot be restored")));
             }
+        }
+    }
+
+    /// Checks the registry's copy that a checkpoint names, and the changes after it, which a restore takes too.
+    ///
+    /// @param withLater false if the checkpoint was chosen by its time
+    void checkSchemas(String named, boolean withLater, boolean reads) throws IOException {
+        var listed = folder.schemas().keys();
+        var needed = new TreeSet<>(named.isEmpty() ? List.<String>of() : SchemaCopies.partsUpTo(named));
+        if (withLater && !listed.isEmpty()) {
+            needed.addAll(SchemaCopies.partsUpTo(listed.last()));
+        }
+        for (var key : needed) {
+            var problem = reads
+                    ? folder.schemas().check(key)
+                    : Optional.of(SchemaCopies.missing(key)).filter(_ -> !listed.contains(key));
+            problem.ifPresent(text -> findings.accept(BackupFinding.problem(
+                    key, text + "; a running cluster uploads its registry again once the object is gone")));
         }
     }
 }

@@ -24,7 +24,11 @@ import java.util.stream.IntStream;
 ///
 /// @param entries present for a whole backup
 record RestorePlan(
-        RestoreSource source, List<TopicRestore> topics, List<ReaderRestore> readers, Optional<EntryRestore> entries) {
+        RestoreSource source,
+        List<TopicRestore> topics,
+        List<ReaderRestore> readers,
+        Optional<EntryRestore> entries,
+        SchemaRestore schemas) {
     static RestorePlan of(BackupContext context, ClusterCalls calls, RestoreRequest request, Consumer<String> notes)
             throws IOException {
         var image = context.newestImage();
@@ -46,11 +50,14 @@ record RestorePlan(
                         !request.getWithoutOffsets() && request.getNewName().isEmpty())
                 .map(checkpoint -> readers(calls, checkpoint, topics))
                 .orElse(List.of());
+        var schemas = SchemaRestore.of(context, source, image);
+        schemas.notes().forEach(notes);
         return new RestorePlan(
                 source,
                 topics,
                 readers,
-                source.isWhole() ? Optional.of(EntryRestore.of(calls, source, image)) : Optional.empty());
+                source.isWhole() ? Optional.of(EntryRestore.of(calls, source, image)) : Optional.empty(),
+                schemas);
     }
 
     /// Refuses to repeat a whole restore from another checkpoint, which would mix two times and revive deleted topics.
@@ -213,6 +220,8 @@ record RestorePlan(
                         .filter(one -> one.isPending() && one.isQueue())
                         .count());
         entries.ifPresent(some -> some.entries().count(overview));
+        overview.setSchemas(schemas.plan().getSchemas())
+                .setOtherEntries(overview.getOtherEntries() + schemas.plan().getSettings());
         source.checkpoint()
                 .ifPresent(chosen -> overview.setCheckpointTime(
                         ProtoTimes.timestamp(chosen.key().time())));

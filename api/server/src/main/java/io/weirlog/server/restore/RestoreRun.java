@@ -19,8 +19,8 @@ import java.util.function.LongConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Plans a restore and carries it out: rights, topics, records, offsets, the opening of the topics, quotas and
-/// settings. Each step may be repeated.
+/// Plans a restore and carries it out: rights, schemas, topics, records, offsets, the opening of the topics, quotas
+/// and settings. Each step may be repeated.
 final class RestoreRun {
     private static final Logger LOG = LoggerFactory.getLogger(RestoreRun.class);
     private static final long PROGRESS_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -75,6 +75,8 @@ final class RestoreRun {
             return plan;
         });
         plan.entries().ifPresent(EntryRestore::restoreRights);
+        plan.schemas().run(calls);
+        plan.schemas().save(calls);
         ClusterCalls.concurrently(
                 plan.pending(),
                 topic -> topic.attempt(() -> topic.plan().preparation().ifPresent(calls::propose)));

@@ -204,6 +204,12 @@ record RestoreSource(
         return request.getTopic().isEmpty();
     }
 
+    /// Returns whether the request names only the schema registry.
+    boolean isRegistry() {
+        return request.getTopic().equals(InternalTopics.SCHEMAS)
+                && image.state().has(Feature.SCHEMAS);
+    }
+
     /// Returns whether a deleted topic is restored from the current metadata, rather than from a checkpoint.
     boolean undeletes() {
         return isOwn && !request.hasAt();
@@ -230,6 +236,13 @@ record RestoreSource(
     }
 
     List<TopicImage> topics(MetadataImage cluster) {
+        if (isRegistry()) {
+            if (!request.getNewName().isEmpty() || request.getWithoutSchemas()) {
+                throw ProblemException.invalid(
+                        "the schema registry can be neither renamed nor left out of its restore");
+            }
+            return List.of();
+        }
         if (undeletes()) {
             return List.of(deleted());
         }

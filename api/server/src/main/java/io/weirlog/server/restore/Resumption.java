@@ -69,6 +69,8 @@ final class Resumption {
             long seenIndex =
                     heads.stream().mapToLong(NewerHeads.Found::keyVersion).reduce(other.index(), Math::max);
             var folder = next.name();
+            var schemas = calls.retry(() -> SchemaRestore.ofHistory(context, old, other, request.getTakeNewerHeads()));
+            schemas.run(calls);
             next.prepare(Math.max(seenIndex, image.index()) + 1);
             if (!taken.isEmpty()) {
                 openRecovery(seenIndex);
@@ -80,7 +82,8 @@ final class Resumption {
                         .forEach(changes -> propose(new ArchiveRequest.TakeHeads(changes)));
             }
             propose(new ArchiveRequest.Move(old.name(), folder));
-            response.setFolder(folder);
+            schemas.save(calls);
+            response.setFolder(folder).addAllNotes(schemas.notes());
         }
         var chosen = Set.copyOf(taken);
         var listed = Stream.concat(heads.stream().filter(head -> !chosen.contains(head)), taken.stream())

@@ -152,6 +152,13 @@ public final class SchemaCache {
                         : CompletableFuture.completedFuture(List.<Integer>of()));
     }
 
+    /// Drops all entries, because the registry may have lost some of them.
+    void clear() {
+        schemas.invalidateAll();
+        parsed.invalidateAll();
+        subjects.forgetAll();
+    }
+
     /// Lets a deletion show at once on the broker that made it.
     void deleted(String subject) {
         subjects.forget(subject);

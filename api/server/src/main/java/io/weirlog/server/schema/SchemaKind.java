@@ -24,10 +24,12 @@ public final class SchemaKind implements CoordinatorKind<AskRegistryRequest, Ask
     private static final Subject SUBJECT = new Subject("schema registry", "schemas", "topic");
 
     private final long bytesMax;
+    private final SchemaIds ids;
     private volatile long bytes;
     private volatile int schemas;
 
-    public SchemaKind(long bytesMax) {
+    public SchemaKind(long bytesMax, SchemaIds ids) {
+        this.ids = ids;
         this.bytesMax = bytesMax;
     }
 
@@ -53,7 +55,7 @@ public final class SchemaKind implements CoordinatorKind<AskRegistryRequest, Ask
 
     @Override
     public CoordinatorMachine<AskRegistryRequest, AskRegistryResponse> newMachine(MemoryBudget memory) {
-        return new SchemaMachineAdapter(new SchemaMachine(bytesMax), machine -> {
+        return new SchemaMachineAdapter(new SchemaMachine(bytesMax), ids, machine -> {
             bytes = machine.bytes();
             schemas = machine.schemas();
         });
@@ -74,7 +76,7 @@ public final class SchemaKind implements CoordinatorKind<AskRegistryRequest, Ask
     /// An addition counts even if its schema exists. [SchemaRegistry] therefore looks the schema up first.
     @Override
     public boolean needsCommit(AskRegistryRequest request) {
-        return request.hasAdd() || request.hasDelete() || request.hasAlterSettings();
+        return request.hasAdd() || request.hasDelete() || request.hasAlterSettings() || request.hasMerge();
     }
 
     @Override

@@ -6,6 +6,7 @@ import com.google.protobuf.Message;
 import io.weirlog.coordinator.Decision;
 import io.weirlog.coordinator.KeyedRecord;
 import io.weirlog.coordinator.schemas.SchemaMachine;
+import io.weirlog.coordinator.schemas.SchemaRecord;
 import io.weirlog.coordinator.schemas.SchemaRefusal;
 import io.weirlog.coordinator.schemas.SchemaRequests.Alteration;
 import io.weirlog.coordinator.schemas.SchemaRequests.Deletion;
@@ -23,22 +24,36 @@ import io.weirlog.v1.AlterSchemaSettingsRequest;
 import io.weirlog.v1.AlterSchemaSettingsResponse;
 import io.weirlog.v1.DeleteSchemasRequest;
 import io.weirlog.v1.DeleteSchemasResponse;
+import io.weirlog.v1.ErrorReason;
+import io.weirlog.v1.Problem;
 import io.weirlog.v1.RegisterSchemaResponse;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /// Runs a [SchemaMachine] in a coordinator: translates its calls, and encodes its records.
 final class SchemaMachineAdapter implements CoordinatorMachine<AskRegistryRequest, AskRegistryResponse> {
     private final SchemaMachine machine;
     private final SchemaReads reads;
+    private final SchemaTransfers transfers;
+    private final SchemaIds ids;
     private final Consumer<SchemaMachine> observer;
 
+    /// The records of the current step.
+    private final List<List<KeyedRecord>> parts = new ArrayList<>();
+
+    /// The block of ids that is on its way. Callers repeat their additions, and the next one takes it.
+    private Optional<CompletableFuture<Optional<SchemaIds.Block>>> reserving = Optional.empty();
+
     /// @param observer sees the machine after each step
-    SchemaMachineAdapter(SchemaMachine machine, Consumer<SchemaMachine> observer) {
+    SchemaMachineAdapter(SchemaMachine machine, SchemaIds ids, Consumer<SchemaMachine> observer) {
         this.machine = machine;
         this.reads = new SchemaReads(machine);
+        this.transfers = new SchemaTransfers(machine);
+        this.ids = ids;
         this.observer = observer;
     }
 
@@ -49,12 +64,10 @@ final class SchemaMachineAdapter implements CoordinatorMachine<AskRegistryReques
 
     @Override
     public Decision<AskRegistryResponse> step(CoordinatorEvent<AskRegistryRequest> event) {
-        var records = new ArrayList<KeyedRecord>();
         var replies = new ArrayList<Decision.Reply<AskRegistryResponse>>();
         if (event instanceof CoordinatorEvent.Requested<AskRegistryRequest>(var _, var number, var request)) {
             try {
-                replies.add(
-                        new Decision.Reply<>(number, answer(request, records).build()));
+                replies.add(new Decision.Reply<>(number, answer(request).build()));
             } catch (SchemaRefusal refusal) {
                 replies.add(new Decision.Reply<>(number, SchemaKind.refused(SchemaProblems.of(refusal))));
             } catch (ProblemException malformed) {
@@ -62,15 +75,17 @@ final class SchemaMachineAdapter implements CoordinatorMachine<AskRegistryReques
             }
         }
         observer.accept(machine);
-        return new Decision<>(records.isEmpty() ? List.of() : List.of(records), replies);
+        var decision = new Decision<>(parts, replies);
+        parts.clear();
+        return decision;
     }
 
-    private AskRegistryResponse.Builder answer(AskRegistryRequest request, List<KeyedRecord> records) {
+    private AskRegistryResponse.Builder answer(AskRegistryRequest request) {
         var answer = AskRegistryResponse.newBuilder();
         return switch (request.getCallCase()) {
-            case ADD -> add(request.getAdd(), records);
-            case DELETE -> answer.setDeleted(delete(request.getDelete(), records));
-            case ALTER_SETTINGS -> answer.setAltered(alter(request.getAlterSettings(), records));
+            case ADD -> add(request.getAdd());
+            case DELETE -> answer.setDeleted(delete(request.getDelete()));
+            case ALTER_SETTINGS -> answer.setAltered(alter(request.getAlterSettings()));
             case LOOK_UP -> answer.setFound(reads.lookUp(request.getLookUp()));
             case GET -> answer.setSchema(reads.get(request.getGet()));
             case GET_VERSION -> answer.setVersion(reads.version(request.getGetVersion()));
@@ -84,12 +99,14 @@ final class SchemaMachineAdapter implements CoordinatorMachine<AskRegistryReques
             case IDS_OF ->
                 answer.setIds(
                         RegisteredIds.newBuilder().addAllIds(machine.queries().ids(request.getIdsOf())));
+            case TAKE_ENTRIES -> answer.setEntries(transfers.take(request.getTakeEntries()));
+            case MERGE -> answer.setMerged(transfers.merge(request.getMerge(), this::write));
             case CALL_NOT_SET ->
                 answer.setRefusal(ServerProblems.unsupported("the registry's coordinator does not know this call"));
         };
     }
 
-    private AskRegistryResponse.Builder add(SchemaAddition addition, List<KeyedRecord> records) {
+    private AskRegistryResponse.Builder add(SchemaAddition addition) {
         var request = addition.getRequest();
         var registration = new Registration(
                 request.getSubject(),
@@ -98,7 +115,10 @@ final class SchemaMachineAdapter implements CoordinatorMachine<AskRegistryReques
                 SchemaMessages.given(request.hasVersion(), request.getVersion()));
         var checked = SchemaMessages.predecessors(addition.getChecked());
         var answer = AskRegistryResponse.newBuilder();
-        return switch (written(machine.add(registration, addition.getReferenceIdsList(), checked), records)) {
+        takeIds();
+        var outcome = written(machine.add(registration, addition.getReferenceIdsList(), checked));
+        askForIds();
+        return switch (outcome) {
             case SchemaMachine.Addition.Done(var version, var created) ->
                 answer.setAdded(RegisterSchemaResponse.newBuilder()
                         .setVersion(SchemaMessages.message(version, true))
@@ -106,28 +126,57 @@ final class SchemaMachineAdapter implements CoordinatorMachine<AskRegistryReques
             case SchemaMachine.Addition.Unchecked(var predecessors) ->
                 answer.setPredecessors(SchemaMessages.message(predecessors));
             case SchemaMachine.Addition.ReferencesChanged() -> answer.setReferencesChanged(true);
+            case SchemaMachine.Addition.OutOfIds() -> answer.setRefusal(outOfIds());
         };
     }
 
-    private DeleteSchemasResponse.Builder delete(DeleteSchemasRequest request, List<KeyedRecord> records) {
+    private static Problem outOfIds() {
+        return 
+                        ServerProblems.unavailable(
+                                ErrorReason.ERROR_REASON_COORDINATOR_LOADING,
+                                "the schema registry waits for ids: the controllers or the archive's store have not answered; try again");
+    }
+
+    private void askForIds() {
+        if (reserving.isEmpty()) {
+            machine.ids().wanted().ifPresent(from -> reserving = Optional.of(ids.reserve(from)));
+        }
+    }
+
+    private void takeIds() {
+        if (reserving.filter(CompletableFuture::isDone).isPresent()) {
+            reserving.get().resultNow().ifPresent(block -> machine.ids().add(block.first(), block.end()));
+            reserving = Optional.empty();
+        }
+    }
+
+    private DeleteSchemasResponse.Builder delete(DeleteSchemasRequest request) {
         if (!request.getWholeSubject() && !request.getLatest() && !request.hasVersion()) {
             throw ProblemException.invalid("the request does not say what to delete");
         }
         var version = SchemaMessages.given(request.hasVersion(), request.getVersion());
         var deletion = new Deletion(
                 hash(request), request.getSubject(), request.getWholeSubject(), version, request.getPermanent());
-        return DeleteSchemasResponse.newBuilder().addAllVersions(written(machine.delete(deletion), records));
+        return DeleteSchemasResponse.newBuilder().addAllVersions(written(machine.delete(deletion)));
     }
 
-    private AlterSchemaSettingsResponse.Builder alter(AlterSchemaSettingsRequest request, List<KeyedRecord> records) {
+    private AlterSchemaSettingsResponse.Builder alter(AlterSchemaSettingsRequest request) {
         if (request.hasNextIdMin() && !request.getSubject().isEmpty()) {
             throw ProblemException.invalid("`next_id_min` concerns the whole registry, so it takes no subject");
         }
         var values = SchemaMessages.policy(request.getLevel(), request.getMode());
         var alteration = new Alteration(
                 hash(request), request.getSubject(), request.hasLevel(), request.hasMode(), values, request.getForce());
-        var previous = written(machine.alter(alteration), records);
-        var _ = written(machine.reserve(request.getNextIdMin()), records);
+        if (request.getNextIdMin() > 1) {
+            takeIds();
+            boolean isReserved = machine.ids().covers(request.getNextIdMin() - 1);
+            askForIds();
+            if (!isReserved) {
+                throw new ProblemException(outOfIds());
+            }
+        }
+        var previous = written(machine.alter(alteration));
+        var _ = written(machine.reserve(request.getNextIdMin()));
         return AlterSchemaSettingsResponse.newBuilder().setPrevious(SchemaMessages.message(previous));
     }
 
@@ -137,9 +186,16 @@ final class SchemaMachineAdapter implements CoordinatorMachine<AskRegistryReques
                 Hashing.sha256().hashBytes(request.toByteArray()).asBytes());
     }
 
-    private static <A> A written(SchemaMachine.Decided<A> decided, List<KeyedRecord> records) {
-        decided.records().forEach(record -> records.add(SchemaRecordCodec.encode(record)));
+    private <A> A written(SchemaMachine.Decided<A> decided) {
+        if (!decided.records().isEmpty()) {
+            write(decided.records());
+        }
         return decided.answer();
+    }
+
+    private void write(List<SchemaRecord> part) {
+        parts.add(part.stream().map(SchemaRecordCodec::encode).toList());
+        parts.getLast().forEach(transfers::written);
     }
 
     @Override

@@ -5,17 +5,20 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import io.weirlog.coordinator.KeyedRecord;
 import io.weirlog.coordinator.schemas.Policy;
+import io.weirlog.coordinator.schemas.SchemaMachine;
 import io.weirlog.coordinator.schemas.SchemaRecord;
 import io.weirlog.coordinator.schemas.SchemaRefusal;
 import io.weirlog.coordinator.schemas.VersionKey;
 import io.weirlog.metadata.codec.MalformedRecordException;
 import io.weirlog.storage.v1.SchemaCounterRecord;
+import io.weirlog.storage.v1.SchemaEntryRecord;
 import io.weirlog.storage.v1.SchemaIdRecord;
 import io.weirlog.storage.v1.SchemaKeyRecord;
 import io.weirlog.storage.v1.SchemaReceiptRecord;
 import io.weirlog.storage.v1.SchemaVersionKeyRecord;
 import io.weirlog.storage.v1.SchemaVersionRecord;
 import io.weirlog.v1.SchemaSettings;
+import java.util.List;
 import java.util.Optional;
 
 /// Encodes the records of `__schemas` as keys and values (`weirlog/storage/v1/schemas.proto`).
@@ -66,6 +69,21 @@ final class SchemaRecordCodec {
 
     private static KeyedRecord tombstone(SchemaKeyRecord.Builder key) {
         return new KeyedRecord(key.build().toByteString(), Optional.empty());
+    }
+
+    static SchemaEntryRecord entry(KeyedRecord record) {
+        var entry = SchemaEntryRecord.newBuilder().setKey(record.key());
+        record.value().ifPresent(entry::setValue);
+        return entry.build();
+    }
+
+    static List<SchemaEntryRecord> entries(SchemaMachine machine) {
+        return machine.snapshot().stream().map(record -> entry(encode(record))).toList();
+    }
+
+    static SchemaRecord decode(SchemaEntryRecord entry) throws MalformedRecordException {
+        return decode(
+                new KeyedRecord(entry.getKey(), Optional.of(entry.getValue()).filter(_ -> entry.hasValue())));
     }
 
     static SchemaRecord decode(KeyedRecord record) throws MalformedRecordException {

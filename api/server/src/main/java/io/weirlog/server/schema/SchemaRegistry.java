@@ -80,7 +80,7 @@ public final class SchemaRegistry {
         });
     }
 
-    /// Returns empty if a reference has changed.
+    /// Returns empty if a reference has changed, or a predecessor was permanently deleted before it could be read.
     private Optional<RegisterSchemaResponse> tryToAdd(
             RegisterSchemaRequest request, Candidate candidate, long deadlineNanos) {
         // Producers register at each start. A lookup serves them even while nothing can be committed.
@@ -101,7 +101,15 @@ public final class SchemaRegistry {
             if (!answer.hasPredecessors()) {
                 return answer.hasAdded() ? Optional.of(answer.getAdded()) : Optional.empty();
             }
-            var found = check.against(answer.getPredecessors());
+            List<SchemaIncompatibility> found;
+            try {
+                found = check.against(answer.getPredecessors());
+            } catch (ProblemException e) {
+                if (SchemaProblems.is(e, SchemaError.SCHEMA_ERROR_SCHEMA_NOT_FOUND)) {
+                    return Optional.empty();
+                }
+                throw e;
+            }
             if (!found.isEmpty()) {
                 throw incompatible(answer.getPredecessors().getLevel(), found);
             }

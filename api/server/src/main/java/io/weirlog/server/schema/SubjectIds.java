@@ -140,4 +140,8 @@ final class SubjectIds implements SchemaGate.Registry {
     void forget(String subject) {
         known.invalidate(subject);
     }
+
+    void forgetAll() {
+        known.invalidateAll();
+    }
 }

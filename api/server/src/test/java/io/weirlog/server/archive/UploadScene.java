@@ -114,7 +114,7 @@ final class UploadScene implements ReplicationClock {
 
     private void startArchive() {
         var ports = new ArchiveUploader.Ports(
-                store, this::propose, this::image, this::view, () -> appendedBytes, this, random);
+                store, this::propose, this::image, this::view, () -> appendedBytes, this, random, () -> {});
         var config = new UploadConfig(INTERVAL, ROUND_BYTES, 200, 3, 2, new Backoff(10, 100));
         verifier = new ArchiveVerifier(
                 new ArchiveVerifier.Setup(BROKER, config, VERIFY_INTERVAL, () -> ownsFolder),

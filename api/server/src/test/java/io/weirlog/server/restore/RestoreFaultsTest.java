@@ -144,7 +144,8 @@ class RestoreFaultsTest {
                     real.topics(),
                     real.metadata(),
                     real.openings(),
-                    real.services());
+                    real.services(),
+                    real.schemas());
             var run = new RestoreRun(context, new ClusterCalls(context, () -> false), Optional.empty(), _ -> {});
             var request = RestoreRequest.newBuilder().setBackup(backup.name()).build();
 

@@ -89,7 +89,8 @@ class RestoreRacesTest {
                 real.topics(),
                 real.metadata(),
                 real.openings(),
-                real.services());
+                real.services(),
+                real.schemas());
         var calls = new ClusterCalls(
                 context, () -> deadline.filter(Deadline::isExpired).isPresent());
         return new RestoreRun(context, calls, deadline, responses);

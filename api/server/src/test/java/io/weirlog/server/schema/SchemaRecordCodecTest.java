@@ -50,6 +50,7 @@ class SchemaRecordCodecTest {
     @Test
     void aFingerprintHasItsGoldenBytes() {
         var machine = new SchemaMachine(Long.MAX_VALUE);
+        machine.ids().add(1, 101);
         var none = OptionalInt.empty();
         var unchecked = new Predecessors(Policy.Level.NONE, List.of());
         var base = new Definition(Definition.Type.AVRO, "base", List.of());

@@ -20,18 +20,21 @@ import io.weirlog.server.relay.LeaderWatch;
 import io.weirlog.server.relay.Relay;
 import io.weirlog.server.relay.RelayedRpc;
 import io.weirlog.server.request.ServiceBuilder;
+import io.weirlog.server.schema.SchemaArchiver;
 import io.weirlog.server.schema.SchemaCache;
 import io.weirlog.server.schema.SchemaCalls;
+import io.weirlog.server.schema.SchemaIds;
 import io.weirlog.server.schema.SchemaKind;
+import io.weirlog.server.schema.SchemaLosses;
 import io.weirlog.server.schema.SchemaRegistry;
 import io.weirlog.server.schema.SchemaWork;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
 /// Wires the schema registry. Every broker can coordinate it, but only one with `schemas.port` serves clients. It
-/// starts
-/// no thread, and creates no topic before the first call.
+/// starts no thread, and creates no topic before the first call.
 public final class SchemaServices implements AutoCloseable {
     private static final long CACHE_BYTES =
             Math.min(256 << 20, Runtime.getRuntime().maxMemory() / 16);
@@ -41,6 +44,7 @@ public final class SchemaServices implements AutoCloseable {
     private final CoordinatorCalls<AskRegistryRequest, AskRegistryResponse> routes;
     private final SchemaCalls calls;
     private final SchemaCache cache;
+    private final SchemaArchiver archiver;
     private final SchemaApi api;
 
     /// The parts of the broker that the registry uses.
@@ -52,12 +56,13 @@ public final class SchemaServices implements AutoCloseable {
             MetadataClient metadata,
             TopicOpenings openings,
             Relay relay,
-            Executor executor) {}
+            Executor executor,
+            Optional<SchemaArchiver.Folder> archive) {}
 
     public SchemaServices(NodeConfig.Schemas config, Broker broker, MeterRegistry meters) {
         var topics = broker.topics();
         var executor = broker.executor();
-        var kind = new SchemaKind(config.bytesMax());
+        var kind = new SchemaKind(config.bytesMax(), new SchemaIds(topics::image, broker.metadata(), broker.archive()));
         var partitions = CoordinatorPartitions.of(broker.partitions());
         coordinators = new Coordinators<>(
                 topics.self(),
@@ -68,6 +73,8 @@ public final class SchemaServices implements AutoCloseable {
         routes = new CoordinatorCalls<>(topics, coordinators, creation, broker.relay(), RelayedRpc.SCHEMAS, executor)
                 .watchedBy(leaders);
         calls = new SchemaCalls(topics, routes);
+        archiver = new SchemaArchiver(
+                new SchemaArchiver.Ports(topics, calls, routes, broker.relay(), executor), broker.archive(), config);
         var work = new SchemaWork(config.port().isPresent(), executor);
         cache = new SchemaCache(calls, work, CACHE_BYTES);
         api = new SchemaApi(work.isOn(), calls, new SchemaRegistry(calls, work, cache));
@@ -83,6 +90,10 @@ public final class SchemaServices implements AutoCloseable {
                 .register(meters);
     }
 
+    public SchemaArchiver archiver() {
+        return archiver;
+    }
+
     public SchemaCache cache() {
         return cache;
     }
@@ -94,11 +105,12 @@ public final class SchemaServices implements AutoCloseable {
     /// The service for other brokers.
     public ServerServiceDefinition relayedDefinition() {
         var service = new ServiceBuilder(SchemaCoordinatorServiceGrpc.getServiceDescriptor());
-        return routes.serveHere(service, List.of(SchemaCalls.ASK)).build();
+        return routes.serveHere(archiver.serve(service), List.of(SchemaCalls.ASK))
+                .build();
     }
 
     public List<MetadataListener> listeners() {
-        return List.of(coordinators, leaders);
+        return List.of(coordinators, leaders, new SchemaLosses(cache));
     }
 
     @Override

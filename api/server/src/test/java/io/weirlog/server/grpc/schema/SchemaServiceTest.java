@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.client.Schemas;
 import io.weirlog.client.WeirlogException;
+import io.weirlog.coordinator.schemas.IdBlock;
 import io.weirlog.coordinator.schemas.Policy;
 import io.weirlog.server.InternalTopics;
 import io.weirlog.server.fixture.NodeSetup;
@@ -71,22 +72,22 @@ class SchemaServiceTest {
         try (var node = setup.start()) {
             var schemas = node.client().schemas();
             assertEquals(List.of("levels", "proto"), schemas.subjects("", true));
-            assertEquals(
-                    deleted.getId() + 1, schemas.register("new", record("New")).getId());
+            assertEquals(1 + IdBlock.IDS, schemas.register("new", record("New")).getId());
             var imported = RegisterSchemaRequest.newBuilder()
                     .setSubject("old")
                     .setSchema(record("Old"))
                     .setVersion(7);
             refused(
                     SchemaError.SCHEMA_ERROR_NOT_PERMITTED,
-                    () -> schemas.register(imported.setId(90).build()));
+                    () -> schemas.register(imported.setId(900).build()));
             schemas.setMode("old", SchemaMode.SCHEMA_MODE_IMPORT, false);
             refused(
                     SchemaError.SCHEMA_ERROR_NOT_PERMITTED,
                     () -> schemas.register(imported.setId(deleted.getId()).build()));
             assertEquals(
-                    7, schemas.register(imported.setId(90).build()).getVersion().getVersion());
-            assertEquals(91, schemas.register("newer", record("Newer")).getId());
+                    7,
+                    schemas.register(imported.setId(900).build()).getVersion().getVersion());
+            assertEquals(901, schemas.register("newer", record("Newer")).getId());
         }
     }
 
@@ -184,9 +185,9 @@ class SchemaServiceTest {
                 var schemas = cluster.node(1 + stopped % 3).client().schemas();
                 versions.forEach(version -> assertEquals(
                         version.getSchema(), schemas.get(version.getId()).getSchema()));
-                assertEquals(
-                        9 + stopped,
-                        schemas.register("t" + stopped, record("T" + stopped)).getId());
+                var next = schemas.register("t" + stopped, record("T" + stopped));
+                assertTrue(versions.stream().allMatch(version -> version.getId() < next.getId()));
+                versions.add(next);
                 cluster.start(stopped);
             }
         }

@@ -1,0 +1,243 @@
+package io.weirlog.server.schema;
+
+import io.weirlog.coordinator.schemas.SchemaMachine;
+import io.weirlog.coordinator.schemas.SchemaMerge;
+import io.weirlog.coordinator.schemas.SchemaRecord;
+import io.weirlog.log.archive.Loss;
+import io.weirlog.log.store.ObjectStore;
+import io.weirlog.log.store.StoreException;
+import io.weirlog.server.request.ProblemException;
+import io.weirlog.storage.v1.SchemaEntryRecord;
+import java.io.BufferedInputStream;
+import java.io.BufferedOutputStream;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import java.util.zip.CRC32C;
+import java.util.zip.GZIPInputStream;
+import java.util.zip.GZIPOutputStream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The copies of the registry in one backup. Every method blocks.
+///
+/// A *series* is the work of one coordinator. Its part 0 has the whole registry, and each later part has the changes
+/// since the one before. Integers are big-endian:
+///
+/// ```
+/// <backup>/schemas/<number of the series, 10 digits>-<random>-<part, 3 digits>
+/// magic "WLSC" | version i32 = 1 | CRC32C of the body, i32 | body: gzip of SchemaEntryRecords, each after its length
+/// ```
+public record SchemaCopies(ObjectStore store, String backup) {
+    private static final Logger LOG = LoggerFactory.getLogger(SchemaCopies.class);
+    private static final Pattern FORM = Pattern.compile(".*/\\d{10}-[0-9a-f]{8}-\\d{3}");
+    private static final int BYTES_MAX = 1 << 30;
+    private static final int MAGIC = 0x574c5343;
+    private static final int VERSION = 1;
+    private static final int HEADER_BYTES = 12;
+
+    /// @param damage why the newest series could not be read to its end
+    record Loaded(SchemaMachine registry, Optional<String> damage) {}
+
+    /// Returns the keys of all objects, oldest first.
+    public NavigableSet<String> keys() throws IOException {
+        var keys = new TreeSet<String>();
+        store.forEachPage(
+                backup + "/schemas/",
+                page -> page.objects().stream()
+                        .map(ObjectStore.Entry::key)
+                        .filter(FORM.asMatchPredicate())
+                        .forEach(keys::add));
+        return keys;
+    }
+
+    /// Returns the first key of a series that follows these keys.
+    String firstKeyAfter(NavigableSet<String> keys, int random) {
+        long number = keys.isEmpty() ? 1 : number(keys.last()) + 1;
+        return String.format(Locale.ROOT, "%s/schemas/%010d-%08x-000", backup, number, random);
+    }
+
+    private static long number(String key) {
+        int start = key.lastIndexOf('/') + 1;
+        return Long.parseLong(key, start, key.indexOf('-', start), 10);
+    }
+
+    static int part(String key) {
+        return Integer.parseInt(key.substring(key.lastIndexOf('-') + 1));
+    }
+
+    static String withPart(String key, int part) {
+        return key.substring(0, key.lastIndexOf('-')) + String.format(Locale.ROOT, "-%03d", part);
+    }
+
+    /// Returns the keys of a series up to this one.
+    public static List<String> partsUpTo(String key) {
+        return IntStream.rangeClosed(0, part(key))
+                .mapToObj(part -> withPart(key, part))
+                .toList();
+    }
+
+    /// Returns the last key of each series, the newest first.
+    private static List<String> series(NavigableSet<String> keys) {
+        var ends = new ArrayList<String>();
+        for (var key : keys.reversed()) {
+            if (ends.isEmpty() || !withPart(key, 0).equals(withPart(ends.getLast(), 0))) {
+                ends.add(key);
+            }
+        }
+        return ends;
+    }
+
+    void put(String key, List<SchemaEntryRecord> entries) throws IOException {
+        store.put(key, ObjectStore.Body.of(encode(entries)));
+    }
+
+    private static byte[] encode(List<SchemaEntryRecord> entries) throws IOException {
+        var out = new ByteArrayOutputStream();
+        out.writeBytes(new byte[HEADER_BYTES]);
+        try (var body = new BufferedOutputStream(new GZIPOutputStream(out))) {
+            for (var entry : entries) {
+                entry.writeDelimitedTo(body);
+                if (out.size() > BYTES_MAX - (1 << 20)) {
+                    throw new IOException("the copy of the schema registry would exceed " + BYTES_MAX + " bytes");
+                }
+            }
+        }
+        var bytes = out.toByteArray();
+        ByteBuffer.wrap(bytes).putInt(MAGIC).putInt(VERSION).putInt(crc(bytes));
+        return bytes;
+    }
+
+    private static int crc(byte[] bytes) {
+        var crc = new CRC32C();
+        crc.update(bytes, HEADER_BYTES, bytes.length - HEADER_BYTES);
+        return (int) crc.getValue();
+    }
+
+    /// Reads one object, and returns its problem if it is missing or damaged.
+    public Optional<String> check(String key) throws IOException {
+        return read(key, _ -> {});
+    }
+
+    private Optional<String> read(String key, Consumer<SchemaRecord> sink) throws IOException {
+        byte[] bytes;
+        try {
+            bytes = store.readAll(key, BYTES_MAX);
+        } catch (StoreException e) {
+            if (!Loss.isCause(e)) {
+                throw e;
+            }
+            return Optional.of(missing(key));
+        }
+        var in = ByteBuffer.wrap(bytes);
+        if (bytes.length < HEADER_BYTES
+                || in.getInt() != MAGIC
+                || in.getInt() != VERSION
+                || in.getInt() != crc(bytes)) {
+            return Optional.of("the object " + key + " of the schema registry is damaged");
+        }
+        try (var body = new BufferedInputStream(
+                new GZIPInputStream(new ByteArrayInputStream(bytes, HEADER_BYTES, in.remaining())))) {
+            for (var entry = SchemaEntryRecord.parseDelimitedFrom(body);
+                    entry != null;
+                    entry = SchemaEntryRecord.parseDelimitedFrom(body)) {
+                sink.accept(SchemaRecordCodec.decode(entry));
+            }
+        }
+        return Optional.empty();
+    }
+
+    public static String missing(String key) {
+        return "the object " + key + " of the schema registry is missing";
+    }
+
+    /// Reads a series up to `last`, or up to its first lost object, whose problem it returns.
+    private Optional<String> readUpTo(String last, Consumer<SchemaRecord> sink) throws IOException {
+        for (var key : partsUpTo(last)) {
+            var problem = read(key, sink);
+            if (problem.isPresent()) {
+                return problem;
+            }
+        }
+        return Optional.empty();
+    }
+
+    /// Returns the newest state that these objects have. Older series add the ids that their successors have lost.
+    ///
+    /// @param bytesMax the limit on the state, of which the heap holds two at a time
+    Loaded load(NavigableSet<String> keys, long bytesMax) throws IOException {
+        var registry = new SchemaMachine(bytesMax);
+        var damage = Optional.<String>empty();
+        boolean hasState = false;
+        for (var last : series(keys)) {
+            var copy = hasState ? new SchemaMachine(bytesMax) : registry;
+            var problem = readUpTo(last, record -> {
+                copy.replay(record);
+                if (copy.bytes() > 2 * bytesMax) {
+                    throw ProblemException.invalid(
+                            "the backup's schemas exceed the limit of " + bytesMax + " bytes: raise schemas.max.bytes");
+                }
+            });
+            damage = last.equals(keys.last()) ? problem : damage;
+            if (hasState) {
+                registry.merge(copy, new SchemaMerge.Options(false, false, true, 0))
+                        .parts()
+                        .forEach(part -> part.forEach(registry::replay));
+            }
+            hasState = registry.bytes() > 0;
+        }
+        return new Loaded(registry, damage);
+    }
+
+    /// Returns whether a series is older than that of this key.
+    public boolean hasSeriesBefore(String key) throws IOException {
+        var keys = keys();
+        return !keys.isEmpty() && number(keys.first()) < number(key);
+    }
+
+    /// Deletes the series before that of this key. A series stays if it has an id that the newest one has never heard
+    /// of, because archived records may name that id (S6).
+    public void deleteBefore(String key) throws IOException {
+        var keys = keys();
+        var known = new HashSet<Integer>();
+        if (keys.isEmpty() || readUpTo(keys.last(), idsInto(known)).isPresent()) {
+            return;
+        }
+        for (var last :
+                series(keys).stream().filter(one -> number(one) < number(key)).toList()) {
+            var ids = new HashSet<Integer>();
+            var _ = readUpTo(last, idsInto(ids));
+            ids.removeAll(known);
+            if (ids.isEmpty()) {
+                for (var part : partsUpTo(last).reversed()) {
+                    store.delete(part);
+                }
+            } else {
+                LOG.warn(
+                        "the registry has lost {} schemas that {} still has: run `weirlog archive restore __schemas`",
+                        ids.size(),
+                        last);
+            }
+        }
+    }
+
+    private static Consumer<SchemaRecord> idsInto(Set<Integer> ids) {
+        return record -> {
+            if (record instanceof SchemaRecord.Id id) {
+                ids.add(id.id());
+            }
+        };
+    }
+}

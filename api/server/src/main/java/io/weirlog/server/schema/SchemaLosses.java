@@ -1,0 +1,41 @@
+package io.weirlog.server.schema;
+
+import io.weirlog.common.LeaderEpoch;
+import io.weirlog.common.TopicId;
+import io.weirlog.metadata.MetadataImage;
+import io.weirlog.metadata.MetadataListener;
+import io.weirlog.metadata.command.MetadataEvent;
+import java.util.List;
+import java.util.Optional;
+
+/// Empties a broker's cache when `__schemas` resumes with a log that may lack acknowledged records. Otherwise the
+/// broker would serve lost schemas, and accept new records that name them.
+public final class SchemaLosses implements MetadataListener {
+    private final SchemaCache cache;
+    private Optional<Lineage> known = Optional.empty();
+
+    /// A log loses no committed record while this value stays.
+    private record Lineage(TopicId topic, Optional<LeaderEpoch> cleanSince, long skippedIndexes) {}
+
+    public SchemaLosses(SchemaCache cache) {
+        this.cache = cache;
+    }
+
+    @Override
+    public void onSnapshot(MetadataImage image) {
+        SchemaKind.TOPIC.in(image).ifPresent(topic -> {
+            var partition = topic.partitions().getFirst();
+            var now = Optional.of(new Lineage(
+                    topic.id(), partition.cleanSince(), image.history().skipped()));
+            if (partition.leader().isPresent() && !now.equals(known)) {
+                known = now;
+                cache.clear();
+            }
+        });
+    }
+
+    @Override
+    public void onEvents(MetadataImage image, List<MetadataEvent> events) {
+        onSnapshot(image);
+    }
+}

@@ -1,0 +1,98 @@
+package io.weirlog.server.schema;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.weirlog.coordinator.schemas.Definition;
+import io.weirlog.coordinator.schemas.Policy;
+import io.weirlog.coordinator.schemas.Predecessors;
+import io.weirlog.coordinator.schemas.SchemaMachine;
+import io.weirlog.coordinator.schemas.SchemaRequests.Registration;
+import io.weirlog.log.fault.FaultyStore;
+import io.weirlog.storage.v1.SchemaEntryRecord;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.zip.GZIPInputStream;
+import org.junit.jupiter.api.Test;
+
+class SchemaCopiesTest {
+    private final FaultyStore store = new FaultyStore();
+    private final SchemaCopies copies = new SchemaCopies(store, "shop");
+
+    /// Returns the entries of a registry in which each id is version 1 of a subject of its own.
+    private static List<SchemaEntryRecord> registry(int... ids) {
+        var machine = new SchemaMachine(Long.MAX_VALUE);
+        for (int id : ids) {
+            machine.ids().add(id, id + 1);
+            var schema = new Definition(Definition.Type.AVRO, "text " + id, List.of());
+            var none = OptionalInt.empty();
+            var _ = machine.add(
+                    new Registration("s" + id, schema, none, none),
+                    List.of(),
+                    new Predecessors(Policy.Level.NONE, List.of()));
+        }
+        return SchemaRecordCodec.entries(machine);
+    }
+
+    private String begin(List<SchemaEntryRecord> entries) throws IOException {
+        var key = copies.firstKeyAfter(copies.keys(), 0xab);
+        copies.put(key, entries);
+        return key;
+    }
+
+    private List<String> subjects(SchemaCopies.Loaded loaded) {
+        return loaded.registry().lists().subjects("", false, "", 0).items();
+    }
+
+    @Test
+    void anObjectHasItsBytes() throws IOException {
+        var key = "shop/schemas/0000000001-000000ab-000";
+        assertEquals(key, begin(registry()));
+        var bytes = store.readAll(key, 100);
+        assertEquals("574c534300000001", HexFormat.of().formatHex(bytes, 0, 8));
+        try (var body = new GZIPInputStream(new ByteArrayInputStream(bytes, 12, bytes.length - 12))) {
+            assertEquals("08" + "0a020801" + "12020801", HexFormat.of().formatHex(body.readAllBytes()));
+        }
+        for (int at = 0; at < bytes.length; at++) {
+            var flipped = bytes.clone();
+            flipped[at] ^= 1;
+            store.objects().put(key, flipped);
+            assertTrue(copies.check(key).orElseThrow().contains("damaged"));
+        }
+    }
+
+    @Test
+    void aSweepKeepsTheSeriesWithALostIdAndALoadFindsIt() throws IOException {
+        var first = begin(registry(1));
+        var second = begin(registry(1));
+        copies.put(SchemaCopies.withPart(second, 1), registry(2));
+        var third = begin(registry(1, 101));
+
+        copies.deleteBefore(third);
+        assertFalse(copies.keys().contains(first));
+        assertEquals(3, copies.keys().size());
+        assertEquals(List.of("s1", "s101", "s2"), subjects(copies.load(copies.keys(), 1 << 20)));
+
+        var fourth = begin(registry(1, 2, 101));
+        copies.deleteBefore(fourth);
+        assertEquals(Set.of(fourth), copies.keys());
+    }
+
+    @Test
+    void aDamagedSeriesIsNamedAndProtectsTheOlderOnes() throws IOException {
+        var first = begin(registry(1));
+        var second = begin(registry(1, 2));
+        store.objects().put(second, new byte[3]);
+
+        copies.deleteBefore(second);
+        assertEquals(Set.of(first, second), copies.keys());
+        var loaded = copies.load(copies.keys(), 1 << 20);
+        assertTrue(loaded.damage().orElseThrow().contains(second));
+        assertEquals(List.of("s1"), subjects(loaded));
+    }
+}
