@@ -45,6 +45,9 @@ record Aftermath(ClusterSim first, long millis, SimSite.Copy lost, SimStore stor
 
     OwedTopic restoreInto(SimSite site, RestoreRequest.Builder request) {
         var topic = new BackupOperator(site).restore(request);
+        if (request.getBackup().equals(lost.backup())) {
+            first.schemas.ifPresent(schemas -> schemas.checkRestored(site, topic, millis));
+        }
         topic.checkServed(site);
         topic.write(site);
         return topic;

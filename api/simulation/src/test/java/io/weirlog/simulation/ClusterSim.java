@@ -43,6 +43,7 @@ public final class ClusterSim {
     final SimTransactions transactions;
 
     final Optional<SimQueues> queues;
+    final Optional<SimSchemas> schemas;
     final SimFaults faults;
     final SimLosses losses;
     final SimLeftOutDirectory leftOut;
@@ -86,6 +87,7 @@ public final class ClusterSim {
         this.transactions = new SimTransactions(this);
 
         this.queues = plan.has(Workload.QUEUES) ? Optional.of(new SimQueues(this)) : Optional.empty();
+        this.schemas = plan.has(Workload.SCHEMAS) && isFirst() ? Optional.of(new SimSchemas(this)) : Optional.empty();
         this.faults = new SimFaults(this);
         this.losses = new SimLosses(this);
         this.leftOut = new SimLeftOutDirectory(this);

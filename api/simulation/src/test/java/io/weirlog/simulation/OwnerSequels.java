@@ -59,6 +59,7 @@ final class OwnerSequels {
         }
         var copy = SimSite.Copy.of(original.cluster);
         var topic = later.copyAs(later.name);
+        var laterId = scene.first().schemas.map(schemas -> schemas.registerAt(original));
         later.write(original);
         new BackupOperator(original).flush(later);
         if (random.nextBoolean()) {
@@ -85,6 +86,7 @@ final class OwnerSequels {
                 forks || !takesHeads || topic.isCompacted || later.beyond(topic).isEmpty(),
                 "lost: the newer heads lack the offsets %s",
                 later.beyond(topic));
+        laterId.ifPresent(id -> checkSchemas(scene.first().schemas.orElseThrow(), site, id, takesHeads));
         topic.write(site);
         operator.flush(topic);
         topic.checkServed(site);
@@ -95,6 +97,17 @@ final class OwnerSequels {
         scene.awaitSweeps();
         beside.checkServed(site);
         site.await("repair its archive", () -> operator.isWhole(topic.name));
+    }
+
+    /// A garbled read may cost the other history's newest schemas, because a resumption accepts damage.
+    private static void checkSchemas(SimSchemas schemas, SimSite site, int laterId, boolean takesHeads) {
+        check(
+                !takesHeads
+                        || site.cluster.plan.storeLies()
+                        || schemas.versionsAt(site).stream().anyMatch(version -> version.getId() == laterId),
+                "S6: the newer heads come without the id %s",
+                laterId);
+        schemas.registerAt(site);
     }
 
     private static ResumeArchiveResponse resume(SimSite site, boolean takesHeads) {

@@ -57,6 +57,7 @@ final class RecoveryOracle {
                 state.nextProducerId() >= lost.nextProducerId(),
                 "M5: producer ids repeat from %s",
                 state.nextProducerId());
+        check(state.nextSchemaId() >= lost.nextSchemaId(), "S5: schema ids repeat from %s", state.nextSchemaId());
         var image = MetadataImage.of(state);
         for (var id : image.partitions(_ -> true)) {
             var epoch = image.partition(id).orElseThrow().leaderEpoch();

@@ -46,6 +46,10 @@ final class SimConfigs {
         if (plan.has(Operation.BALANCING)) {
             keys.put("balance.dead.broker.timeout", "1s");
         }
+        if (plan.has(Workload.SCHEMAS)) {
+            keys.put("schemas.port", "8081");
+            keys.put("schemas.max.bytes", "16MiB");
+        }
         if (!plan.throttlesMoves()) {
             keys.put("reassignment.bytes.per.second", "unlimited");
         }

@@ -76,6 +76,7 @@ final class SimDisaster implements Activity {
             var sequel = first.plan.archive().orElseThrow().sequel();
             first.world.say(() -> "disaster, and then " + sequel);
             first.world.dropEvents();
+            first.schemas.ifPresent(schemas -> schemas.oracle.goBackTo(scene.millis()));
             scene.store().living.add(scene.lost().history(), scene.lost().state());
             new SimHost(first, "operator").enter(() -> sequel.story.accept(scene));
             first.world.count("disaster: " + sequel);

@@ -153,6 +153,7 @@ final class SimMetadata {
         trailingProposals += command instanceof MetadataCommand.RecordGeneration
                         || command instanceof MetadataCommand.AssignDirectories
                         || command instanceof MetadataCommand.AllocateProducerIds
+                        || command instanceof MetadataCommand.ReserveSchemaIds
                         || command instanceof MetadataCommand.AlterArchive
                 ? 1
                 : 0;

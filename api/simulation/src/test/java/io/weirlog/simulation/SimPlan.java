@@ -112,7 +112,7 @@ record SimPlan(
             case Operation.BALANCING -> 35;
             case Fault.UNCLEAN_ELECTION, Fault.BATCH_BITS, Fault.FULL_DISK -> 35;
             case Fault.SLOW_DISK, Fault.OLDER_FOLDER, Fault.SHORT_SEGMENT, Fault.DAMAGED_TAIL -> faultPercent + 8;
-            case Workload.QUEUES -> 20;
+            case Workload.QUEUES, Workload.SCHEMAS -> 20;
             case Workload _ -> 33;
             case Operation _ -> 25;
             case Fault fault when Fault.OF_STORE.contains(fault) -> 60;
@@ -123,10 +123,11 @@ record SimPlan(
         };
     }
 
-    /// Returns the plan of a later cluster of this run. It has no workload, and only faults that lose no record.
+    /// Returns the plan of a later cluster of this run. It has no clients, and only faults that lose no record.
     SimPlan later(int brokers, long keepMillis) {
         var faults = new LinkedHashSet<>(ingredients);
-        faults.removeIf(each -> !Fault.HARMLESS.contains(each) && !Fault.OF_STORE.contains(each));
+        faults.removeIf(
+                each -> each != Workload.SCHEMAS && !Fault.HARMLESS.contains(each) && !Fault.OF_STORE.contains(each));
         return new SimPlan(
                 faults,
                 brokers,

@@ -11,6 +11,7 @@ enum Workload implements Ingredient {
     SERVICE_CLIENTS(SimServiceClients::new),
     COMPACTION(SimCompaction::new),
     TRANSACTIONS(cluster -> cluster.transactions),
+    SCHEMAS(cluster -> cluster.schemas.orElseThrow()),
     QUEUES(cluster -> cluster.queues.orElseThrow()),
     ARCHIVE(cluster -> cluster.archive.orElseThrow());
 
