@@ -131,10 +131,9 @@ final class SchemaMachineAdapter implements CoordinatorMachine<AskRegistryReques
     }
 
     private static Problem outOfIds() {
-        return 
-                        ServerProblems.unavailable(
-                                ErrorReason.ERROR_REASON_COORDINATOR_LOADING,
-                                "the schema registry waits for ids: the controllers or the archive's store have not answered; try again");
+        return ServerProblems.unavailable(
+                ErrorReason.ERROR_REASON_COORDINATOR_LOADING,
+                "the schema registry waits for ids: the controllers or the archive's store have not answered; try again");
     }
 
     private void askForIds() {
