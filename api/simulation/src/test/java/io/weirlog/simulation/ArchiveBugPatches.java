@@ -54,6 +54,8 @@ final class ArchiveBugPatches {
 
     private static List<Patch> ofBackups(Bug bug) {
         return switch (bug) {
+            case RECORDS_ARCHIVED_BEFORE_SCHEMAS ->
+                List.of(former(UPLOADS + "UploadRound", "putObject", "save", "saveNothing"));
             case SUCCESSOR_LEAVES_NO_SIGN ->
                 List.of(
                         new Patch.Skip("io.weirlog.server.store.OwnerNotes", "handOver"),

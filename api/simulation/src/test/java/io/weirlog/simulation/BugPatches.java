@@ -14,6 +14,7 @@ final class BugPatches {
     private static final String CHECKED_BATCHES = "io.weirlog.record.CheckedBatches";
     private static final String RESTORED_TOPICS = "io.weirlog.server.partition.RestoredTopics";
     private static final String BOOKS = "io.weirlog.coordinator.queue.Books";
+    private static final String ID_BLOCK = "io.weirlog.coordinator.schemas.IdBlock";
     private static final String LEADER_ROLE = "io.weirlog.replication.partition.LeaderRole";
     private static final String FOLLOWER_ROLE = "io.weirlog.replication.partition.FollowerRole";
 
@@ -118,6 +119,10 @@ final class BugPatches {
             case PAUSE_IGNORED -> List.of(former("io.weirlog.coordinator.queue.Takes", "serve", "paused", "isNever"));
             case LARGE_JOB_STAYS_DYING ->
                 List.of(new Patch.Returns("io.weirlog.server.mover.DeadLetter", "jobFits", false));
+            case SCHEMA_IDS_REPEAT ->
+                List.of(new Patch.Skip(ID_BLOCK, "add"), new Patch.Returns(ID_BLOCK, "covers", true));
+            case REFERENCED_SCHEMA_DELETED ->
+                List.of(new Patch.Skip("io.weirlog.coordinator.schemas.Deletions", "checkUnreferenced"));
             // In the roles, in transactions, in the archive, or in the simulated machines and quorum.
             default -> TransactionBugPatches.of(bug);
         };

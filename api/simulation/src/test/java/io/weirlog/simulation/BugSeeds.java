@@ -139,6 +139,9 @@ final class BugSeeds {
                 plan.has(Workload.QUEUES) && QueuePlan.isArchived(plan);
             case COMPACTED_JOBS_UNCOUNTED -> plan.has(Workload.QUEUES) && plan.compacted();
             case SOUGHT_JOBS_UNCOUNTED, PAUSE_IGNORED -> plan.has(Workload.QUEUES);
+            case SCHEMA_IDS_REPEAT -> restoresSchemas(plan) && plan.has(Fault.STORE_OUTAGE);
+            case RECORDS_ARCHIVED_BEFORE_SCHEMAS -> restoresSchemas(plan);
+            case REFERENCED_SCHEMA_DELETED -> plan.has(Workload.SCHEMAS);
             default ->
                 ArchiveBugPatches.of(bug).isEmpty()
                         ? plan.transactions() && mayShowInTransactions(bug, plan)
@@ -192,6 +195,10 @@ final class BugSeeds {
         return plan.has(Operation.CLUSTER_RESTORE)
                 && !plan.compacted()
                 && plan.archive().orElseThrow().sequel() == sequel;
+    }
+
+    private static boolean restoresSchemas(SimPlan plan) {
+        return plan.has(Workload.SCHEMAS) && plan.has(Workload.ARCHIVE) && plays(plan, Sequel.REPEATED_RESTORE);
     }
 
     /// Whether the watermark stands still as soon as one replica is missing. That replica then stays eligible.

@@ -17,6 +17,8 @@ public final class FaultyArchive {
         return ((PartitionView.Leading) view).log().logEndOffset();
     }
 
+    public static void saveNothing(Object schemas) {}
+
     public static boolean hasNoTime(Object request) {
         return false;
     }

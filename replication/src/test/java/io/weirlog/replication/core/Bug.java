@@ -222,5 +222,11 @@ public enum Bug {
     /// A paused queue leases jobs.
     PAUSE_IGNORED,
     /// Q7: a job that fits its topic stays dying, because the headers of its letter exceed the same limit.
-    LARGE_JOB_STAYS_DYING
+    LARGE_JOB_STAYS_DYING,
+    /// S5: a new coordinator continues with the next id of its log, which may have lost later ones.
+    SCHEMA_IDS_REPEAT,
+    /// S4: a version is deleted although another references it.
+    REFERENCED_SCHEMA_DELETED,
+    /// S6: records are uploaded before their schemas, which only the next checkpoint saves.
+    RECORDS_ARCHIVED_BEFORE_SCHEMAS
 }
