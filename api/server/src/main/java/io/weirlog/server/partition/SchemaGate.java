@@ -22,19 +22,23 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Decides whether records have the schemas that their topic demands. Thread-safe, and never blocks.
 ///
 /// A batch with an id that this broker does not know waits for the registry. Its writer's later batches for the
 /// partition wait behind it, and other writers go on. Waiting batches hold request memory, which bounds them.
 public final class SchemaGate {
+    private static final Logger LOG = LoggerFactory.getLogger(SchemaGate.class);
+
     private static final long WAIT_NANOS_MIN = TimeUnit.SECONDS.toNanos(1);
     private static final long WAIT_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
     private static final Optional<AppendRefusal> UNANSWERED =
             Optional.of(new AppendRefusal.SchemasUnconfirmed("the schema registry has not answered in time"));
 
-    /// The future of each waiting writer completes when its newest batch has gone on.
-    private final Map<Writer, CompletableFuture<Void>> newest = new ConcurrentHashMap<>();
+    /// The future of each waiting writer completes when its newest batch has gone on, with that batch's refusal.
+    private final Map<Writer, CompletableFuture<Optional<AppendRefusal>>> newest = new ConcurrentHashMap<>();
 
     private volatile Registry registry = (_, _) -> new CompletableFuture<>();
     private volatile Executor executor = Runnable::run;
@@ -107,14 +111,24 @@ public final class SchemaGate {
             return;
         }
         var writer = Writer.of(append);
-        var passed = new CompletableFuture<Void>();
+        var passed = new CompletableFuture<Optional<AppendRefusal>>();
         var earlier = newest.put(writer, passed);
-        var _ = (earlier == null ? verdict : earlier.thenCompose(_ -> verdict))
-                .thenAcceptAsync(next, this::resume)
-                .whenComplete((_, _) -> {
-                    newest.remove(writer, passed);
-                    passed.complete(null);
-                });
+        var turn = earlier == null
+                ? verdict
+                : earlier.thenCompose(before -> couldOvertake(append, before) ? earlier : verdict);
+        var _ = turn.thenAcceptAsync(next, this::resume).whenComplete((_, failure) -> {
+            if (failure != null) {
+                LOG.error("an append to {} failed after its wait for schemas", append.id(), failure);
+            }
+            newest.remove(writer, passed);
+            passed.complete(turn.join());
+        });
+    }
+
+    /// An unconfirmed batch comes again. Sequences keep its place, unless the partition has forgotten the producer and
+    /// lets it start anywhere.
+    private static boolean couldOvertake(BatchAppend append, Optional<AppendRefusal> before) {
+        return append.startsAnywhere() && before.orElse(null) instanceof AppendRefusal.SchemasUnconfirmed;
     }
 
     /// Returns why the records cannot be appended. The future never fails, and completes on the executor if it waits.

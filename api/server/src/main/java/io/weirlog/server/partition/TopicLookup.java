@@ -98,6 +98,12 @@ public final class TopicLookup {
         return once(() -> false);
     }
 
+    /// As [#newest], but fails within five seconds if no controller confirms the metadata. Use it before a final answer
+    /// that rests on an absence.
+    public CompletableFuture<Void> surelyNewest() {
+        return metadataWait.orElseThrow().confirmed();
+    }
+
     private CompletableFuture<Void> once(BooleanSupplier arrived) {
         return metadataWait.map(known -> known.await(arrived)).orElseGet(() -> CompletableFuture.completedFuture(null));
     }

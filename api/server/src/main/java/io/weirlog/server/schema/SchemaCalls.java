@@ -11,6 +11,7 @@ import io.weirlog.server.coordinator.CoordinatorCall;
 import io.weirlog.server.coordinator.CoordinatorCalls;
 import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.server.request.ProblemException;
+import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.Routing;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -74,12 +75,20 @@ public final class SchemaCalls implements AutoCloseable {
         }
     }
 
-    /// Completes with false if the cluster has no registry yet.
+    /// Completes with false if the cluster has no registry yet. Fails if this broker cannot know that (S2).
     CompletableFuture<Boolean> hasTopic() {
-        return SchemaKind.TOPIC.in(topics.image()).isPresent()
-                ? CompletableFuture.completedFuture(true)
-                : topics.newest()
-                        .thenApply(_ -> SchemaKind.TOPIC.in(topics.image()).isPresent());
+        if (SchemaKind.TOPIC.in(topics.image()).isPresent()) {
+            return CompletableFuture.completedFuture(true);
+        }
+        return topics.surelyNewest().handle((_, failure) -> {
+            boolean exists = SchemaKind.TOPIC.in(topics.image()).isPresent();
+            if (!exists && failure != null) {
+                throw new ProblemException(ServerProblems.unavailable(
+                        ErrorReason.ERROR_REASON_METADATA_UNAVAILABLE,
+                        "no controller confirms that the cluster has no registry"));
+            }
+            return exists;
+        });
     }
 
     private CompletableFuture<AskRegistryResponse> send(AskRegistryRequest request, long waitMillisMax) {

@@ -15,7 +15,7 @@ public final class SchemaLosses implements MetadataListener {
     private Optional<Lineage> known = Optional.empty();
 
     /// A log loses no committed record while this value stays.
-    private record Lineage(TopicId topic, Optional<LeaderEpoch> cleanSince, long skippedIndexes) {}
+    private record Lineage(TopicId topic, LeaderEpoch cleanSince, long skippedIndexes) {}
 
     public SchemaLosses(SchemaCache cache) {
         this.cache = cache;
@@ -25,8 +25,10 @@ public final class SchemaLosses implements MetadataListener {
     public void onSnapshot(MetadataImage image) {
         SchemaKind.TOPIC.in(image).ifPresent(topic -> {
             var partition = topic.partitions().getFirst();
-            var now = Optional.of(new Lineage(
-                    topic.id(), partition.cleanSince(), image.history().skipped()));
+            // The partition's first change records this epoch, even if that change loses nothing.
+            var cleanSince = partition.cleanSince().orElse(partition.leaderEpoch());
+            var now = Optional.of(
+                    new Lineage(topic.id(), cleanSince, image.history().skipped()));
             if (partition.leader().isPresent() && !now.equals(known)) {
                 known = now;
                 cache.clear();

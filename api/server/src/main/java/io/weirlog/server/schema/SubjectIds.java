@@ -19,12 +19,11 @@ import java.util.function.LongSupplier;
 /// Caches the ids of the subjects that topics demand. Thread-safe, and never blocks.
 ///
 /// An unknown id needs a call that begins after it has arrived, because it may just have been registered (S2). A
-/// subject has one call at a time, and a pause after each. All ids that arrive meanwhile share the next call, so
-/// wrong ids cost the coordinator at most 20 calls a second for each subject and broker.
+/// subject has one call at a time, and all ids that arrive meanwhile share the next. That call follows without a pause,
+/// because a producer that halves its batch to find the wrong records needs up to two calls for each.
 ///
 /// Known ids are confirmed to notice deletions. They stay valid while the coordinator cannot be reached.
 final class SubjectIds implements SchemaGate.Registry {
-    private static final long PAUSE_MILLIS = 50;
     /// Older ids are confirmed in the background.
     static final long FRESH_NANOS = TimeUnit.SECONDS.toNanos(30);
     /// Older ids wait briefly for their confirmation. Only a subject that was idle has them.
@@ -36,7 +35,7 @@ final class SubjectIds implements SchemaGate.Registry {
     private final Function<String, CompletableFuture<List<Integer>>> coordinator;
     private final LongSupplier nanoTime;
     private final Cache<String, Known> known;
-    /// The subjects in a call or in the pause after it. The monitor guards this and `waiting`.
+    /// The subjects in a call. The monitor guards this and `waiting`.
     private final Set<String> busy = new HashSet<>();
     /// The answer of each subject's next call, if anyone waits for it.
     private final Map<String, CompletableFuture<IntPredicate>> waiting = new HashMap<>();
@@ -131,9 +130,7 @@ final class SubjectIds implements SchemaGate.Registry {
                     } else {
                         answer.completeExceptionally(failure);
                     }
-                    var _ = new CompletableFuture<String>()
-                            .completeOnTimeout(subject, PAUSE_MILLIS, TimeUnit.MILLISECONDS)
-                            .thenAccept(this::callIfWanted);
+                    callIfWanted(subject);
                 });
     }
 

@@ -8,6 +8,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.ByteString;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.weirlog.client.ProducerOptions;
+import io.weirlog.client.ProducerRecord;
+import io.weirlog.client.WeirlogException;
+import io.weirlog.common.Futures;
 import io.weirlog.record.Compression;
 import io.weirlog.server.ProtoTimes;
 import io.weirlog.server.Uuids;
@@ -32,9 +36,11 @@ import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.UUID;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -151,6 +157,50 @@ class DemandedSchemasTest {
             node.client().schemas().delete(topic + "-value", OptionalInt.empty(), permanent);
             assertTrue(append(node, first).getRepeated());
             refused(0, () -> append(node, plain(topic, good).setProducer(producer.setBaseSequence(1))));
+        }
+    }
+
+    @Test
+    void eachWrongRecordOfAnIdempotentProducerFailsAlone() {
+        var topic = topic("producer");
+        var good = register(node, topic + "-value");
+        var values = IntStream.range(0, 60)
+                .mapToObj(i -> (i % 7 == 0 ? "text" : i % 3 == 0 ? UNKNOWN : good) + i)
+                .toList();
+        var options = ProducerOptions.builder().batchBytes(300).build();
+        try (var producer = node.client().producer(options)) {
+            var sent = values.stream()
+                    .map(value -> producer.send(ProducerRecord.of(topic, value)))
+                    .toList();
+            for (int i = 0; i < values.size(); i++) {
+                var reason = sent.get(i)
+                        .handle((_, failure) -> Optional.ofNullable(failure)
+                                .map(cause -> ((WeirlogException) Futures.cause(cause)).reason()));
+                assertEquals(
+                        values.get(i).startsWith(good)
+                                ? Optional.empty()
+                                : Optional.of(ErrorReason.ERROR_REASON_INVALID_RECORD),
+                        reason.join());
+            }
+        }
+        assertEquals(values.stream().filter(value -> value.startsWith(good)).toList(), node.values(topic, 0));
+    }
+
+    /// The others may have created the registry's topic meanwhile, and acknowledged the id.
+    @Test
+    @Tag("long")
+    void aLeaderWithoutControllersCannotKnowThatThereIsNoRegistry(@TempDir Path folder) {
+        try (var cluster = new TestCluster(folder, 2, 1)) {
+            cluster.start(1, 2);
+            var leader = cluster.node(2);
+            var topic = CreateTopicRequest.newBuilder().setName("t").putConfigs(REQUIRED, "true");
+            topic.addReplicasBuilder().addBrokerIds(2);
+            leader.admin().createTopic(topic.build());
+            refused(0, () -> leader.append("t", 0, UNKNOWN));
+            cluster.stop(1);
+            var problem = Problems.fromThrowable(
+                    assertThrows(StatusRuntimeException.class, () -> append(leader, plain("t", UNKNOWN))));
+            assertEquals(ErrorReason.ERROR_REASON_COORDINATOR_LOADING, problem.getReason(), problem::toString);
         }
     }
 

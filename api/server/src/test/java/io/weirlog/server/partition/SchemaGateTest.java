@@ -146,6 +146,10 @@ class SchemaGateTest {
     }
 
     private void pass(String name, long producer, Optional<Integer> id) {
+        pass(name, producer, id, false);
+    }
+
+    private void pass(String name, long producer, Optional<Integer> id, boolean startsAnywhere) {
         var batch = new RecordBatchBuilder(Compression.NONE, 128);
         batch.producer(producer, (short) 0, 0);
         RecordCodec.append(batch, valued(0), 1);
@@ -159,7 +163,7 @@ class SchemaGateTest {
                 Optional.empty(),
                 Optional.empty(),
                 true,
-                false);
+                startsAnywhere);
         var named = id.map(one -> collector(false, true).addAll(List.of(valued(one))));
         gate.pass(
                 new CheckedBatch(append, "t", 1, new MemoryShare(memory, Optional.empty(), 0, 1), named),
@@ -193,6 +197,23 @@ class SchemaGateTest {
         pass("last", 1, Optional.of(0));
         assertEquals(
                 List.of("other", "new", "known", "wrong InvalidBatch", "unanswered SchemasUnconfirmed", "free", "last"),
+                passed);
+    }
+
+    /// A partition that has forgotten the producer would take the later batch, and the retry would come behind it.
+    @Test
+    void aBatchThatMayStartAnywhereOvertakesNoneThatComesAgain() {
+        var unknown = new CompletableFuture<IntPredicate>();
+        gate.servedBy(
+                (_, ids) -> ids[0] == 0 ? CompletableFuture.completedFuture(SchemaGateTest::isEven) : unknown,
+                Runnable::run);
+        pass("new", 1, Optional.of(2), true);
+        pass("known", 1, Optional.of(0), true);
+        pass("free", 1, Optional.empty(), true);
+        unknown.completeExceptionally(new IllegalStateException("away"));
+        pass("later", 1, Optional.of(0), true);
+        assertEquals(
+                List.of("new SchemasUnconfirmed", "known SchemasUnconfirmed", "free SchemasUnconfirmed", "later"),
                 passed);
     }
 }

@@ -54,6 +54,17 @@ class SubjectIdsTest {
         assertEquals(0, calls.size());
     }
 
+    /// A producer finds its wrong records by halving their batch, which takes up to two calls for each record.
+    @Test
+    void wrongIdsInARowWaitOnlyForTheirCalls() {
+        for (int id = 1; id <= 100; id++) {
+            var answer = ask(id);
+            assertEquals(1, calls.size());
+            calls.remove().complete(List.of());
+            assertFalse(answer.getNow(_ -> true).test(id));
+        }
+    }
+
     @Test
     void knownIdsOutlastTheCoordinator() throws Exception {
         learn(1);
