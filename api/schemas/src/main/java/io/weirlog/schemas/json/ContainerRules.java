@@ -87,7 +87,7 @@ final class ContainerRules {
         for (var name : names) {
             work.spend(1);
             var written = writer.property(name, work);
-            for (var read : reader.property(name, work)) {
+            for (var read : demands(writer, reader, name)) {
                 var inner = inclusion.inside(written, read);
                 if (inner.isEmpty()) {
                     continue;
@@ -110,6 +110,24 @@ final class ContainerRules {
                 }
             }
         }
+    }
+
+    /// Returns the reader's subschemas that may apply to a property. An opaque pattern may match its name or not.
+    private List<Node> demands(Written writer, Node reader, String name) throws SchemaException {
+        var nodes = new ArrayList<>(reader.property(name, work));
+        if (nodes.isEmpty()) {
+            nodes.addAll(reader.list("additionalProperties"));
+        }
+        for (var entry : reader.opaque.entrySet()) {
+            work.spend(writer.parts().size());
+            var same = writer.parts().stream()
+                    .flatMap(part -> Optional.ofNullable(part.opaque.get(entry.getKey())).stream())
+                    .toList();
+            if (!inclusion.inside(same, entry.getValue()).isEmpty()) {
+                nodes.add(entry.getValue());
+            }
+        }
+        return nodes;
     }
 
     /// Compares the properties that neither side declares by name.

@@ -1,7 +1,6 @@
 package io.weirlog.schemas.json;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.google.re2j.Pattern;
 import io.weirlog.schemas.Incompatibility;
 import io.weirlog.schemas.ParsedSchema;
 import io.weirlog.schemas.SchemaException;
@@ -11,7 +10,6 @@ import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -20,7 +18,7 @@ public final class JsonSchema implements ParsedSchema {
     private final String canonical;
     private final String normalized;
     private final Node root;
-    private final Map<String, Pattern> patterns;
+    private final Patterns patterns;
 
     /// Only `encode` needs the validator. Threads that race here each build one, which is harmless.
     private volatile @Nullable RecordValidator validator;
@@ -29,11 +27,13 @@ public final class JsonSchema implements ParsedSchema {
         var json = JsonText.tree(source.text(), "the schema");
         var linker = new Linker();
         root = linker.link(json, source.references());
-        patterns = linker.patterns().all();
+        patterns = linker.patterns();
         canonical = JsonText.oneLine(source.text());
         JsonNode copy = json.deepCopy();
         Normalizer.sort(copy, !linker.pointsIntoChoices());
         normalized = JsonText.sorted(copy);
+        // This text may be stored, and its numbers can be longer than the author's.
+        SchemaSource.of(normalized).checkSize();
     }
 
     public static ParsedSchema parse(SchemaSource source) throws SchemaException {

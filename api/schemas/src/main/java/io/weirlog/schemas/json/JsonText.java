@@ -200,7 +200,11 @@ final class JsonText {
         } catch (NumberFormatException e) {
             number = null;
         }
-        if (number == null || Math.abs((long) number.precision() - number.scale() - 1) > EXPONENT_MAX) {
+        // The normalized text must parse again, and its exponent can make a number longer.
+        if (number == null
+                || (text.length() > NUMBER_CHARS_MAX - 10
+                        && number.stripTrailingZeros().toString().length() > NUMBER_CHARS_MAX)
+                || Math.abs((long) number.precision() - number.scale() - 1) > EXPONENT_MAX) {
             throw new SchemaException(subject + " has the number " + brief(text) + ": the limits are "
                     + NUMBER_CHARS_MAX + " characters and an exponent of " + EXPONENT_MAX);
         }

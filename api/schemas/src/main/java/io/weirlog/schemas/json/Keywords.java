@@ -68,7 +68,7 @@ final class Keywords {
             }
             case "pattern" -> {
                 place.expect(value.isTextual(), "a string");
-                node.patterns.put(value.asText(), linker.patterns().compile(value.asText()));
+                compile(value.asText());
                 node.values.put(keyword, value);
             }
             case "format", "contentEncoding", "contentMediaType" -> {
@@ -79,10 +79,7 @@ final class Keywords {
                 }
             }
             case "required" -> node.values.put(keyword, names(value, place));
-            case "title", "description", "$comment" -> place.expect(value.isTextual(), "a string");
-            case "readOnly", "writeOnly", "deprecated", "$recursiveAnchor" ->
-                place.expect(value.isBoolean(), "true or false");
-            case "examples" -> place.expect(value.isArray(), "an array");
+            case "$recursiveAnchor" -> place.expect(value.isBoolean(), "true or false");
             default -> applicator(keyword, value, place);
         }
     }
@@ -118,8 +115,10 @@ final class Keywords {
             case "properties", "dependentSchemas" -> node.maps.put(keyword, map(value, place));
             case "patternProperties" -> {
                 node.maps.put(keyword, map(value, place));
-                for (var text : node.map(keyword).keySet()) {
-                    node.patterns.put(text, linker.patterns().compile(text));
+                for (var entry : node.map(keyword).entrySet()) {
+                    if (!compile(entry.getKey())) {
+                        node.opaque.put(entry.getKey(), entry.getValue());
+                    }
                 }
             }
             case "definitions", "$defs" -> map(value, place);
@@ -132,6 +131,13 @@ final class Keywords {
             }
             default -> {}
         }
+    }
+
+    /// Returns false for an opaque pattern.
+    private boolean compile(String text) throws SchemaException {
+        var pattern = linker.patterns().compile(text);
+        pattern.ifPresent(compiled -> node.patterns.put(text, compiled));
+        return pattern.isPresent();
     }
 
     private void type(JsonNode value, Place place) throws SchemaException {
@@ -198,7 +204,8 @@ final class Keywords {
         place.expect(array.isArray(), "an array of strings");
         var names = new TreeSet<String>();
         for (var name : array) {
-            place.expect(name.isTextual() && names.add(name.asText()), "an array of different strings");
+            place.expect(name.isTextual(), "an array of strings");
+            names.add(name.asText());
         }
         var sorted = JsonNodeFactory.instance.arrayNode();
         names.forEach(sorted::add);

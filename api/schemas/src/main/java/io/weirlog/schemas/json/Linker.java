@@ -203,7 +203,7 @@ final class Linker {
         if (node.inPlace().isEmpty() && node.lists.containsKey("unevaluatedProperties")) {
             node.lists.putIfAbsent("additionalProperties", node.lists.remove("unevaluatedProperties"));
         }
-        int types = node.types;
+        int types = node.list("not").stream().anyMatch(Node::acceptsAll) ? 0 : node.types;
         for (var member : node.list("allOf")) {
             types &= member.possibleTypes;
         }
@@ -219,6 +219,7 @@ final class Linker {
         node.possibleTypes = types;
         node.weight += node.value("required").size() + node.list("allOf").size();
         node.value("dependentRequired").forEach(names -> node.weight += 1 + names.size());
+        node.values.values().forEach(value -> node.weight += ScalarRules.steps(value));
         // Long names and constants take time to compare.
         long chars = node.value("required")
                 .valueStream()

@@ -24,8 +24,11 @@ final class Node {
     /// The keywords with subschemas by name, such as `properties`.
     final Map<String, Map<String, Node>> maps = new TreeMap<>();
 
-    /// The expressions of `pattern` and `patternProperties`, by their text.
+    /// The expressions of `pattern` and `patternProperties`, by their text. Opaque [Patterns] are absent.
     final Map<String, Pattern> patterns = new TreeMap<>();
+
+    /// The members of `patternProperties` whose pattern is opaque.
+    final Map<String, Node> opaque = new TreeMap<>();
 
     /// The values that `enum` and `const` allow, by [JsonText#sorted].
     @Nullable
@@ -80,7 +83,7 @@ final class Node {
         return nodes;
     }
 
-    /// Returns the subschemas that apply to a property.
+    /// Returns the subschemas that certainly apply to a property.
     List<Node> property(String name, Comparison work) throws SchemaException {
         var nodes = new ArrayList<Node>();
         var declared = map("properties").get(name);
@@ -88,17 +91,23 @@ final class Node {
             nodes.add(declared);
         }
         for (var entry : map("patternProperties").entrySet()) {
-            if (matches(entry.getKey(), name, work)) {
+            work.spend(1);
+            if (!opaque.containsKey(entry.getKey()) && matches(entry.getKey(), name, work)) {
                 nodes.add(entry.getValue());
             }
         }
-        return nodes.isEmpty() ? list("additionalProperties") : nodes;
+        return nodes.isEmpty() && opaque.isEmpty() ? list("additionalProperties") : nodes;
     }
 
     /// Returns the subschema that applies to an item, if there is one.
     List<Node> item(int index) {
         var prefix = list("prefixItems");
         return index < prefix.size() ? List.of(prefix.get(index)) : list("items");
+    }
+
+    boolean hasOpaquePattern() {
+        return values.containsKey("pattern")
+                && !patterns.containsKey(value("pattern").asText());
     }
 
     boolean matches(String expression, String text, Comparison work) throws SchemaException {

@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.BooleanNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.POJONode;
-import com.google.re2j.Pattern;
 import com.networknt.schema.ExecutionConfig;
 import com.networknt.schema.ExecutionContext;
 import com.networknt.schema.Schema;
@@ -26,7 +25,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -50,13 +48,13 @@ final class RecordValidator {
     private final SchemaRegistry registry;
     private final Schema root;
 
-    RecordValidator(Node root, Map<String, Pattern> patterns) {
+    RecordValidator(Node root, Patterns patterns) {
         var config = SchemaRegistryConfig.builder()
                 .locale(Locale.ROOT)
                 .pathType(PathType.JSON_PATH)
                 .regularExpressionFactory(expression -> {
-                    var pattern = Objects.requireNonNull(patterns.get(expression));
-                    return text -> pattern.matcher(text).find();
+                    var pattern = patterns.find(expression);
+                    return text -> pattern.orElseThrow().matcher(text).find();
                 })
                 .build();
         var dialect = Dialect.builder(Dialects.getDraft202012())
@@ -75,6 +73,11 @@ final class RecordValidator {
         var run = new Run(Math.min(STEPS_MAX, STEPS_BASE + (long) STEPS_PER_CHAR * chars));
         try {
             root.validate(run, record);
+        } catch (Opaque e) {
+            throw new SchemaException(
+                    "the record cannot be validated at " + e.getMessage() + ": patterns with lookaround,"
+                            + " backreferences, flags or more than " + Patterns.SIZE_MAX + " elements are not run",
+                    e);
         } catch (Exhausted e) {
             throw new SchemaException(
                     "the record is too complex to validate: the limits are " + run.stepsMax + " steps and " + DEPTH_MAX
@@ -92,6 +95,9 @@ final class RecordValidator {
     }
 
     private void apply(Node node, Run run, JsonNode value, JsonNode record, NodePath path) {
+        if (value.isTextual() ? node.hasOpaquePattern() : !value.properties().isEmpty() && !node.opaque.isEmpty()) {
+            throw new Opaque(JsonText.brief(path.toString(), 500));
+        }
         run.spend(steps(node, value));
         if (run.isUnevaluatedItemsPresent() || run.isUnevaluatedPropertiesPresent()) {
             // The library now keeps what each keyword has evaluated, and searches that.
@@ -232,6 +238,13 @@ final class RecordValidator {
             if (getErrors().size() < 100) {
                 super.addError(error);
             }
+        }
+    }
+
+    /// A value meets an opaque pattern. The message is the value's path.
+    private static final class Opaque extends RuntimeException {
+        Opaque(String path) {
+            super(path, null, false, false);
         }
     }
 

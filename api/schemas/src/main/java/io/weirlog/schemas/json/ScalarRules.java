@@ -109,7 +109,7 @@ final class ScalarRules {
         }
         for (var keyword : List.of("pattern", "format", "contentEncoding", "contentMediaType")) {
             var value = reader.value(keyword);
-            boolean tested = listed != null && keyword.equals("pattern");
+            boolean tested = listed != null && keyword.equals("pattern") && !reader.hasOpaquePattern();
             if (common.has(Types.STRING)
                     && !value.isMissingNode()
                     && !tested
@@ -133,6 +133,15 @@ final class ScalarRules {
             }
         }
         return true;
+    }
+
+    /// Returns the extra cost of computing with a wide number, which is written out for that. Other values have none.
+    static int steps(JsonNode value) {
+        return value.isBigDecimal()
+                ? (value.decimalValue().precision()
+                                + Math.abs(value.decimalValue().scale()))
+                        / 16
+                : 0;
     }
 
     /// Returns whether the values have one type, and no value lies within its bounds.
@@ -243,12 +252,18 @@ final class ScalarRules {
                 == 0;
     }
 
-    /// Returns a bound, `multipleOf` or `pattern` of the node that rejects the value.
+    /// Returns a bound, `multipleOf` or `pattern` of the node that certainly rejects the value.
     private static Optional<String> violated(Node node, JsonNode value, Comparison work) throws SchemaException {
         work.spend(
                 node.values.isEmpty() || !value.isTextual()
                         ? 1
                         : 1 + value.asText().length() / 64);
+        if (value.isNumber() && !node.values.isEmpty()) {
+            work.spend(steps(value)
+                    + node.values.values().stream()
+                            .mapToLong(ScalarRules::steps)
+                            .sum());
+        }
         for (var measure : Measure.values()) {
             for (var bound : (Types.of(value) & measure.type) == 0 ? List.<Bound>of() : measure.bounds(node)) {
                 if (!bound.admits(measure.of(value))) {
@@ -260,8 +275,10 @@ final class ScalarRules {
             return Optional.of("multipleOf");
         }
         var pattern = node.value("pattern");
-        boolean fails =
-                value.isTextual() && pattern.isTextual() && !node.matches(pattern.asText(), value.asText(), work);
+        boolean fails = value.isTextual()
+                && pattern.isTextual()
+                && !node.hasOpaquePattern()
+                && !node.matches(pattern.asText(), value.asText(), work);
         return fails ? Optional.of("pattern") : Optional.empty();
     }
 }

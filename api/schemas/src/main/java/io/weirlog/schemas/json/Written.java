@@ -138,6 +138,8 @@ record Written(
     ///
     /// @param levels how deep to look into required properties, which tell the branches of a `oneOf` apart
     boolean isEmpty(int levels, Comparison work) throws SchemaException {
+        // The bounds and the required names of all parts are collected anew.
+        work.spend(parts.stream().mapToLong(part -> part.weight).sum() / 4);
         if (types == 0 || ScalarRules.contradict(this)) {
             return true;
         }

@@ -18,6 +18,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -53,8 +54,7 @@ class JsonInputTest {
         }
         refused("{'title':'\\ud800'}", "surrogate");
         refused("{'pattern':'('}", "is invalid");
-        refused("{'pattern':'(?!a)'}", "lookaround");
-        refused("{'pattern':'(((a{999}){999}){999}){999}'}", "the limit is 2000");
+        refused("{'pattern':'" + "a".repeat(10_001) + "'}", "the limit is 10000");
         refused(
                 "{" + DRAFT_2020
                         + "'$dynamicAnchor':'a','items':{'$dynamicRef':'#a'},'$defs':{'b':{'$id':'b','$dynamicAnchor':'a'}}}",
@@ -129,6 +129,49 @@ class JsonInputTest {
         assertEquals("\"ab\"", encode(schema, "'ab'"));
         fails(() -> encode(schema, "'" + "a".repeat(100) + "'"), "pattern");
         fails(() -> encode(schema, "'" + "a".repeat(1_000_000) + "'"), "too complex");
+    }
+
+    @Test
+    void anOpaquePatternRefusesOnlyTheRecordsThatNeedIt() throws SchemaException {
+        for (var pattern : List.of("^(?!a)", "(?i)a", "(a)\\\\1", "(((a{999}){999}){999}){999}")) {
+            var schema =
+                    JsonRulesTest.parse("{'pattern':'P','patternProperties':{'P':{}}}".replace("P'", pattern + "'"));
+            assertEquals("1", encode(schema, "1"));
+            assertEquals("{}", encode(schema, "{}"));
+            fails(() -> encode(schema, "'b'"), "cannot be validated");
+            fails(() -> encode(schema, "{'b':1}"), "cannot be validated");
+        }
+    }
+
+    @Test
+    void unicodeClassesCountWithTheirTables() {
+        refused(
+                "{'allOf':[" + series(4, i -> "{'pattern':'" + i + "\\\\pL".repeat(600) + "'}") + "]}",
+                "the patterns are too large");
+    }
+
+    @Test
+    void wideNumbersCountInAComparison() throws SchemaException {
+        var writer = JsonRulesTest.parse("{'enum':[" + series(100, i -> (i + 1) + "e990") + "]}");
+        var reader = JsonRulesTest.parse("{'allOf':[" + series(100, _ -> "{'multipleOf':1e-999}") + "]}");
+        fails(() -> reader.obstaclesToReading(writer), "1000000 steps");
+    }
+
+    @Test
+    void requiredNamesCountAtEachBranch() throws SchemaException {
+        var writer = JsonRulesTest.parse("{'type':'object','required':[" + series(3_000, i -> "'" + i + "'") + "]}");
+        var reader = JsonRulesTest.parse("{'anyOf':[" + series(1_500, _ -> "{'maxProperties':0}") + "]}");
+        fails(() -> reader.obstaclesToReading(writer), "1000000 steps");
+    }
+
+    @Test
+    void aNormalizedTextStaysWithinTheLimits() {
+        refused("{'default':[" + series(60_000, _ -> "1e8") + "]}", "the limit is 524288");
+        refused("{'default':" + "1".repeat(999) + "0}", "1000 characters");
+    }
+
+    private static String series(int count, IntFunction<String> item) {
+        return IntStream.range(0, count).mapToObj(item).collect(Collectors.joining(","));
     }
 
     @Test

@@ -27,6 +27,13 @@ class JsonRulesTest {
             {'maxLength':3} | {'maxLength':4} | $ BOUND_NARROWED
             {'multipleOf':0.2} | {'multipleOf':0.1} | $ MULTIPLE_CHANGED
             {'pattern':'^a'} | {} | $ PATTERN_CHANGED
+            {'pattern':'^(?!a)','maxLength':1} | {'pattern':'^(?!a)'} | $ BOUND_NARROWED
+            {'pattern':'^.{1,4096}$'} | {} | $ PATTERN_CHANGED
+            {'enum':['a'],'pattern':'(?<!b)a'} | {'enum':['a']} | $ PATTERN_CHANGED
+            {'properties':{'a':{'maximum':1}},'patternProperties':{'^(?!b)':{'minimum':0}}} | {'properties':{'a':{'maximum':2}},'patternProperties':{'^(?!b)':{'minimum':0}}} | $.a BOUND_NARROWED
+            {'properties':{'a':{}},'patternProperties':{'^(?!b)':{'minimum':0}},'additionalProperties':false} | {'properties':{'a':{}},'patternProperties':{'^(?!b)':{}},'additionalProperties':false} | $.a BOUND_NARROWED
+            {'properties':{'a':false},'patternProperties':{'^(?!b)':{}},'additionalProperties':false} | {'patternProperties':{'^(?!b)':{}},'additionalProperties':false} | $.a PROPERTY_REMOVED_FROM_CLOSED_OBJECT
+            {'patternProperties':{'^(?!b)':{}},'additionalProperties':false} | {'properties':{'b':{}},'patternProperties':{'^(?!b)':{}},'additionalProperties':false} | $.b PROPERTY_REMOVED_FROM_CLOSED_OBJECT
             {'format':'date'} | {} | $ FORMAT_CHANGED
             {'required':['a','b']} | {'required':['b']} | $.a REQUIRED_ADDED
             {'properties':{'a':{'type':'string'}}} | {} | $.a PROPERTY_ADDED_TO_OPEN_OBJECT
@@ -68,6 +75,27 @@ class JsonRulesTest {
                     cells[2],
                     first.map(found -> found.path() + " " + found.rule()).orElse("none"),
                     line);
+        }
+    }
+
+    @Test
+    void generatorsMayBeSloppyOrRoundabout() throws SchemaException {
+        var plain = parse("{'type':'object','required':['a']}");
+        for (var text : List.of(
+                "{'type':'object','required':['a','a'],'examples':{'a':1},'deprecated':'use b','description':null}",
+                "{'anyOf':[{'not':{}},{'type':'object','required':['a']}]}")) {
+            assertEquals(List.of(), plain.obstaclesToReading(parse(text)), text);
+            assertEquals(List.of(), parse(text).obstaclesToReading(plain), text);
+        }
+    }
+
+    @Test
+    void patternsHaveTheSpacesAndLineEndsOfEcmaScript() throws SchemaException {
+        for (var pattern : List.of("^\\\\S+$", "^[^\\\\s]+$", "^[\\\\S]+$", "^.+$")) {
+            var reader = parse("{'pattern':'" + pattern + "'}");
+            assertEquals(List.of(), reader.obstaclesToReading(parse("{'const':'a-é'}")), pattern);
+            var writer = parse("{'const':'a\\u2028b'}");
+            assertFalse(reader.obstaclesToReading(writer).isEmpty(), pattern);
         }
     }
 
