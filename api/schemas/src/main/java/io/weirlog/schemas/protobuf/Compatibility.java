@@ -59,25 +59,22 @@ final class Compatibility {
     private void declarations(List<Descriptor> readerTypes, List<Descriptor> writerTypes, String scope)
             throws SchemaException {
         comparison.spend((long) readerTypes.size() + writerTypes.size());
-        var readers = MessageIndexes.withoutEntries(readerTypes);
-        var writers = MessageIndexes.withoutEntries(writerTypes);
-        var byName = readers.stream().collect(Collectors.toMap(Descriptor::getName, type -> type));
-        for (int i = 0; i < writers.size(); i++) {
-            var writer = writers.get(i);
+        var byName = MessageIndexes.withoutEntries(readerTypes).stream()
+                .collect(Collectors.toMap(Descriptor::getName, type -> type));
+        for (var writer : MessageIndexes.withoutEntries(writerTypes)) {
             var reader = byName.get(writer.getName());
             var path = FileRules.join(scope, writer.getName());
             if (reader == null) {
                 comparison.add(path, "MESSAGE_REMOVED", "the reader lacks this message of the writer");
                 continue;
             }
-            // Clients count with or without the entries of maps, so both indexes must stay.
-            if (reader.getIndex() != writer.getIndex()
-                    || i >= readers.size()
-                    || !readers.get(i).equals(reader)) {
+            // Deserializers resolve an index in the writer's schema, so nested types may move, as they do with each new
+            // map. At the top level, some clients take the first message or pair their own index with the latest id.
+            if (scope.isEmpty() && reader.getIndex() != writer.getIndex()) {
                 comparison.add(
                         path,
                         "MESSAGE_MOVED",
-                        "the writer's records name this message by its position, and the reader has other messages or maps before it; declare new ones after it");
+                        "the writer's records name this message by its position, and the reader has other messages before it; declare new ones after it");
             }
             follow(reader, writer, path);
             declarations(reader.getNestedTypes(), writer.getNestedTypes(), path);

@@ -13,13 +13,16 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.weirlog.schemas.SchemaException;
 import io.weirlog.schemas.SchemaLimits;
 import java.io.IOException;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.regex.Pattern;
 
 /// Builds the descriptors of a schema and its references. Imports name earlier files or [BuiltIns], and nothing else.
@@ -50,7 +53,7 @@ final class Linker {
     }
 
     FileDescriptor link(String name, String text) throws SchemaException, IOException, DescriptorValidationException {
-        var draft = isDescriptor(text) ? decode(text) : TextReader.read(text);
+        var draft = isDescriptor(text) ? decode(text) : read(text);
         var file = draft.toBuilder().setName(name).clearSourceCodeInfo();
         if (new HashSet<>(draft.getDependencyList()).size() < draft.getDependencyCount()) {
             throw new SchemaException("a file is imported twice");
@@ -66,6 +69,38 @@ final class Linker {
         var linked = FileDescriptor.buildFrom(file.build(), imports);
         FileRules.check(linked);
         return linked;
+    }
+
+    /// Kafka Connect's converter uses Confluent's options without importing them, and Confluent's registry allows that.
+    private FileDescriptorProto read(String source) throws SchemaException, IOException, DescriptorValidationException {
+        var text = new ProtoText(source);
+        var draft = TextReader.read(text);
+        if (!text.usesConfluentOptions()) {
+            return draft;
+        }
+        var imports = new ArrayList<FileDescriptor>();
+        for (var name : draft.getDependencyList()) {
+            imports.add(find(name));
+        }
+        boolean defined = (draft.getPackage().equals("confluent") && draft.getExtensionCount() > 0)
+                || extensions(visible(imports)).stream()
+                        .anyMatch(field -> field.getFullName().matches("confluent\\.\\w+_meta"));
+        return defined
+                ? draft
+                : draft.toBuilder().addDependency("confluent/meta.proto").build();
+    }
+
+    /// Returns the imports, and all that they import publicly.
+    static Set<FileDescriptor> visible(List<FileDescriptor> imports) {
+        var visible = new LinkedHashSet<FileDescriptor>();
+        var waiting = new ArrayDeque<>(imports);
+        while (!waiting.isEmpty()) {
+            var next = waiting.remove();
+            if (visible.add(next)) {
+                waiting.addAll(next.getPublicDependencies());
+            }
+        }
+        return visible;
     }
 
     private static FileDescriptorProto decode(String text) throws SchemaException {

@@ -12,7 +12,6 @@ import com.google.protobuf.TextFormat;
 import io.weirlog.schemas.SchemaException;
 import io.weirlog.schemas.SchemaLimits;
 import java.io.IOException;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
@@ -34,13 +33,7 @@ final class Options {
     Options(FileDescriptor file, Set<String> symbols) {
         this.symbols = symbols;
         var visible = new LinkedHashSet<>(List.of(file));
-        var waiting = new ArrayDeque<>(file.getDependencies());
-        while (!waiting.isEmpty()) {
-            var next = waiting.remove();
-            if (visible.add(next)) {
-                waiting.addAll(next.getPublicDependencies());
-            }
-        }
+        visible.addAll(Linker.visible(file.getDependencies()));
         for (var extension : Linker.extensions(visible)) {
             if (extension.getJavaType() == FieldDescriptor.JavaType.MESSAGE) {
                 registry.add(extension, DynamicMessage.getDefaultInstance(extension.getMessageType()));

@@ -17,6 +17,7 @@ final class ProtoText {
     /// Wire compares each top-level type with all earlier ones.
     private static final int BLOCKS_MAX = 10_000;
 
+    private static final Pattern CONFLUENT_OPTION = Pattern.compile("\\(\\.?confluent\\.\\w+_meta\\)");
     private static final Pattern OCTAL_OR_HEX = Pattern.compile("-?0([0-7]{1,11}|[xX][0-9a-fA-F]{1,8})");
 
     private final String text;
@@ -66,6 +67,11 @@ final class ProtoText {
 
     boolean isProto3() {
         return proto3;
+    }
+
+    boolean usesConfluentOptions() {
+        return options.stream()
+                .anyMatch(option -> CONFLUENT_OPTION.matcher(option.name()).lookingAt());
     }
 
     Option option(int index) {

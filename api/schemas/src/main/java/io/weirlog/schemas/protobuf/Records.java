@@ -102,6 +102,7 @@ final class Records {
     byte[] encode(String json, Optional<String> name) throws SchemaException, IOException {
         var type = find(name);
         checkJson(json);
+        checkValueType();
         var builder = DynamicMessage.newBuilder(type);
         JsonFormat.parser().usingTypeRegistry(types).merge(json, builder);
         var message = builder.build().toByteString();
@@ -113,6 +114,17 @@ final class Records {
         out.flush();
         message.writeTo(bytes);
         return bytes.toByteArray();
+    }
+
+    /// The library knows this type by its name, and follows these two fields without counting levels.
+    private void checkValueType() throws SchemaException {
+        var value = types.find("google.protobuf.Value");
+        for (var name : List.of("struct_value", "list_value")) {
+            var field = value == null ? null : value.findFieldByName(name);
+            if (field != null && Printer.typeName(field).equals(".google.protobuf.Value")) {
+                throw new SchemaException("the schema's google.protobuf.Value is not the well-known type");
+            }
+        }
     }
 
     private Descriptor find(Optional<String> name) throws SchemaException {

@@ -42,8 +42,7 @@ final class TextReader {
         this.text = text;
     }
 
-    static FileDescriptorProto read(String source) throws SchemaException, IOException {
-        var text = new ProtoText(source);
+    static FileDescriptorProto read(ProtoText text) throws SchemaException, IOException {
         return new TextReader(text).file(ProtoParser.Companion.parse(Location.get("schema"), text.plain()));
     }
 

@@ -62,7 +62,13 @@ class ProtobufPairsTest {
     private static void read(List<Descriptor> readers, List<Descriptor> writers, Random random) throws IOException {
         for (var writer : writers) {
             if (!writer.getOptions().getMapEntry()) {
-                var reader = readers.get(writer.getIndex());
+                // Deserializers turn the indexes into a name with the writer's schema. Some rely on a top-level index.
+                var reader = writer.getContainingType() == null
+                        ? readers.get(writer.getIndex())
+                        : readers.stream()
+                                .filter(type -> type.getName().equals(writer.getName()))
+                                .findFirst()
+                                .orElseThrow();
                 assertEquals(writer.getFullName(), reader.getFullName());
                 for (int i = 0; i < 4; i++) {
                     var written = RandomSchema.record(writer, random, 2);

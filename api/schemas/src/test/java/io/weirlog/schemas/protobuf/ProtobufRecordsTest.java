@@ -42,6 +42,13 @@ class ProtobufRecordsTest {
     }
 
     @Test
+    void aFalseWellKnownValueDoesNotRecurse() throws Exception {
+        var schema = ProtobufSchema.parse(SchemaSource.of(
+                "syntax = 'proto3'; package google.protobuf; message Value { Value struct_value = 5; }"));
+        assertThrows(SchemaException.class, () -> schema.encode("{}", Optional.empty()));
+    }
+
+    @Test
     void recordsNameTheirMessageByIndexes() throws Exception {
         assertArrayEquals(hex("000807"), schema.encode("{\"orderId\":7}", FIRST));
         assertArrayEquals(hex("0202"), schema.encode("{}", Optional.of("p.B")));

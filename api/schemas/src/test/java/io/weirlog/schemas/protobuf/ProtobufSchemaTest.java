@@ -192,6 +192,14 @@ class ProtobufSchemaTest {
     }
 
     @Test
+    void connectUsesItsOptionsWithoutTheirImport() throws Exception {
+        var message = "message A { int32 a = 1 [(confluent.field_meta) = { params: [{ key: 'k', value: 'v' }] }]; }";
+        assertEquals(
+                parse(PROTO3 + "import 'confluent/meta.proto';" + message).canonical(),
+                parse(PROTO3 + message).canonical());
+    }
+
+    @Test
     void normalizationSortsFieldsButNoMessages() throws Exception {
         var schema = parse(PROTO3 + "message A { int32 a = 1; int32 b = 2; } message B {}");
         assertEquals(
@@ -227,8 +235,9 @@ class ProtobufSchemaTest {
                 "optional bool a = 1; optional bool b = 2;",
                 "A.b FIELD_MOVED_TO_ONEOF");
         obstacles("oneof o { bool a = 1; }", "oneof o { bool a = 1; bool b = 2; }", "A.b ONEOF_FIELD_REMOVED");
-        obstacles("message C {}", "message B {} message C {}", "A.B MESSAGE_REMOVED", "A.C MESSAGE_MOVED");
-        obstacles("map<bool, bool> m = 1; message B {}", "message B {}", "A.B MESSAGE_MOVED");
+        obstacles("message C {}", "message B {} message C {}", "A.B MESSAGE_REMOVED");
+        obstacles("map<bool, bool> m = 1; message C {} message B {}", "message B {}");
+        obstacles("} message C {} message B {", "} message B {", "B MESSAGE_MOVED");
         obstacles("optional A a = 1;", "extensions 1; extend A { optional bytes x = 1; }", "A.a FIELD_KIND_CHANGED");
     }
 
