@@ -98,6 +98,8 @@ final class Resolution {
             ambiguous(path, "the reader's aliases give two of the writer's fields the same name");
         } else if (type.getFields().stream().anyMatch(field -> ReaderFaults.renamesTwice(aliases, field.name()))) {
             ambiguous(path, "the reader's new name for a writer's field is the alias of another field");
+        } else if (type.getFields().stream().anyMatch(writers::hasInvalidDefault)) {
+            add(path, "INVALID_DEFAULT", "the reader has aliases, and the writer a default that does not fit its type");
         } else if (ReaderFaults.hasRecursiveDefault(writers, type, comparison)) {
             add(path, "RECURSIVE_DEFAULT", "the reader has aliases, and the writer a default of a recursive type");
         }
@@ -176,7 +178,8 @@ final class Resolution {
                     add(
                             path,
                             "DEFAULT_NOT_IN_FIRST_BRANCH",
-                            "the reader first tries " + describe(branch) + ", whose default fits only a later branch");
+                            "the reader first tries " + describe(branch)
+                                    + ", whose default misses the first branch or the type");
                 }
             }
         }
@@ -258,7 +261,11 @@ final class Resolution {
             var reason = candidates.isEmpty()
                     ? "the writer lacks it"
                     : "the aliases of the reader's record do not lead to it from the writer's " + writer.getFullName();
-            add(path, "FIELD_WITHOUT_DEFAULT", "the reader's field has no default, and " + reason);
+            add(
+                    path,
+                    "FIELD_WITHOUT_DEFAULT",
+                    "the reader's field has no " + (readers.hasInvalidDefault(field) ? "valid " : "") + "default, and "
+                            + reason);
         } else if (readers.hasUnreliableDefault(field)) {
             add(
                     path,

@@ -83,9 +83,13 @@ final class Types {
         return defaults.get(field);
     }
 
-    /// Tells whether readers may fail on the default, because they seek it in an earlier branch of a union.
+    /// Tells whether readers may fail on the default, because it is invalid or they seek it in an earlier branch.
     boolean hasUnreliableDefault(Field field) {
         return unreliableDefaults.contains(field);
+    }
+
+    boolean hasInvalidDefault(Field field) {
+        return hasUnreliableDefault(field) && defaultOf(field) == null;
     }
 
     boolean hasUnreliableDefaults() {
@@ -137,6 +141,7 @@ final class Types {
         };
     }
 
+    /// An invalid default counts as none. Other registries accept it, and their schemas must be able to move here.
     private void checkDefaults(List<Schema> records) throws SchemaException {
         var encoder = new RecordEncoder(this);
         for (var type : records) {
@@ -147,7 +152,11 @@ final class Types {
                         unreliableDefaults.add(field);
                     }
                 } catch (Refusal e) {
-                    throw e.at("the default of " + type.getFullName() + "." + field.name());
+                    if (e.isOverLimit()) {
+                        throw e.at("the default of " + type.getFullName() + "." + field.name());
+                    }
+                    defaults.remove(field);
+                    unreliableDefaults.add(field);
                 }
             }
         }

@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.apache.avro.AvroTypeException;
 import org.apache.avro.Schema;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
@@ -183,7 +184,7 @@ class AvroSchemaTest {
 
     @Test
     void anUnusedReferenceMustBeValidToo() {
-        refused("default of S.n", () -> parse("'int'", record("S", field("n", "'int','default':'x'"))));
+        refused("every S is nested", () -> parse("'int'", record("S", field("n", "'S'"))));
     }
 
     @Test
@@ -246,7 +247,28 @@ class AvroSchemaTest {
                 record("R", field("a", record("R"))))) {
             assertThrows(SchemaException.class, () -> parse(text), text);
         }
-        refused("default of R.a: expected a string", () -> parse(record("R", field("a", "'string','default':null"))));
+    }
+
+    @Test
+    void anInvalidDefaultIsKeptInTheTextAndCountsAsNone() throws Exception {
+        var text = record("R", field("a", "'string','default':null"));
+        assertEquals(json(text), parse(text).canonical());
+        assertEquals(List.of(), obstacles(text, text));
+        assertEquals(List.of("R.a FIELD_WITHOUT_DEFAULT"), obstacles(text, record("R")));
+        assertEquals("0278", encode(parse(text), "{'a':'x'}"));
+        refused("R.a: the field is missing and has no default", () -> encode(parse(text), "{}"));
+        var outer = record("O", field("r", text + ",'default':{}"));
+        assertEquals(List.of("O.r FIELD_WITHOUT_DEFAULT"), obstacles(outer, record("O")));
+    }
+
+    @Test
+    void theLibraryCannotApplyAliasesToAnInvalidDefault() throws Exception {
+        var writer = record("R", field("a", "'string','default':null"));
+        var reader = record("R", field("b", "'string','aliases':['a']"));
+        var written = new Schema.Parser().setValidateDefaults(false).parse(json(writer));
+        var read = new Schema.Parser().parse(json(reader));
+        assertThrows(AvroTypeException.class, () -> Schema.applyAliases(written, read));
+        assertEquals(List.of("R INVALID_DEFAULT"), obstacles(reader, writer));
     }
 
     @Test
