@@ -14,7 +14,8 @@ import java.util.function.LongConsumer;
 /// | Outcome | The raw bytes, if the broker has masks |
 /// |---|---|
 /// | JSON with a masked field | are hidden, because they contain its value |
-/// | no JSON now, but perhaps at the next request | are hidden, so that an outage reveals nothing |
+/// | no JSON, although the schema may exist | are hidden, so that an outage, a fault or a missing right reveals nothing
+/// |
 /// | any other | are treated as without decoding |
 final class DecodingView implements RecordView {
     /// The limit on a record's JSON grows with the record, so that small records need little memory.
@@ -61,7 +62,8 @@ final class DecodingView implements RecordView {
     private Decoded decoded(SchemaFrame frame) {
         return switch (schemas.find(frame)) {
             case SchemaLookups.Found found -> decoded(found, frame.payload());
-            case SchemaLookups.Missing missing -> failed(frame.id(), missing.reason(), missing.mayPass() && hasMasks());
+            case SchemaLookups.Missing missing ->
+                failed(frame.id(), missing.reason(), missing.mayExist() && hasMasks());
         };
     }
 
@@ -78,7 +80,7 @@ final class DecodingView implements RecordView {
             var reason = hasMasks()
                     ? "the bytes do not fit the schema, or exceed a limit; http.records.mask hides the details"
                     : String.valueOf(e.getMessage());
-            return failed(id, reason, false);
+            return failed(id, reason, hasMasks());
         }
     }
 

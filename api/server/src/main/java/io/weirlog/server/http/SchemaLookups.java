@@ -26,11 +26,10 @@ final class SchemaLookups {
     static final int REFUSALS_MAX = 16;
 
     private static final long WAIT_SECONDS_MAX = 5;
-    private static final Set<ErrorReason> LASTING = Set.of(
-            ErrorReason.ERROR_REASON_UNKNOWN_SCHEMA,
-            ErrorReason.ERROR_REASON_SCHEMA_REFUSED,
-            ErrorReason.ERROR_REASON_NOT_ALLOWED,
-            ErrorReason.ERROR_REASON_UNSUPPORTED);
+    private static final Set<ErrorReason> ABSENT =
+            Set.of(ErrorReason.ERROR_REASON_UNKNOWN_SCHEMA, ErrorReason.ERROR_REASON_UNSUPPORTED);
+    private static final Set<ErrorReason> WITHHELD =
+            Set.of(ErrorReason.ERROR_REASON_SCHEMA_REFUSED, ErrorReason.ERROR_REASON_NOT_ALLOWED);
 
     private final Channel services;
     private final SchemaCache cache;
@@ -47,7 +46,8 @@ final class SchemaLookups {
     record Found(int id, ParsedSchema schema) implements Lookup {}
 
     /// @param mayPass whether another request may find the schema
-    record Missing(String reason, boolean mayPass) implements Lookup {}
+    /// @param mayExist false if the registry is off or has no such schema
+    record Missing(String reason, boolean mayPass, boolean mayExist) implements Lookup {}
 
     /// @param services a channel that carries the client's identity
     SchemaLookups(Channel services, SchemaCache cache) {
@@ -93,13 +93,14 @@ final class SchemaLookups {
     }
 
     private static Missing missing(Problem problem) {
-        return LASTING.contains(problem.getReason())
-                ? new Missing(problem.getMessage(), false)
+        boolean isWithheld = WITHHELD.contains(problem.getReason());
+        return isWithheld || ABSENT.contains(problem.getReason())
+                ? new Missing(problem.getMessage(), false, isWithheld)
                 : outage(problem.getMessage());
     }
 
     private static Missing outage(String cause) {
-        return new Missing("the schema is not available now: " + cause, true);
+        return new Missing("the schema is not available now: " + cause, true, true);
     }
 
     private Missing refuse(GetSchemaRequest wanted, Missing missing) {
@@ -116,6 +117,7 @@ final class SchemaLookups {
         return new Missing(
                 "the schema was not looked up: the limit for one request is " + REFUSALS_MAX
                         + " schemas that are unknown or not allowed",
+                true,
                 true);
     }
 }

@@ -181,6 +181,29 @@ class DecodedRecordsTest {
     }
 
     @Test
+    void aRecordThatIsNotDecodedRevealsNoMaskedField() throws Exception {
+        int own = avro("undecoded", "iban").getId();
+        int foreign = avro("withheld", "iban").getId();
+        int proto = register("q", SchemaType.SCHEMA_TYPE_PROTOBUF, "syntax = 'proto3'; message Q { string iban = 1; }")
+                .getId();
+        // KafkaJS's registry client writes Protobuf without the message index.
+        write("undecoded", List.of(value(own, "020441540a"), value(foreign, "02044154"), value(proto, "0a0441543631")));
+        var topic = AclResourceType.ACL_RESOURCE_TYPE_TOPIC;
+        node.allow(Callers.rule("bea", AclOperation.ACL_OPERATION_READ, topic, "undecoded"));
+
+        for (var login : List.of("Bearer " + node.token("bea"), ADMIN)) {
+            assertEquals(
+                    List.of(),
+                    search("undecoded", "value=AT", login).stream()
+                            .map(one -> one.get("offset"))
+                            .toList());
+            var shown = search("undecoded", "", login);
+            assertEquals(3, shown.size());
+            shown.forEach(one -> assertEquals(MASK, one.get("value").getAsString()));
+        }
+    }
+
+    @Test
     void aViewerNeedsTheRightToTheSchema() throws Exception {
         int own = avro("shared", "city").getId();
         int foreign = avro("foreign", "secretName").getId();
