@@ -178,6 +178,12 @@ class ChartKafkaTest {
                 List.of(inside, "log.example.org:30092,log.example.org:30093,log.example.org:30094"),
                 bootstraps(copy, with(NODE_PORTS, "kafka.external.host=log.example.org")));
         assertEquals(List.of(inside, "MACHINE:30092"), bootstraps(copy, NODE_PORTS));
+
+        var registry = "://weirlog.streams.svc.cluster.local:8081";
+        assertTrue(Chart.text(copy, "schemas.enabled=true").contains("schema.registry.url=http" + registry));
+        assertTrue(
+                Chart.text(copy, "schemas.enabled=true", "tls.enabled=true", "tls.existingSecret=own", "tls.http=false")
+                        .contains("schema.registry.url=https" + registry));
     }
 
     private static List<String> bootstraps(Path copy, String... values) {
