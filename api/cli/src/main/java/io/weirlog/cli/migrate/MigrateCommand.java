@@ -204,6 +204,7 @@ public final class MigrateCommand extends ClientCommand {
             }
             // The plan has fixed the last records to copy, so the source has their schemas by now.
             var schemas = moveSchemas(target);
+            schemas.ifPresent(moved -> migration.keepClosed(moved.result()::obstacle));
             if (dryRun) {
                 return tell(migration.forecast(plan), schemas);
             }

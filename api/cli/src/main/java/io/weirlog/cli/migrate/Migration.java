@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.Executors;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -38,6 +39,7 @@ public final class Migration {
     private final MigrationOptions options;
     private final ComparedOffsets marks;
     private final Copies copies;
+    private Function<String, Optional<String>> obstacles = _ -> Optional.empty();
 
     public Migration(KafkaSource source, WeirlogClient target, MigrationOptions options) {
         this.source = source;
@@ -45,6 +47,11 @@ public final class Migration {
         this.options = options;
         this.marks = ComparedOffsets.read(target.groups());
         this.copies = new Copies(target.admin(), marks, options);
+    }
+
+    /// Keeps each topic closed for whose name the function returns a reason.
+    void keepClosed(Function<String, Optional<String>> reasons) {
+        obstacles = reasons;
     }
 
     static MigrationFailed stopped() {
@@ -99,7 +106,7 @@ public final class Migration {
             groups.foresee(group);
             moved.forEach(topic -> topic.foresee(group));
         }
-        topics.forEach(topic -> topic.then(() -> requireGroups(topic, groups)));
+        topics.forEach(topic -> topic.then(() -> requireReady(topic, groups)));
         return topics.stream().map(TopicMigration::forecast).toList();
     }
 
@@ -164,8 +171,9 @@ public final class Migration {
                 (topic, note) -> Objects.requireNonNull(byName.get(topic)).note(note));
     }
 
-    private static void requireGroups(TopicMigration topic, GroupMigration groups) throws MigrationFailed {
-        var unfinished = groups.unfinished(topic.plan().name());
+    private void requireReady(TopicMigration topic, GroupMigration groups) throws MigrationFailed {
+        var name = topic.plan().name();
+        var unfinished = groups.unfinished(name).or(() -> obstacles.apply(name));
         if (unfinished.isPresent()) {
             throw new MigrationFailed("it stays closed: " + unfinished.get());
         }
@@ -253,7 +261,7 @@ public final class Migration {
                 outcomes.put(group.name(), new MigrationResult.Group(group.name(), late, Optional.empty()));
             }
         }
-        topics.forEach(topic -> topic.then(() -> requireGroups(topic, groups)));
+        topics.forEach(topic -> topic.then(() -> requireReady(topic, groups)));
         try {
             // A run may take hours, so the plan's configs and partitions can be outdated.
             var current = source.topics(options.topics()).stream()

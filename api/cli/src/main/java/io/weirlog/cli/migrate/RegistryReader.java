@@ -31,8 +31,6 @@ import org.jspecify.annotations.Nullable;
 /// Reads a whole registry into memory. Any failure ends the reading, because a part could hide the highest id.
 final class RegistryReader {
     private static final int SUBJECTS_AT_ONCE = 8;
-    /// A server may cut a list of this length, and then takes an offset.
-    private static final int PAGED_LENGTH_MIN = 1_000;
     /// An estimate of the heap that a run takes for a subject or a version, without its texts.
     private static final int ENTRY_BYTES = 512;
 
@@ -99,6 +97,7 @@ final class RegistryReader {
         return names;
     }
 
+    /// A server may cut the list at any length, so only a page without new names ends it.
     private SortedSet<String> names(String path) throws IOException, InterruptedException {
         var names = new TreeSet<String>();
         while (true) {
@@ -108,7 +107,7 @@ final class RegistryReader {
                     .filter(name -> !names.contains(name))
                     .mapToLong(name -> ENTRY_BYTES + name.length())
                     .sum());
-            if (!names.addAll(page) || page.size() < PAGED_LENGTH_MIN) {
+            if (!names.addAll(page)) {
                 return names;
             }
         }

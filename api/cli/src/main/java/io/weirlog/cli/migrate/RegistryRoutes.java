@@ -73,7 +73,7 @@ final class RegistryRoutes implements AutoCloseable {
         if (status != OK) {
             var message =
                     json.orElse(null) instanceof JsonObject error && error.get("message") instanceof JsonPrimitive text
-                            ? " (" + Ascii.truncate(text.getAsString(), MESSAGE_CHARS_MAX, "...") + ")"
+                            ? " (" + Ascii.truncate(withoutLogin(text.getAsString()), MESSAGE_CHARS_MAX, "...") + ")"
                             : "";
             var remedy = authorization.isPresent()
                     ? ": check the login and its rights"
@@ -81,6 +81,13 @@ final class RegistryRoutes implements AutoCloseable {
             throw failure(path, "the status is " + status + message + (REFUSED.contains(status) ? remedy : ""));
         }
         return Optional.of(json.orElseThrow(() -> failure(path, "the answer is not JSON")));
+    }
+
+    /// A gateway may quote the header that it refuses.
+    private String withoutLogin(String message) {
+        return authorization
+                .map(header -> message.replace(header.substring(header.indexOf(' ') + 1), "***"))
+                .orElse(message);
     }
 
     private static Optional<JsonElement> json(String body) {

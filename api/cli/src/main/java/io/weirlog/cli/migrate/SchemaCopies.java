@@ -25,6 +25,8 @@ final class SchemaCopies {
     private final Map<VersionKey, SchemaVersion> before;
     private final Set<Integer> idsBefore = new HashSet<>();
     private final Set<VersionKey> copies = new HashSet<>();
+    /// The subjects in which a version has different ids in the two registries.
+    private final Set<String> diverged = new HashSet<>();
 
     SchemaCopies(SourceRegistry source, Schemas target, boolean dryRun) {
         this.source = source;
@@ -32,6 +34,12 @@ final class SchemaCopies {
         this.dryRun = dryRun;
         this.before = list(target);
         before.values().forEach(version -> idsBefore.add(version.getId()));
+        for (var version : source.versions()) {
+            var existing = before.get(version.key());
+            if (existing != null && existing.getId() != version.id()) {
+                diverged.add(version.key().subject());
+            }
+        }
     }
 
     /// Returns Weirlog's versions without their texts.
@@ -64,6 +72,10 @@ final class SchemaCopies {
         boolean isKnown = idsBefore.contains(version.id());
         if (isKnown) {
             compare(version, parsed);
+        }
+        if (existing == null && subject.wasOpen && diverged.contains(subject.name())) {
+            // An import is not checked for compatibility, and could become the version that producers use.
+            throw new MigrationFailed("the subject is in use in Weirlog, with other versions than the source's");
         }
         if (existing == null && !dryRun) {
             register(version, subject);

@@ -14,6 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -44,6 +45,17 @@ final class SchemaMigration {
     record Result(List<SubjectMove> subjects, int nextIdMin, List<String> notes, List<String> problems) {
         boolean isComplete() {
             return problems.isEmpty() && subjects.stream().allMatch(subject -> subject.problems.isEmpty());
+        }
+
+        /// Returns why the topic must stay closed.
+        Optional<String> obstacle(String topic) {
+            return subjects.stream()
+                    .filter(subject -> !subject.problems.isEmpty() && subject.mayServe(topic))
+                    .map(subject -> "the subject " + subject.name())
+                    .findFirst()
+                    .or(() -> problems.stream().findFirst().map(_ -> "the registry's config"))
+                    .map(what -> "its records may need " + what
+                            + ", which is not moved in full. To open it anyway, run --finish without --from-registry");
         }
     }
 
@@ -85,6 +97,7 @@ final class SchemaMigration {
         }
         var after = options.dryRun() ? copies.before() : SchemaCopies.list(target);
         findSurplus(after, nextIdMin);
+        findAbandoned(after, nextIdMin);
         subjects.values().stream()
                 .filter(subject -> subject.isUsable)
                 .forEach(subject -> subject.attempt("", () -> conclude(subject, after)));
@@ -145,6 +158,20 @@ final class SchemaMigration {
         if (!own.isEmpty()) {
             notes.add("Weirlog has " + Quantities.count(own.size(), "version")
                     + " with an id that the source has deleted or may still give out, such as " + own.getFirst());
+        }
+    }
+
+    /// No run opens a subject that the source has permanently deleted, so it would refuse producers without warning.
+    private void findAbandoned(Map<VersionKey, SchemaVersion> after, int nextIdMin) {
+        var closed = after.values().stream()
+                .filter(version -> version.getId() < nextIdMin && !subjects.containsKey(version.getSubject()))
+                .map(SchemaVersion::getSubject)
+                .distinct()
+                .filter(name -> target.settings(name).getOwn().getMode() == SchemaMode.SCHEMA_MODE_IMPORT)
+                .toList();
+        if (!closed.isEmpty()) {
+            notes.add("subjects that the source lacks stay in mode IMPORT, such as " + closed.getFirst() + " (1 of "
+                    + closed.size() + "): delete them, or open them with weirlog schema mode");
         }
     }
 

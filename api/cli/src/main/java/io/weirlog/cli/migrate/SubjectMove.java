@@ -2,6 +2,7 @@ package io.weirlog.cli.migrate;
 
 import io.grpc.Status;
 import io.weirlog.client.WeirlogException;
+import io.weirlog.server.schema.Subjects;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.SchemaMode;
 import io.weirlog.v1.SchemaSettings;
@@ -34,6 +35,12 @@ final class SubjectMove {
 
     String name() {
         return source.name();
+    }
+
+    /// Only the names `T-key` and `T-value` outside a context reveal a subject's topic.
+    boolean mayServe(String topic) {
+        var own = Subjects.resource(name());
+        return own.equals(topic) || own.equals(name()) || name().startsWith(":.");
     }
 
     void found(SchemaSettings own, boolean hasVersions) {

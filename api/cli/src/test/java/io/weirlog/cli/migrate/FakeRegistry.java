@@ -32,6 +32,8 @@ final class FakeRegistry implements AutoCloseable {
     final Queue<Integer> failures = new ConcurrentLinkedQueue<>();
 
     volatile Optional<String> authorization = Optional.empty();
+    volatile int pageLength = Integer.MAX_VALUE;
+    volatile String refusal = "no";
 
     private final Map<String, Map<Integer, JsonObject>> subjects = new ConcurrentSkipListMap<>();
     private final HttpServer server;
@@ -69,7 +71,7 @@ final class FakeRegistry implements AutoCloseable {
         var answer = answer(path, String.valueOf(call.getRequestURI().getQuery()));
         int status = Optional.ofNullable(failures.poll()).orElse(answer.isPresent() ? 200 : 404);
         status = given.equals(authorization) ? status : 401;
-        var body = (status == 200 ? answer.orElseThrow().toString() : "{\"message\":\"no\"}")
+        var body = (status == 200 ? answer.orElseThrow().toString() : "{\"message\":\"" + refusal + "\"}")
                 .getBytes(StandardCharsets.UTF_8);
         // A kept connection would add the delay of TCP's acknowledgements to each answer.
         call.getResponseHeaders().add("Connection", "close");
@@ -86,7 +88,9 @@ final class FakeRegistry implements AutoCloseable {
         }
         if (path.size() == 1) {
             var names = subjects.keySet().stream()
-                    .filter(name -> name.startsWith(":.") == query.contains("subjectPrefix=:."));
+                    .filter(name -> name.startsWith(":.") == query.contains("subjectPrefix=:."))
+                    .skip(query.contains("offset=") ? Integer.parseInt(query.replaceFirst(".*offset=", "")) : 0)
+                    .limit(pageLength);
             return Optional.of(Json.array(names.toList(), JsonPrimitive::new));
         }
         var visible = subjects.getOrDefault(path.get(1), Map.of()).values().stream()

@@ -233,6 +233,58 @@ class MigrateSchemasTest {
         assertEquals(Integer.MAX_VALUE - 4, SchemaMigration.nextIdMin(Integer.MAX_VALUE - 9));
     }
 
+    @Test
+    void aSourceMayHaveShortPagesAndOneSchemaUnderSeveralIds() {
+        source.pageLength = 2;
+        source.put("g1", 1, 71, MONEY.formatted(71), "'deleted':true");
+        source.put("g1", 4, 72, MONEY.formatted(71).replace(",", " , "), "");
+        source.put("g1", 9, 71, MONEY.formatted(71), "");
+        source.put("g2", 1, 73, MONEY.formatted(71), "");
+        source.put("g3", 1, 74, PRICES, money("g1", 4));
+        for (int run = 0; run < 2; run++) {
+            migrate(0, "--finish");
+            assertEquals(List.of("g1 1 71 deleted", "g1 4 72", "g1 9 71", "g2 1 73", "g3 1 74"), versions("g"));
+        }
+        assertEquals(73, register("g2", MONEY.formatted(71)));
+    }
+
+    @Test
+    void aSubjectWithAHistoryOfItsOwnKeepsItsLatestVersion() {
+        schemas.reserveIdsBelow(1_000);
+        int own = register("h", MONEY.formatted(80));
+        source.put("h", 1, 81, MONEY.formatted(81), "");
+        source.put("h", 2, 82, MONEY.formatted(82), "");
+        var problems = migrate(1, "").err();
+        assertEquals(List.of("h 1 " + own), versions("h"));
+        assertSays("version 2 (id 82) is not moved: the subject is in use in Weirlog", problems);
+    }
+
+    @Test
+    void aClosedSubjectThatTheSourceHasLostIsNamed() throws Exception {
+        source.put("0-lost", 1, 91, MONEY.formatted(91), "");
+        migrate(0, "");
+        source.close();
+        source = new FakeRegistry(Optional.empty());
+        assertSays("stay in mode IMPORT, such as 0-lost", migrate(0, "--finish").err());
+    }
+
+    @Test
+    void aRefusalThatQuotesTheLoginDoesNotShowIt() throws Exception {
+        source.refusal = "s3cret has expired";
+        var token = Files.writeString(folder.resolve("expired"), "s3cret");
+        var refused = migrate(1, "--registry-token-file " + token).err();
+        assertSays("has expired", refused);
+        assertFalse(refused.contains("s3cret"), refused);
+    }
+
+    @Test
+    @Tag("long")
+    void anEndlessAnswerEndsAtTheLimit() {
+        source.refusal = "x".repeat(17 << 20);
+        source.failures.add(400);
+        assertSays("16777216", migrate(1, "").err());
+    }
+
     private RegistryFlags flags(Map<String, String> environment) {
         return CommandLine.populateCommand(new RegistryFlags(environment), "--from-registry", source.url());
     }
@@ -245,7 +297,7 @@ class MigrateSchemasTest {
                 "the status is 401 (no): give --registry-login-file",
                 migrate(1, "").err());
         var login = Files.writeString(folder.resolve("login"), "\ufeffann:s: c\r\n");
-        source.failures.addAll(List.of(200, 404, 403));
+        source.failures.addAll(List.of(200, 200, 404, 403));
         assertSays(
                 "/subjects/d/versions?deleted=true: the status is 403",
                 migrate(1, "--registry-login-file " + login).err());
@@ -320,7 +372,17 @@ class MigrateSchemasTest {
                     migrate(0, topic + " --dry-run -o json").out());
 
             source.put("f-rules", 1, 62, "'int'", "'ruleSet':{'domainRules':[{}]}");
+            assertSays(
+                    "topic f: it stays closed: its records may need the subject f-rules",
+                    migrate(1, topic + " --dry-run").err());
+            assertSays(
+                    "topic f: it stays closed", migrate(1, topic + " --finish").err());
+            run(1, target, "late", "produce f");
+
+            source.put("f-rules", 1, 62, "'int'", "");
+            source.put("fellow-key", 1, 63, "'int'", "'ruleSet':{'domainRules':[{}]}");
             assertFalse(migrate(1, topic + " --finish").out().contains("Next:"));
+            run(0, target, "late", "produce f");
         }
         assertEquals(
                 "\"hi\"\n", run(0, target, "", "consume f -n 1 --decode value").out());

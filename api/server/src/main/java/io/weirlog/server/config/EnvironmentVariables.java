@@ -25,6 +25,8 @@ final class EnvironmentVariables {
             "WEIRLOG_PASSWORD_FILE",
             "WEIRLOG_TOKEN",
             "WEIRLOG_TOKEN_FILE",
+            "WEIRLOG_REGISTRY_LOGIN",
+            "WEIRLOG_REGISTRY_TOKEN",
             "WEIRLOG_REQUIRE_TOOLS");
 
     private static final String TOPIC_DEFAULTS_PREFIX = "WEIRLOG_TOPIC_DEFAULTS_";

@@ -226,6 +226,14 @@ class NodeConfigLoaderTest {
     }
 
     @Test
+    void theLoginForAMovedRegistryIsNoKey() {
+        var environment = Map.of("WEIRLOG_REGISTRY_LOGIN", "ann:secret", "WEIRLOG_REGISTRY_TOKEN", "secret");
+        var problems = new ArrayList<ConfigProblem>();
+        assertEquals(List.of(), EnvironmentVariables.settings(environment, problems));
+        assertEquals(List.of(), problems);
+    }
+
+    @Test
     void variablesOfTheLauncherOfKubernetesAndEmptyOnesAreNoKeys() {
         var environment = Map.of(
                 "WEIRLOG_HOME", "/opt/weirlog",
