@@ -9,21 +9,12 @@ import io.weirlog.server.BuildInfo;
 import io.weirlog.server.ListenerNames;
 import io.weirlog.server.NodeStartException;
 import io.weirlog.server.config.AdvertisedHosts;
-import io.weirlog.server.config.ConfigKey;
-import io.weirlog.server.config.ConfigKeys;
-import io.weirlog.server.config.HttpConfig;
 import io.weirlog.server.config.LiveConfig;
 import io.weirlog.server.config.NodeConfig;
 import io.weirlog.server.config.Role;
-import io.weirlog.server.config.TlsMode;
 import io.weirlog.server.controller.Controllers;
 import io.weirlog.server.grpc.auth.AccessControl;
-import io.weirlog.server.http.HttpLogins;
-import io.weirlog.server.http.HttpPort;
-import io.weirlog.server.http.JsonApi;
 import io.weirlog.server.http.Readiness;
-import io.weirlog.server.http.RestPort;
-import io.weirlog.server.http.registry.RegistryApi;
 import io.weirlog.server.listener.ClientPort;
 import io.weirlog.server.metrics.NodeMeters;
 import io.weirlog.server.network.InboundRequestLimiter;
@@ -42,7 +33,6 @@ import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -53,8 +43,6 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -74,8 +62,7 @@ public final class Node implements AutoCloseable {
             new AtomicReference<>(() -> new Readiness.State.NotReady("the node joins the metadata"));
     private final AtomicReference<Optional<AccessControl>> access = new AtomicReference<>(Optional.empty());
     private final AtomicReference<Supplier<MetadataImage>> image = new AtomicReference<>(() -> MetadataImage.EMPTY);
-    private final Optional<HttpPort> http;
-    private final Optional<RestPort> schemas;
+    private final NodeHttp http;
     private final CompletableFuture<Throwable> failure = new CompletableFuture<>();
     private boolean closed;
 
@@ -99,8 +86,8 @@ public final class Node implements AutoCloseable {
             var ownHost = reachable(config.cluster().internalHost());
             var tls = resources.opened(
                     NodeTls.open(config.network().tls(), new NodeTls.Own(ownHost, internalName()), meters.registry()));
-            http = openHttp(meters, tls);
-            schemas = openSchemas(tls);
+            http = resources.opened(
+                    new NodeHttp(config, meters, tls, () -> readiness.get().state(), access::get));
             metadata = resources.opened(
                     new NodeMetadata(live, identity, tls, directory.metadata(), executor, meters.registry()));
             image.set(metadata.feed()::image);
@@ -137,7 +124,7 @@ public final class Node implements AutoCloseable {
             readiness.set(broker.map(part -> (Readiness) part::readiness).orElse(metadata::readiness));
             if (broker.isPresent()) {
                 watch(broker.get().failure());
-                serveHttp(broker.get());
+                http.serve(broker.get());
                 broker.get().start(new Endpoint(internalName(), internal.port()));
             }
             AdvertisedHosts.warnings(
@@ -186,95 +173,6 @@ public final class Node implements AutoCloseable {
 
     private void watch(CompletableFuture<Throwable> source) {
         var _ = source.thenAccept(failure::complete);
-    }
-
-    /// Starts the JSON API, the console and the registry's routes, as configured. All need a broker.
-    private void serveHttp(NodeBroker served) {
-        var network = config.network();
-        boolean console = servesConsole();
-        var names = Stream.of(advertisedHost(config), network.clientHost(), localHostName())
-                .map(name -> name.toLowerCase(Locale.ROOT))
-                .collect(Collectors.toSet());
-        schemas.ifPresent(port -> {
-            var memory = port.serve(served.localClients(), names, config.limits());
-            served.monitor().measure("schemas", memory::getAsLong);
-            LOG.info("the schema registry is at {}", schemasAddress().orElseThrow());
-        });
-        http.ifPresent(port -> {
-            boolean records = network.http().records() != HttpConfig.Records.NONE;
-            if (records || console) {
-                var api = new JsonApi(served.localClients(), served.schemas(), names, network.http(), config.limits());
-                served.monitor().measure("http", api::bytesInUse);
-                port.serve(api);
-            }
-            if (records) {
-                LOG.info("topics and records are served over HTTP too, to any client that can reach that port");
-            }
-            if (console) {
-                port.serveConsole();
-                LOG.info("the console is at {}", consoleAddress().orElseThrow());
-            }
-        });
-    }
-
-    /// Whether this node serves the console. A cluster that requires TLS does not serve it over plain HTTP.
-    private boolean servesConsole() {
-        var network = config.network();
-        return config.is(Role.BROKER)
-                && network.http().console()
-                && (network.http().tls() || network.tlsMode() != TlsMode.ON);
-    }
-
-    private String httpAddress(String host, HttpPort port) {
-        return (config.network().http().tls() ? "https://" : "http://") + new Endpoint(host, port.port());
-    }
-
-    private Optional<HttpPort> openHttp(NodeMeters meters, NodeTls tls) throws NodeStartException {
-        var port = config.network().httpPort();
-        if (port.isEmpty()) {
-            return Optional.empty();
-        }
-        var host = config.network().clientHost();
-        try {
-            var address = new InetSocketAddress(host, port.getAsInt());
-            var opened = resources.opened(HttpPort.open(
-                    address,
-                    meters,
-                    () -> readiness.get().state(),
-                    httpLogins(),
-                    config.network().http().tls() ? tls.httpPort() : Optional.empty()));
-            LOG.info("metrics and probes are at {}", httpAddress(host, opened));
-            return Optional.of(opened);
-        } catch (IOException e) {
-            throw cannotListen(port.getAsInt(), ConfigKeys.HTTP_PORT, e);
-        }
-    }
-
-    /// The registry's port follows `tls.mode` as the client port does, because its clients send their passwords.
-    private Optional<RestPort> openSchemas(NodeTls tls) throws NodeStartException {
-        var port = config.coordination().schemas().port();
-        if (port.isEmpty() || !config.is(Role.BROKER)) {
-            return Optional.empty();
-        }
-        var address = new InetSocketAddress(config.network().clientHost(), port.getAsInt());
-        try {
-            return Optional.of(resources.opened(new RestPort(
-                    address, new RegistryApi(), () -> readiness.get().state(), httpLogins(), tls.httpPort())));
-        } catch (IOException e) {
-            throw cannotListen(port.getAsInt(), ConfigKeys.SCHEMAS_PORT, e);
-        }
-    }
-
-    private HttpLogins httpLogins() {
-        var network = config.network();
-        return new HttpLogins(network.auth().mode(), network.http().plaintextMetrics(), access::get);
-    }
-
-    private NodeStartException cannotListen(int port, ConfigKey<?> key, IOException cause) {
-        return new NodeStartException(
-                "cannot listen for HTTP on %s:%d: is the port in use? Give another with %s, or 'off' (%s)"
-                        .formatted(config.network().clientHost(), port, key.name(), cause.getMessage()),
-                cause);
     }
 
     private void joinMetadata() throws NodeStartException {
@@ -336,7 +234,7 @@ public final class Node implements AutoCloseable {
                 .orElseGet(() -> AdvertisedHosts.isWildcard(bound) ? localHostName() : bound);
     }
 
-    private static String localHostName() {
+    static String localHostName() {
         try {
             return InetAddress.getLocalHost().getHostName();
         } catch (UnknownHostException e) {
@@ -362,18 +260,17 @@ public final class Node implements AutoCloseable {
 
     /// The port for metrics and probes, if there is one.
     public OptionalInt httpPort() {
-        return http.map(port -> OptionalInt.of(port.port())).orElseGet(OptionalInt::empty);
+        return http.port();
     }
 
     /// Returns the console's URL; empty if there is no console.
     public Optional<String> consoleAddress() {
-        return http.filter(_ -> servesConsole()).map(port -> httpAddress(advertisedHost(config), port) + "/");
+        return http.consoleAddress();
     }
 
     /// Returns the URL of the schema registry's REST routes, without a slash at its end; empty if it is off.
     public Optional<String> schemasAddress() {
-        var scheme = config.network().tlsMode() == TlsMode.OFF ? "http://" : "https://";
-        return schemas.map(port -> scheme + new Endpoint(advertisedHost(config), port.port()));
+        return http.schemasAddress();
     }
 
     public String clusterId() {
