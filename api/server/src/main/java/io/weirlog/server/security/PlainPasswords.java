@@ -115,7 +115,7 @@ final class PlainPasswords {
         return mechanism + " " + user;
     }
 
-    /// An HTTP request needs this hash three times. It never leaves the process, so a secret prefix does instead of the
+    /// An HTTP request needs this hash twice. It never leaves the process, so a secret prefix does instead of the
     /// slower HMAC.
     private byte[] quickHash(char[] password) {
         var bytes = StandardCharsets.UTF_8.encode(CharBuffer.wrap(password));

@@ -78,9 +78,12 @@ final class AuthInterceptor implements ServerInterceptor {
                 return admit(call, headers, next, rpc, new Authentication(origin, Optional.empty(), Optional.empty()));
             }
             checkPrivacy(shown.get(), isPrivate(call, origin.client()));
+            var before = new Authentication.Basis(authorizer.image(), authenticator.adminToken());
             var login = Credentials.quickly(authenticator, shown.get());
             if (login.isPresent()) {
-                return admit(call, headers, next, rpc, authentication(origin, shown.get(), login.get()));
+                var authentication =
+                        authentication(origin, shown.get(), login.get()).basedOn(before);
+                return admit(call, headers, next, rpc, authentication);
             }
             return later(call, headers, next, rpc, shown.get());
         } catch (LoginRefused refused) {

@@ -36,8 +36,8 @@ final class AuthorizedStreams implements AutoCloseable {
 
     private static final class Open {
         private final CallAuthorizer callAuthorizer;
-        /// The access image of the last check. Initially empty, because the image used for the login may have been
-        /// replaced before the call was registered.
+        /// The access image of the last check. Before the first check it is empty or precedes the login, because the
+        /// image may have been replaced since the login.
         private volatile Optional<AccessImage> seen = Optional.empty();
 
         /// The admin token at the last check. It changes independently of the metadata.
@@ -66,6 +66,10 @@ final class AuthorizedStreams implements AutoCloseable {
     /// Returns a check for an expired login or a withdrawn right. A unary call runs it itself, on one thread at a time.
     Supplier<Optional<Problem>> check(CallAuthorizer callAuthorizer) {
         var open = new Open(callAuthorizer);
+        callAuthorizer.authentication().basis().ifPresent(basis -> {
+            open.seen = Optional.of(basis.access());
+            open.adminToken = basis.adminToken();
+        });
         return () -> authorizer.enforces() ? lapse(open, authorizer.image(), clock.instant()) : Optional.empty();
     }
 
@@ -99,12 +103,12 @@ final class AuthorizedStreams implements AutoCloseable {
                 .isPresent()) {
             return Optional.of(AccessProblems.expired("the login has expired"));
         }
-        if (!changed) {
-            return Optional.empty();
-        }
         if (authentication.login().filter(login -> login.missesRoles(image)).isPresent()) {
             return Optional.of(
                     AccessProblems.expired("the cluster has roles now, and those in the token cannot be read"));
+        }
+        if (!changed) {
+            return Optional.empty();
         }
         if (authentication.shown().isPresent() && !isGood(authentication.shown().get())) {
             return Optional.of(AccessProblems.expired("the login was withdrawn"));
