@@ -1,6 +1,5 @@
 package io.weirlog.server.grpc;
 
-import com.google.common.util.concurrent.MoreExecutors;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
@@ -21,6 +20,7 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.concurrent.Executor;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// Serves in-process calls with the same deadlines and errors as remote calls.
@@ -36,14 +36,17 @@ public final class LocalCalls implements AutoCloseable {
     private final Channel channel = new ByService();
 
     private record Link(Server server, ManagedChannel channel) {
-        static Link open(List<ServerServiceDefinition> services, Executor serving, Executor answering)
+        static Link open(
+                List<ServerServiceDefinition> services,
+                Executor serving,
+                UnaryOperator<InProcessChannelBuilder> options)
                 throws IOException {
             var name = InProcessServerBuilder.generateName();
             var builder = InProcessServerBuilder.forName(name).executor(serving);
             services.forEach(service -> builder.addService(copyingPayloads(service)));
             return new Link(
                     builder.build().start(),
-                    InProcessChannelBuilder.forName(name).executor(answering).build());
+                    options.apply(InProcessChannelBuilder.forName(name)).build());
         }
 
         void close() {
@@ -68,8 +71,10 @@ public final class LocalCalls implements AutoCloseable {
         var registry = services.stream()
                 .filter(service -> isDirect(service.getServiceDescriptor().getName()))
                 .toList();
-        ordinary = Link.open(services, executor, executor);
-        direct = Link.open(registry, MoreExecutors.directExecutor(), executor);
+        ordinary = Link.open(services, executor, calls -> calls.executor(executor));
+        // gRPC would not serialize the events of Guava's direct executor, and a slow login ends on another thread.
+        direct = Link.open(
+                registry, Runnable::run, calls -> calls.executor(executor).disableRetry());
     }
 
     private static boolean isDirect(@Nullable String service) {
