@@ -5,7 +5,10 @@ import com.google.gson.stream.JsonWriter;
 import com.google.protobuf.ByteString;
 import io.grpc.Channel;
 import io.netty.handler.codec.http.HttpHeaderNames;
+import io.weirlog.server.ServerProblems;
 import java.io.IOException;
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -34,9 +37,26 @@ public final class RestCall {
         if (start < raw.length()) {
             int end = raw.length() - (raw.endsWith("/") ? 1 : 0);
             for (var segment : raw.substring(start, end).split("/", -1)) {
-                path.add(Query.decoded(segment.replace("+", "%2B"))); // A plus is a space only in a query.
+                path.add(decoded(segment));
             }
         }
+    }
+
+    /// Refuses bytes that are not UTF-8, because a replacement character would give different names one meaning.
+    ///
+    /// @param segment has one character for each byte
+    private static String decoded(String segment) throws HttpRefusal {
+        try {
+            // A plus is a space only in a query.
+            var unescaped = URLDecoder.decode(segment.replace("+", "%2B"), StandardCharsets.ISO_8859_1);
+            var bytes = ByteString.copyFrom(unescaped, StandardCharsets.ISO_8859_1);
+            if (bytes.isValidUtf8()) {
+                return bytes.toStringUtf8();
+            }
+        } catch (IllegalArgumentException e) {
+            // The refusal below also reports a malformed escape.
+        }
+        throw HttpRefusal.of("the URL is not correctly encoded as UTF-8: '" + ServerProblems.shortened(segment) + "'");
     }
 
     public String method() {

@@ -16,6 +16,7 @@ import io.weirlog.server.fixture.NodeSetup;
 import io.weirlog.server.fixture.TestAuthority;
 import io.weirlog.server.fixture.TestHttps;
 import io.weirlog.server.fixture.TestNode;
+import java.net.URLEncoder;
 import java.net.http.HttpClient;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -104,6 +105,23 @@ class RegistryRoutesTest {
                 first.toString(), "GET /schemas/guids/" + first.get("guid").getAsString());
         admin.refuses(40403, "GET /schemas/ids/2000000000");
         admin.refuses(40403, "GET /schemas/ids/x");
+    }
+
+    @Test
+    void subjectsKeepTheirCharacters() {
+        for (var subject : List.of("..", "odd ?#%&;\\\"", "odd%2F", "odd-\u00e4\ud83d\ude00", "*")) {
+            var path = "/subjects/"
+                    + URLEncoder.encode(subject, StandardCharsets.UTF_8).replace("+", "%20");
+            admin.ok("POST " + path + "/versions", FIRST);
+            assertEquals(
+                    subject,
+                    admin.object("GET " + path + "/versions/1", "")
+                            .get("subject")
+                            .getAsString());
+        }
+        admin.refuses(42208, "POST /subjects/odd%0A/versions", FIRST);
+        admin.refuses(42208, "POST /subjects/" + "%C3%A4".repeat(251) + "/versions", FIRST);
+        assertTrue(admin.refuses(400, "POST /subjects/odd-%E4/versions", FIRST).contains("UTF-8"));
     }
 
     @Test
