@@ -98,6 +98,17 @@ public final class AclAuthorizer implements Authorizer {
         return mode == AuthMode.OBSERVE || isPermitted(access.get(), client, operation, type, name);
     }
 
+    /// Records a refusal that names the first topic, unless the rules let the client describe one of them.
+    void recordIfAllHidden(ClientIdentity client, List<String> topics) {
+        var image = access.get();
+        var needs = topics.stream()
+                .map(topic -> RequiredPermission.topic(Operation.DESCRIBE, topic))
+                .toList();
+        if (!needs.isEmpty() && needs.stream().noneMatch(need -> permits(image, client, need))) {
+            refusals.refused(client, needs.getFirst(), mode);
+        }
+    }
+
     /// Returns whether a topic's description, which the client is allowed to get, includes the configs.
     public boolean showsTopicConfigs(ClientIdentity client, String topic) {
         if (fixed.isSuper(client)) {

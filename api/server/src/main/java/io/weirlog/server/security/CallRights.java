@@ -5,6 +5,7 @@ import io.weirlog.metadata.access.Operation;
 import io.weirlog.metadata.access.ResourceType;
 import io.weirlog.server.request.RequestOrigin;
 import io.weirlog.v1.Problem;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -76,6 +77,16 @@ public final class CallRights {
 
     public boolean seesTopic(String name) {
         return sees(ResourceType.TOPIC, name);
+    }
+
+    /// Returns whether a missing right is only recorded, as with `auth.mode=observe`.
+    public boolean areOnlyObserved() {
+        return caller.filter(by -> !by.authorizer().enforces()).isPresent();
+    }
+
+    /// Records a refusal if the call needs to describe one of these topics, and the rules allow none.
+    public void recordIfAllHidden(List<String> topics) {
+        caller.ifPresent(by -> by.authorizer().recordIfAllHidden(by.origin().client(), topics));
     }
 
     /// Returns the denial if the stream may not read a topic that its group assigns. If it may, the stream ends when

@@ -79,12 +79,16 @@ final class SchemaApi {
     /// The cached subjects may be incomplete, so only the coordinator's list can refuse.
     private CompletableFuture<GetSchemaResponse> visible(SchemaCache.Known known, CallRights rights) {
         if (known.subjects().stream().anyMatch(subject -> sees(rights, subject))) {
+            if (rights.areOnlyObserved()) {
+                recordIfHidden(known, rights);
+            }
             return CompletableFuture.completedFuture(known.schema());
         }
         int id = known.schema().getId();
         var uses = ListSchemaVersionsRequest.newBuilder().setId(id).setIncludeDeleted(true);
         return versions(uses.build(), rights).thenApply(page -> {
             if (page.getVersionsCount() == 0) {
+                recordIfHidden(known, rights);
                 throw new ProblemException(Problems.problem(
                         Status.Code.PERMISSION_DENIED,
                         ErrorReason.ERROR_REASON_NOT_ALLOWED,
@@ -93,6 +97,12 @@ final class SchemaApi {
             }
             return known.schema();
         });
+    }
+
+    /// Only the audit trail names a topic, because the caller must not learn it.
+    private static void recordIfHidden(SchemaCache.Known known, CallRights rights) {
+        rights.recordIfAllHidden(
+                known.subjects().stream().map(Subjects::resource).toList());
     }
 
     private CompletableFuture<GetSchemaVersionResponse> version(GetSchemaVersionRequest request) {
