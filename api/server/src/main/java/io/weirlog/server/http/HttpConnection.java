@@ -55,6 +55,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     private final HttpService service;
     private final HttpConnections<Channel> connections;
     private final Executor executor;
+    private final HttpAnswer turnedAway;
 
     private @Nullable HttpRequest request;
     private ByteString.Output body = ByteString.newOutput();
@@ -75,10 +76,13 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
 
     private record Decided(HttpCall head, HttpService.Entry entry) {}
 
-    HttpConnection(HttpService service, HttpConnections<Channel> connections, Executor executor) {
+    /// @param turnedAway the answer for a connection that this one evicts
+    HttpConnection(
+            HttpService service, HttpConnections<Channel> connections, Executor executor, HttpAnswer turnedAway) {
         this.service = service;
         this.connections = connections;
         this.executor = executor;
+        this.turnedAway = turnedAway;
     }
 
     static long nowMillis() {
@@ -101,7 +105,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
             var _ = replaced.close();
             return;
         }
-        TurnedAway.takeOver(replaced, other.request != null);
+        TurnedAway.takeOver(replaced, other.request != null, turnedAway);
         connections.linger(replaced, nowMillis()).ifPresent(oldest -> {
             var _ = oldest.close();
         });

@@ -33,6 +33,7 @@ final class HttpConnections<C> {
     static final int CONNECTIONS_MAX = 128;
     static final int LINGERING_MAX = 1_024;
 
+    private final int connectionsMax;
     private final Map<C, Place> places = new LinkedHashMap<>();
     /// The time at which each connection began to linger, oldest first.
     private final SequencedMap<C, Long> lingering = new LinkedHashMap<>();
@@ -57,12 +58,17 @@ final class HttpConnections<C> {
         }
     }
 
+    /// @param connectionsMax the size of each of the two sets of slots
+    HttpConnections(int connectionsMax) {
+        this.connectionsMax = connectionsMax;
+    }
+
     /// Gives a new connection a slot.
     ///
     /// @return the connection to evict, which is the new one itself if all others are being served
     Optional<C> enter(C newcomer, InetAddress address, long nowMillis) {
         var others = places(false);
-        var leaves = others.size() < CONNECTIONS_MAX
+        var leaves = others.size() < connectionsMax
                 ? Optional.<C>empty()
                 : Optional.of(longestWaiting(others).orElse(newcomer));
         leaves.ifPresent(places::remove);
@@ -81,7 +87,7 @@ final class HttpConnections<C> {
             return Optional.empty();
         }
         Optional<C> leaves = Optional.empty();
-        if (place.user.isEmpty() && places(true).size() >= CONNECTIONS_MAX) {
+        if (place.user.isEmpty() && places(true).size() >= connectionsMax) {
             leaves = longestWaiting(places(true));
             if (leaves.isEmpty()) {
                 return leaves;

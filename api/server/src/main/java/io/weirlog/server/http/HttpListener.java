@@ -14,6 +14,7 @@ import io.netty.handler.codec.http.HttpDecoderConfig;
 import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.weirlog.scheduler.Scheduler;
+import io.weirlog.server.ServerProblems;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -22,6 +23,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 
 /// Accepts the connections of one port. One thread does all network I/O, and each request runs on its own virtual
 /// thread. [HttpConnections] limits and evicts connections, and [HttpsGate] secures them.
@@ -38,21 +40,32 @@ final class HttpListener implements AutoCloseable {
             1, new DefaultThreadFactory("weirlog-http", true), NioIoHandler.newFactory());
     private final ExecutorService executor = Executors.newThreadPerTaskExecutor(
             Thread.ofVirtual().name("http-", 0).factory());
-    private final HttpConnections<Channel> connections = new HttpConnections<>();
+    private final HttpConnections<Channel> connections;
+    private final int connectionsMax;
+    private final HttpAnswer turnedAway;
     private volatile int port;
+
+    /// @param errors gives a refusal the port's form of errors
+    HttpListener(int connectionsMax, Function<HttpRefusal, HttpAnswer> errors) {
+        this.connections = new HttpConnections<>(connectionsMax);
+        this.connectionsMax = connectionsMax;
+        this.turnedAway =
+                errors.apply(new HttpRefusal(ServerProblems.overloaded(connectionsMax + " connections over HTTP")));
+    }
 
     /// @throws IOException if the address cannot be listened on; the listener is then closed
     void bind(InetSocketAddress address, Optional<HttpsGate> https, HttpService service) throws IOException {
         var bound = new ServerBootstrap()
                 .group(network)
                 .channel(NioServerSocketChannel.class)
-                .option(ChannelOption.SO_BACKLOG, HttpConnections.CONNECTIONS_MAX)
+                .option(ChannelOption.SO_BACKLOG, connectionsMax)
                 .childOption(ChannelOption.RECVBUF_ALLOCATOR, new FixedRecvByteBufAllocator(READ_BYTES_MAX))
                 .childHandler(new ChannelInitializer<SocketChannel>() {
                     @Override
                     protected void initChannel(SocketChannel channel) {
                         https.ifPresent(gate -> channel.pipeline().addLast(gate.newHandler()));
-                        channel.pipeline().addLast(newCodec(), new HttpConnection(service, connections, executor));
+                        channel.pipeline()
+                                .addLast(newCodec(), new HttpConnection(service, connections, executor, turnedAway));
                     }
                 })
                 .bind(address)

@@ -5,6 +5,7 @@ import io.weirlog.server.security.Admission;
 import io.weirlog.server.tls.HttpTls;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -23,12 +24,12 @@ public final class HttpPort implements AutoCloseable {
     /// A scrape holds snapshots of all meters, and its text several times.
     private static final int SCRAPE_FACTOR = 8;
 
-    private final HttpListener listener = new HttpListener();
+    private final HttpListener listener = new HttpListener(HttpConnections.CONNECTIONS_MAX, HttpAnswer::of);
     private final NodeMeters meters;
     private final Readiness readiness;
     private final HttpLogins logins;
     private final Optional<HttpsGate> https;
-    private final RequestPermits permits = new RequestPermits(HttpAnswer::of);
+    private final RequestPermits permits = new RequestPermits(HttpAnswer::of, Duration.ZERO);
     /// Scrapes have memory of their own, so that an overloaded node can be watched.
     private final HttpMemory scrapes = new HttpMemory(SCRAPES_BYTES_MAX, SCRAPES_BYTES_MAX / 2, HttpMemory.WAIT_MAX);
 
@@ -110,7 +111,7 @@ public final class HttpPort implements AutoCloseable {
                 return CompletableFuture.completedFuture(new Refusal(foreign));
             }
             return logins.call(head, listener.executor())
-                    .thenApply(permits::enter)
+                    .thenCompose(permits::enter)
                     .thenApply(entry ->
                             entry instanceof Refusal(var answer) ? new Refusal(withPasswords(answer, head)) : entry);
         }

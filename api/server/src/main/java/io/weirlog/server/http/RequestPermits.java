@@ -2,9 +2,14 @@ package io.weirlog.server.http;
 
 import io.weirlog.server.ServerProblems;
 import io.weirlog.server.security.Admission;
+import java.time.Duration;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /// Bounds the JSON calls in flight, and with them the memory of their unparsed bodies. Thread-safe.
@@ -14,53 +19,103 @@ import java.util.function.Function;
 final class RequestPermits {
     static final int REQUESTS_MAX = 32;
     static final int ANONYMOUS_REQUESTS_MAX = 8;
+    /// A waiting request holds only its head.
+    static final int WAITING_MAX = 512;
 
     private final Map<String, Integer> held = new HashMap<>();
+    /// The requests without a permit, oldest first.
+    private final Set<Waiter> waiting = new LinkedHashSet<>();
+
     private final Function<HttpRefusal, HttpAnswer> errors;
+    private final Duration waitMax;
     private int taken;
     private int anonymous;
 
-    RequestPermits(Function<HttpRefusal, HttpAnswer> errors) {
+    /// @param turn completes with true for a permit, or with false for a timeout
+    private record Waiter(Admission admission, CompletableFuture<Boolean> turn) {}
+
+    /// @param waitMax how long a request may wait for a permit
+    RequestPermits(Function<HttpRefusal, HttpAnswer> errors, Duration waitMax) {
         this.errors = errors;
+        this.waitMax = waitMax;
     }
 
-    synchronized HttpService.Entry enter(Admission admission) {
-        return switch (admission) {
-            case Admission.Refused(var problem) -> new HttpService.Refusal(errors.apply(new HttpRefusal(problem)));
-            case Admission.Open() -> take(Optional.empty());
-            case Admission.User(var name) -> take(Optional.of(name));
-            case Admission.Anonymous() -> takeAnonymous();
-        };
+    synchronized CompletableFuture<HttpService.Entry> enter(Admission admission) {
+        if (admission instanceof Admission.Refused(var problem)) {
+            return CompletableFuture.completedFuture(new HttpService.Refusal(errors.apply(new HttpRefusal(problem))));
+        }
+        var limit = reachedLimit(admission);
+        if (limit.isEmpty()) {
+            count(admission, 1);
+            return CompletableFuture.completedFuture(room(admission));
+        }
+        if (waitMax.isZero() || waiting.size() == WAITING_MAX) {
+            return CompletableFuture.completedFuture(full(limit.get()));
+        }
+        var waiter = new Waiter(admission, new CompletableFuture<>());
+        waiting.add(waiter);
+        return waiter.turn
+                .completeOnTimeout(false, waitMax.toMillis(), TimeUnit.MILLISECONDS)
+                .thenApply(granted -> granted ? room(admission) : timedOut(waiter, limit.get()));
     }
 
-    private HttpService.Entry take(Optional<String> user) {
+    private Optional<String> reachedLimit(Admission admission) {
+        if (admission instanceof Admission.Anonymous) {
+            return anonymous == ANONYMOUS_REQUESTS_MAX
+                    ? Optional.of(ANONYMOUS_REQUESTS_MAX + " requests over HTTP at a time without a login")
+                    : Optional.empty();
+        }
         if (taken == REQUESTS_MAX) {
-            return full(REQUESTS_MAX + " requests over HTTP at a time");
+            return Optional.of(REQUESTS_MAX + " requests over HTTP at a time");
         }
-        int own = user.map(held::get).orElse(0);
-        if (own >= REQUESTS_MAX - taken) {
-            return full("one user's share of " + REQUESTS_MAX + " requests over HTTP at a time");
-        }
-        taken++;
-        user.ifPresent(name -> held.put(name, own + 1));
-        return new HttpService.Room(true, user, () -> giveBack(user));
+        return user(admission).map(held::get).orElse(0) >= REQUESTS_MAX - taken
+                ? Optional.of("one user's share of " + REQUESTS_MAX + " requests over HTTP at a time")
+                : Optional.empty();
     }
 
-    private synchronized void giveBack(Optional<String> user) {
-        taken--;
-        user.ifPresent(name -> held.computeIfPresent(name, (_, own) -> own == 1 ? null : Integer.valueOf(own - 1)));
+    private static Optional<String> user(Admission admission) {
+        return admission instanceof Admission.User(var name) ? Optional.of(name) : Optional.empty();
     }
 
-    private HttpService.Entry takeAnonymous() {
-        if (anonymous == ANONYMOUS_REQUESTS_MAX) {
-            return full(ANONYMOUS_REQUESTS_MAX + " requests over HTTP at a time without a login");
+    private void count(Admission admission, int change) {
+        if (admission instanceof Admission.Anonymous) {
+            anonymous += change;
+            return;
         }
-        anonymous++;
-        return new HttpService.Room(true, Optional.empty(), this::giveBackAnonymous);
+        taken += change;
+        if (admission instanceof Admission.User(var name) && held.merge(name, change, Integer::sum) == 0) {
+            held.remove(name);
+        }
     }
 
-    private synchronized void giveBackAnonymous() {
-        anonymous--;
+    private HttpService.Entry room(Admission admission) {
+        return new HttpService.Room(true, user(admission), () -> giveBack(admission));
+    }
+
+    private synchronized void giveBack(Admission leaving) {
+        count(leaving, -1);
+        for (var next = nextWaiter(); next.isPresent(); next = nextWaiter()) {
+            var waiter = next.get();
+            waiting.remove(waiter);
+            count(waiter.admission, 1);
+            if (!waiter.turn.complete(true)) {
+                count(waiter.admission, -1); // The wait has just timed out.
+            }
+        }
+    }
+
+    private Optional<Waiter> nextWaiter() {
+        for (var waiter : waiting) {
+            if (reachedLimit(waiter.admission).isEmpty()) {
+                return Optional.of(waiter);
+            }
+        }
+        return Optional.empty();
+    }
+
+    private synchronized HttpService.Entry timedOut(Waiter waiter, String limit) {
+        waiting.remove(waiter);
+        return full(limit);
     }
 
     private HttpService.Entry full(String limit) {

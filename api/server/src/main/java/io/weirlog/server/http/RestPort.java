@@ -8,6 +8,7 @@ import io.weirlog.server.tls.HttpTls;
 import io.weirlog.wire.Problems;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -16,7 +17,12 @@ import java.util.function.LongSupplier;
 /// A port for another product's REST API, which is translated into calls of this node's gRPC services. Requests pass
 /// the same checks as those of [JsonApi]: TLS, origin, login, permits and memory. The port also answers the probes.
 public final class RestPort implements AutoCloseable {
-    private final HttpListener listener = new HttpListener();
+    /// A fleet of clients starts at once, each with a connection.
+    private static final int CONNECTIONS_MAX = 256;
+    /// Some clients never repeat a request that got 429. The wait is part of the time in which a request must arrive.
+    private static final Duration PERMIT_WAIT_MAX = Duration.ofSeconds(5);
+
+    private final HttpListener listener;
     private final Api api;
     private final Readiness readiness;
     private final HttpLogins logins;
@@ -45,7 +51,8 @@ public final class RestPort implements AutoCloseable {
         this.readiness = readiness;
         this.logins = logins;
         this.https = tls.map(own -> new HttpsGate(own, api::error));
-        this.permits = new RequestPermits(api::error);
+        this.permits = new RequestPermits(api::error, PERMIT_WAIT_MAX);
+        this.listener = new HttpListener(CONNECTIONS_MAX, api::error);
         listener.bind(address, https, new Requests());
     }
 
@@ -79,7 +86,7 @@ public final class RestPort implements AutoCloseable {
             } catch (HttpRefusal refusal) {
                 return CompletableFuture.completedFuture(new Refusal(api.error(refusal)));
             }
-            return logins.call(head, listener.executor()).thenApply(permits::enter);
+            return logins.call(head, listener.executor()).thenCompose(permits::enter);
         }
 
         @Override

@@ -6,23 +6,24 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.util.ReferenceCountUtil;
-import io.weirlog.server.ServerProblems;
 import java.nio.charset.StandardCharsets;
 
 /// Handles a connection that has lost its slot before its request was complete. It answers 429 and discards the input
 /// without parsing it. Closing at once would reset the connection, and the client could not know whether its request
 /// was carried out.
 final class TurnedAway extends ChannelInboundHandlerAdapter {
-    private static final byte[] ANSWER = encoded(HttpAnswer.of(
-            new HttpRefusal(ServerProblems.overloaded(HttpConnections.CONNECTIONS_MAX + " connections over HTTP"))));
-
+    private final HttpAnswer refusal;
     private boolean answered;
+
+    private TurnedAway(HttpAnswer refusal) {
+        this.refusal = refusal;
+    }
 
     /// Replaces a connection's handlers, except that of TLS.
     ///
     /// @param hasAsked whether a request has begun; otherwise the answer waits for it, and for a TLS handshake
-    static void takeOver(Channel channel, boolean hasAsked) {
-        var handler = new TurnedAway();
+    static void takeOver(Channel channel, boolean hasAsked, HttpAnswer refusal) {
+        var handler = new TurnedAway(refusal);
         var pipeline = channel.pipeline().addLast(handler);
         pipeline.remove(HttpConnection.class);
         pipeline.remove(HttpServerCodec.class); // The next handler gets the bytes that it has not decoded.
@@ -49,7 +50,7 @@ final class TurnedAway extends ChannelInboundHandlerAdapter {
     private void answer(ChannelHandlerContext context) {
         if (!answered) {
             answered = true;
-            var _ = context.writeAndFlush(Unpooled.wrappedBuffer(ANSWER));
+            var _ = context.writeAndFlush(Unpooled.wrappedBuffer(encoded(refusal)));
         }
     }
 

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 class HttpConnectionsTest {
     private static final int MAX = HttpConnections.CONNECTIONS_MAX;
 
-    private final HttpConnections<String> connections = new HttpConnections<>();
+    private final HttpConnections<String> connections = new HttpConnections<>(MAX);
 
     private static InetAddress address(int last) throws UnknownHostException {
         return InetAddress.getByAddress(new byte[] {10, 0, 0, (byte) last});
