@@ -75,6 +75,11 @@ public final class SchemaMachine {
         return new SchemaMerge(store, copy.store, options).plan(bytesMax);
     }
 
+    /// Returns whether the id names a schema, or named one that was permanently deleted.
+    public boolean knows(int id) {
+        return store.id(id).isPresent();
+    }
+
     /// Returns an estimate of the state's heap.
     public long bytes() {
         return store.bytes();

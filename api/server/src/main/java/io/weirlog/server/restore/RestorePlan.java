@@ -50,7 +50,7 @@ record RestorePlan(
                         !request.getWithoutOffsets() && request.getNewName().isEmpty())
                 .map(checkpoint -> readers(calls, checkpoint, topics))
                 .orElse(List.of());
-        var schemas = SchemaRestore.of(context, source, image);
+        var schemas = SchemaRestore.of(context, source, plans, image);
         schemas.notes().forEach(notes);
         return new RestorePlan(
                 source,

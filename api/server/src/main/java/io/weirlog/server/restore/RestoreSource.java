@@ -204,10 +204,14 @@ record RestoreSource(
         return request.getTopic().isEmpty();
     }
 
-    /// Returns whether the request names only the schema registry.
+    /// Returns whether the request names only the schema registry. With a new name it may mean a user's topic that was
+    /// deleted to raise the feature level.
     boolean isRegistry() {
         return request.getTopic().equals(InternalTopics.SCHEMAS)
-                && image.state().has(Feature.SCHEMAS);
+                && image.state().has(Feature.SCHEMAS)
+                && (request.getNewName().isEmpty()
+                        || BackupTopics.findDeleted(image, InternalTopics.SCHEMAS)
+                                .isEmpty());
     }
 
     /// Returns whether a deleted topic is restored from the current metadata, rather than from a checkpoint.

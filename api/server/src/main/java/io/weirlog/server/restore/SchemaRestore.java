@@ -30,18 +30,24 @@ record SchemaRestore(
     record Former(long nextId, long millis, long lead) {}
 
     /// A restore of one topic brings all schemas too, because its records can name any of them.
-    static SchemaRestore of(BackupContext context, RestoreSource source, MetadataImage cluster) throws IOException {
+    static SchemaRestore of(BackupContext context, RestoreSource source, List<TopicPlan> topics, MetadataImage cluster)
+            throws IOException {
         var asked = source.request();
         boolean hasEnded =
                 source.repeated(cluster).filter(ClusterRestore::hasAllEntries).isPresent();
+        // Schemas precede topics, so the call that has created this topic has also added them.
+        boolean hasTopic = !source.isWhole()
+                && topics.stream().anyMatch(topic -> topic.origin().isPresent());
         var request = RestoreSchemasRequest.newBuilder()
+                .setOnlyNewIds(hasEnded || hasTopic)
                 .setKey(source.checkpoint().map(one -> one.body().getSchemas()).orElse(""))
                 .setEndsAtKey(asked.hasAt())
                 .setRevive(source.isRegistry())
                 .setAllSettings(source.isRegistry() || (source.isWhole() && !hasEnded))
                 .setAcceptDamage(asked.getAcceptLoss());
+        boolean skips = !source.isOwn() && mayHaveRegistry(source, cluster);
         var former = source.checkpoint()
-                .filter(_ -> !source.isOwn() && source.image().state().has(Feature.SCHEMAS))
+                .filter(_ -> skips)
                 .map(one -> new Former(
                         source.image().state().nextSchemaId(), one.key().millis(), SchemaChecks.IDS_MAX));
         boolean adds = !asked.getWithoutSchemas() && (source.isRegistry() || former.isPresent());
@@ -50,6 +56,13 @@ record SchemaRestore(
             restore.requireNoConflict(source.isOwn());
         }
         return restore;
+    }
+
+    /// The backup's cluster may have raised its feature level after its last checkpoint.
+    private static boolean mayHaveRegistry(RestoreSource source, MetadataImage cluster) throws IOException {
+        return source.image().state().has(Feature.SCHEMAS)
+                || (cluster.state().has(Feature.SCHEMAS)
+                        && !source.backup().schemas().keys().isEmpty());
     }
 
     /// Plans to add the schemas of another history of this cluster. No conflict refuses it, because the cluster could

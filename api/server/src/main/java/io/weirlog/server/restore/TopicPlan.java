@@ -16,6 +16,7 @@ import io.weirlog.metadata.core.TopicRules;
 import io.weirlog.metadata.image.DeletedArchive;
 import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.metadata.image.TopicOrigin;
+import io.weirlog.server.InternalTopics;
 import io.weirlog.server.Uuids;
 import io.weirlog.server.partition.RestoredTopics;
 import java.time.Instant;
@@ -106,6 +107,9 @@ record TopicPlan(
     }
 
     Optional<String> conflict() {
+        if (InternalTopics.isInternal(name, cluster.featureLevel())) {
+            return Optional.of("an internal topic has this name now: restore it under a new name");
+        }
         if (existing.isPresent() && !hasBegun()) {
             return Optional.of(
                     id.equals(source.id())

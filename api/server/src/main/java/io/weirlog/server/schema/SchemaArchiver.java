@@ -106,8 +106,12 @@ public final class SchemaArchiver {
         var request = SaveSchemasRequest.newBuilder().setVerify(verify).build();
         try {
             var method = SchemaCoordinatorServiceGrpc.getSaveSchemasMethod();
-            return Optional.of(
-                    atCoordinator(method, request, this::saveHere, SAVE_MILLIS).getKey());
+            var key =
+                    atCoordinator(method, request, this::saveHere, SAVE_MILLIS).getKey();
+            if (!key.startsWith(ports.topics().image().archivePrefix().orElse("") + "/")) {
+                throw unavailable("the cluster is moving to another folder");
+            }
+            return Optional.of(key);
         } catch (ProblemException e) {
             throw new StoreException(
                     StoreException.Kind.RETRIABLE, "the schema registry cannot be archived: " + e.getMessage(), e);

@@ -22,6 +22,7 @@ import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -182,6 +183,9 @@ public record SchemaCopies(ObjectStore store, String backup) {
         var damage = Optional.<String>empty();
         boolean hasState = false;
         for (var last : series(keys)) {
+            if (hasState && !addsIds(last, registry)) {
+                continue;
+            }
             var copy = hasState ? new SchemaMachine(bytesMax) : registry;
             var problem = readUpTo(last, record -> {
                 copy.replay(record);
@@ -201,20 +205,36 @@ public record SchemaCopies(ObjectStore store, String backup) {
         return new Loaded(registry, damage);
     }
 
+    /// Returns whether a series has ids that the registry lacks, and raises the registry's next id to that of the
+    /// series.
+    /// A folder may have hundreds of series, and this costs a fraction of a merge.
+    private boolean addsIds(String last, SchemaMachine registry) throws IOException {
+        var adds = new AtomicBoolean();
+        var _ = readUpTo(last, record -> {
+            if (record instanceof SchemaRecord.Counter) {
+                registry.replay(record);
+            } else if (record instanceof SchemaRecord.Id id && !registry.knows(id.id())) {
+                adds.set(true);
+            }
+        });
+        return adds.get();
+    }
+
     /// Returns whether a series is older than that of this key.
     public boolean hasSeriesBefore(String key) throws IOException {
         var keys = keys();
         return !keys.isEmpty() && number(keys.first()) < number(key);
     }
 
-    /// Deletes the series before that of this key. A series stays if it has an id that the newest one has never heard
-    /// of, because archived records may name that id (S6).
+    /// Deletes the series before that of this key. A series stays if it has an id that was unknown at this key, because
+    /// archived records may name that id (S6), and a restore to a point in time reads no later object.
     public void deleteBefore(String key) throws IOException {
         var keys = keys();
         var known = new HashSet<Integer>();
-        if (keys.isEmpty() || readUpTo(keys.last(), idsInto(known)).isPresent()) {
+        if (!keys.contains(key) || readUpTo(key, idsInto(known)).isPresent()) {
             return;
         }
+        var lost = new HashSet<Integer>();
         for (var last :
                 series(keys).stream().filter(one -> number(one) < number(key)).toList()) {
             var ids = new HashSet<Integer>();
@@ -224,12 +244,18 @@ public record SchemaCopies(ObjectStore store, String backup) {
                 for (var part : partsUpTo(last).reversed()) {
                     store.delete(part);
                 }
-            } else {
-                LOG.warn(
-                        "the registry has lost {} schemas that {} still has: run `weirlog archive restore __schemas`",
-                        ids.size(),
-                        last);
             }
+            lost.addAll(ids);
+        }
+        if (!lost.isEmpty()) {
+            var present = new HashSet<Integer>();
+            var _ = readUpTo(keys.last(), idsInto(present));
+            lost.removeAll(present);
+        }
+        if (!lost.isEmpty()) {
+            LOG.warn(
+                    "the registry has lost {} schemas that the archive still has: run `weirlog archive restore __schemas`",
+                    lost.size());
         }
     }
 

@@ -68,7 +68,11 @@ final class SchemaTransfers {
         }
         var plan = machine.merge(
                 copy,
-                new SchemaMerge.Options(request.getRevive(), request.getAllSettings(), false, request.getNextIdMin()));
+                new SchemaMerge.Options(
+                        request.getRevive(),
+                        request.getAllSettings(),
+                        request.getOnlyNewIds(),
+                        request.getNextIdMin()));
         if (!request.getValidateOnly()) {
             if (plan.conflicts().size() + plan.displaced().size() > request.getConflictsMax()) {
                 throw ProblemException.invalid("the schema registry has changed since the plan: repeat the command");

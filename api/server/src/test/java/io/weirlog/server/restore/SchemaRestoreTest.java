@@ -6,6 +6,7 @@ import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.ByteString;
 import io.weirlog.client.ConsumerOptions;
 import io.weirlog.client.LeaderElection;
 import io.weirlog.client.PartitionRef;
@@ -16,7 +17,10 @@ import io.weirlog.client.RestoreSettings;
 import io.weirlog.client.StartAt;
 import io.weirlog.log.archive.ArchiveCheck;
 import io.weirlog.log.store.StoreLocation;
+import io.weirlog.metadata.codec.SnapshotCodec;
+import io.weirlog.metadata.command.MetadataEvent;
 import io.weirlog.metadata.core.IdRules;
+import io.weirlog.metadata.core.MetadataState;
 import io.weirlog.schemas.SchemaException;
 import io.weirlog.schemas.SchemaFormat;
 import io.weirlog.schemas.SchemaSource;
@@ -261,6 +265,57 @@ class SchemaRestoreTest extends RivalScene {
             assertEquals(1, node.client().backups().resume(true, TIMEOUT).getTakenCount());
             assertEquals(late, node.client().schemas().get("orders-value", NONE).getVersion());
             assertEquals(List.of("{\"early\":21}", "{\"late\":21}"), decoded(node));
+        }
+    }
+
+    @Test
+    void aRepetitionRevivesNoSubjectThatSharedItsSchema() throws Exception {
+        String backup;
+        try (var old = start("old")) {
+            old.create("orders", 1, RestoreScene.TIERED);
+            register(old, "orders-value", "shared");
+            register(old, "twin", "shared");
+            flush(old);
+            backup = scene.backupName(old.client());
+        }
+        try (var node = start("new")) {
+            restore(node, RestoreOptions.cluster(backup), RestoreSettings.DEFAULT);
+            node.client().schemas().delete("twin", NONE, false);
+            node.client().schemas().delete("twin", NONE, true);
+            var left = versions(node);
+            for (var repetition : List.of(RestoreOptions.cluster(backup), topic(backup, "orders"))) {
+                restore(node, repetition, RestoreSettings.DEFAULT);
+                assertEquals(left, versions(node));
+            }
+        }
+    }
+
+    @Test
+    void aCheckpointFromBeforeTheUpgradeBringsTheSchemasOfLaterUploads() throws Exception {
+        BackupFolder backup;
+        SchemaVersion archived;
+        SchemaVersion lost;
+        try (var old = start("old")) {
+            old.create("orders", 1, RestoreScene.TIERED);
+            flush(old);
+            backup = scene.backupOf(old.client());
+            archived = register(old, "orders-value", "archived");
+            upload(old, archived);
+            lost = register(old, "lost", "lost");
+        }
+        // A node always founds its cluster at the highest level, so the test lowers that of the checkpoint.
+        var last = backup.newest(backup.checkpoints(), _ -> {}).orElseThrow();
+        var lowered = MetadataState.EMPTY.evolve(new MetadataEvent.FeatureLevelFinalized(3));
+        var body = last.body().toBuilder().setMetadata(ByteString.copyFrom(SnapshotCodec.encode(lowered)));
+        Files.write(
+                scene.root().resolve(last.key().text()),
+                new Checkpoint(last.key(), body.build(), last.readers()).encode());
+        try (var node = start("new")) {
+            restore(node, RestoreOptions.cluster(backup.name()), RestoreSettings.DEFAULT);
+            assertEquals(
+                    List.of(archived.getId()),
+                    versions(node).stream().map(SchemaVersion::getId).toList());
+            assertTrue(register(node, "new", "new").getId() > lost.getId() + IdRules.SCHEMA_ID_MARGIN);
         }
     }
 }

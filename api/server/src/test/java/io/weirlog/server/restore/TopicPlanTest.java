@@ -4,7 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.weirlog.common.ArchiveHead;
 import io.weirlog.common.LeaderEpoch;
+import io.weirlog.common.Offset;
 import io.weirlog.common.TopicId;
 import io.weirlog.log.store.ObjectStore;
 import io.weirlog.log.store.StoreLocation;
@@ -20,6 +22,7 @@ import io.weirlog.metadata.image.PartitionImage;
 import io.weirlog.metadata.image.TopicArchive;
 import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.metadata.image.TopicOrigin;
+import io.weirlog.server.InternalTopics;
 import io.weirlog.server.fixture.LedPartition;
 import io.weirlog.server.partition.RestoredTopics;
 import io.weirlog.v1.RestoreRequest;
@@ -143,6 +146,56 @@ class TopicPlanTest {
                                 TopicPlan.of(from, MetadataImage.EMPTY, source).configs();
                         assertEquals(marked, configs.containsKey(TopicConfigs.LEADERS_COMPRESS), given::toString);
                     });
+        }
+    }
+
+    private static MetadataState atLevel(int level) {
+        return MetadataState.EMPTY.evolve(new MetadataEvent.FeatureLevelFinalized(level));
+    }
+
+    private static TopicImage namedLikeTheRegistry() {
+        return new TopicImage(
+                InternalTopics.SCHEMAS, ORIGINAL, topic(ORIGINAL, Map.of()).partitions(), Map.of());
+    }
+
+    @Test
+    void aUsersTopicNeverBecomesTheRegistry(@TempDir Path folder) throws IOException {
+        var own = namedLikeTheRegistry();
+        var renaming = RestoreRequest.newBuilder().setTopic(own.name()).setNewName("mine");
+        try (var store = new StoreLocation.Folder(folder).open()) {
+            var whole = source(store, RestoreRequest.getDefaultInstance(), own);
+            var upgraded = MetadataImage.of(atLevel(4));
+            assertEquals(List.of(own), whole.topics(upgraded));
+            assertEquals(
+                    Optional.of("an internal topic has this name now: restore it under a new name"),
+                    TopicPlan.of(whole, upgraded, own).conflict());
+            assertEquals(
+                    Optional.empty(),
+                    TopicPlan.of(whole, MetadataImage.of(atLevel(3)), own).conflict());
+            assertEquals(
+                    Optional.empty(),
+                    TopicPlan.of(source(store, renaming.build(), own), upgraded, own)
+                            .conflict());
+        }
+    }
+
+    @Test
+    void aUsersTopicThatWasDeletedForTheUpgradeReturnsUnderANewName(@TempDir Path folder) throws IOException {
+        var head = ArchiveHead.emptyAt(Offset.ZERO, Optional.empty(), 1);
+        var own =
+                namedLikeTheRegistry().withArchive(TopicArchive.empty(ORIGINAL).with(0, head));
+        var cluster = MetadataImage.of(atLevel(3)
+                .evolve(new MetadataEvent.TopicCreated(own))
+                .evolve(new MetadataEvent.TopicDeleted(ORIGINAL, own.name()))
+                .evolve(new MetadataEvent.FeatureLevelFinalized(4)));
+        try (var store = new StoreLocation.Folder(folder).open()) {
+            Map.of("mine", List.of(own), "", List.of()).forEach((name, topics) -> {
+                var request = RestoreRequest.newBuilder().setTopic(own.name()).setNewName(name);
+                var backup = new BackupFolder(store, "own");
+                var from = new RestoreSource(
+                        request.build(), backup, true, List.of(), Optional.empty(), cluster, Map.of());
+                assertEquals(topics, from.topics(cluster));
+            });
         }
     }
 }

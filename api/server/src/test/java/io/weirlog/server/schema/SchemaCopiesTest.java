@@ -8,6 +8,7 @@ import io.weirlog.coordinator.schemas.Definition;
 import io.weirlog.coordinator.schemas.Policy;
 import io.weirlog.coordinator.schemas.Predecessors;
 import io.weirlog.coordinator.schemas.SchemaMachine;
+import io.weirlog.coordinator.schemas.SchemaRecord;
 import io.weirlog.coordinator.schemas.SchemaRequests.Registration;
 import io.weirlog.log.fault.FaultyStore;
 import io.weirlog.storage.v1.SchemaEntryRecord;
@@ -15,6 +16,7 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.zip.GZIPInputStream;
@@ -94,5 +96,45 @@ class SchemaCopiesTest {
         var loaded = copies.load(copies.keys(), 1 << 20);
         assertTrue(loaded.damage().orElseThrow().contains(second));
         assertEquals(List.of("s1"), subjects(loaded));
+    }
+
+    @Test
+    void aSweepKeepsALostIdForTheCheckpointsBeforeItsReturn() throws IOException {
+        var _ = begin(registry(1, 2));
+        var afterLoss = begin(registry(1));
+        var afterReturn = begin(registry(1, 2));
+
+        copies.deleteBefore(afterLoss);
+        assertEquals(List.of("s1", "s2"), subjects(copies.load(copies.keys().headSet(afterLoss, true), 1 << 20)));
+        copies.deleteBefore(afterReturn);
+        assertEquals(Set.of(afterReturn), copies.keys());
+    }
+
+    @Test
+    void aSweepDeletesNothingForAKeyThatTheFolderLacks() throws IOException {
+        var only = begin(registry(1));
+        var elsewhere = "former/schemas/0000000007-000000ab-000";
+        copies.put(elsewhere, registry(1));
+
+        for (var key : List.of("shop/schemas/0000000007-000000ab-000", elsewhere)) {
+            copies.deleteBefore(key);
+            assertEquals(Set.of(only), copies.keys());
+        }
+    }
+
+    @Test
+    void anOlderSeriesWithoutALostIdTakesNoMemory() throws IOException {
+        var _ = begin(registry(1, 2, 3, 4, 5, 6, 7, 8));
+        var deleted = new SchemaMachine(Long.MAX_VALUE);
+        for (var record : copies.load(copies.keys(), 1 << 20).registry().snapshot()) {
+            if (record instanceof SchemaRecord.Id id) {
+                deleted.replay(new SchemaRecord.Id(id.id(), id.fingerprint(), Optional.empty()));
+            }
+        }
+        var _ = begin(SchemaRecordCodec.entries(deleted));
+
+        assertEquals(
+                deleted.snapshot(),
+                copies.load(copies.keys(), deleted.bytes()).registry().snapshot());
     }
 }
