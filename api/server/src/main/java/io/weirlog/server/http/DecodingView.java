@@ -14,8 +14,7 @@ import java.util.function.LongConsumer;
 /// | Outcome | The raw bytes, if the broker has masks |
 /// |---|---|
 /// | JSON with a masked field | are hidden, because they contain its value |
-/// | no JSON, although the schema may exist | are hidden, so that an outage, a fault or a missing right reveals nothing
-/// |
+/// | no JSON, although the schema may exist | are hidden, or an outage, a fault or a missing right would reveal them |
 /// | any other | are treated as without decoding |
 final class DecodingView implements RecordView {
     /// The limit on a record's JSON grows with the record, so that small records need little memory.
