@@ -1,5 +1,6 @@
 package io.weirlog.schemas.avro;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.weirlog.schemas.Comparison;
 import io.weirlog.schemas.SchemaException;
 import java.util.ArrayDeque;
@@ -7,6 +8,7 @@ import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.apache.avro.Schema;
 import org.apache.avro.Schema.Field;
@@ -40,6 +42,25 @@ final class ReaderFaults {
             open.addAll(children);
         }
         return seen.contains(record);
+    }
+
+    /// The library renames the writer's fields, but not their names within defaults, which then no longer fit.
+    static boolean hasDefaultThatNames(Types types, Schema record, Set<String> names, Comparison comparison)
+            throws SchemaException {
+        var open = new ArrayDeque<JsonNode>();
+        record.getFields().stream()
+                .map(types::defaultOf)
+                .filter(Objects::nonNull)
+                .forEach(open::add);
+        while (!open.isEmpty()) {
+            var value = open.removeFirst();
+            comparison.spend(value.size());
+            if (value.propertyStream().anyMatch(property -> names.contains(property.getKey()))) {
+                return true;
+            }
+            value.forEach(open::add);
+        }
+        return false;
     }
 
     /// The library tries each record that precedes the right branch, and builds its defaults until a field has none.

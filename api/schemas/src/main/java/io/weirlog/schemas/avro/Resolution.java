@@ -40,6 +40,7 @@ final class Resolution {
     private final IdentityHashMap<Schema, Set<Schema>> seen = new IdentityHashMap<>();
     private final Map<String, String> typeAliases = new HashMap<>();
     private final Map<String, Map<String, String>> fieldAliases = new HashMap<>();
+    private final Set<String> formerFieldNames = new HashSet<>();
 
     Resolution(Types readers, Types writers) {
         this.readers = readers;
@@ -68,6 +69,7 @@ final class Resolution {
             }
             for (var field : type.getType() == Schema.Type.RECORD ? type.getFields() : List.<Field>of()) {
                 for (var alias : field.aliases()) {
+                    formerFieldNames.add(alias);
                     // The last field with an alias gets it, as in the library.
                     fieldAliases
                             .computeIfAbsent(type.getFullName(), _ -> new HashMap<>())
@@ -100,6 +102,8 @@ final class Resolution {
             ambiguous(path, "the reader's new name for a writer's field is the alias of another field");
         } else if (type.getFields().stream().anyMatch(writers::hasInvalidDefault)) {
             add(path, "INVALID_DEFAULT", "the reader has aliases, and the writer a default that does not fit its type");
+        } else if (ReaderFaults.hasDefaultThatNames(writers, type, formerFieldNames, comparison)) {
+            add(path, "INVALID_DEFAULT", "the reader's alias renames a field that a default of the writer names");
         } else if (ReaderFaults.hasRecursiveDefault(writers, type, comparison)) {
             add(path, "RECURSIVE_DEFAULT", "the reader has aliases, and the writer a default of a recursive type");
         }

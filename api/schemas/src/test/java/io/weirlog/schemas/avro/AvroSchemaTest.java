@@ -272,6 +272,16 @@ class AvroSchemaTest {
     }
 
     @Test
+    void theLibraryCannotRenameAFieldThatADefaultNames() throws Exception {
+        var writer = record("R", field("r", record("I", field("a", "'int'")) + ",'default':{'a':1}"));
+        var reader = record("R", field("r", record("I", field("b", "'int','aliases':['a']")) + ",'default':{'b':1}"));
+        var written = new Schema.Parser().parse(json(writer));
+        var read = new Schema.Parser().parse(json(reader));
+        assertThrows(AvroTypeException.class, () -> Schema.applyAliases(written, read));
+        assertEquals(List.of("R INVALID_DEFAULT"), obstacles(reader, writer));
+    }
+
+    @Test
     void schemasBeyondTheLimitsAreRefused() {
         refused("(100)", () -> parse("{'type':'array','items':".repeat(10_000)));
         refused("limit of 500 characters", () -> parse(record("a".repeat(501))));

@@ -8,7 +8,6 @@ import io.weirlog.schemas.SchemaSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
-import org.apache.avro.AvroRuntimeException;
 import org.apache.avro.Schema;
 
 /// Generates a series of texts, in which each may use the types of the earlier ones, and changes it as authors do.
@@ -45,28 +44,9 @@ final class RandomSchemas {
         return new SchemaSource(texts.get(texts.size() - 1).toString(), references);
     }
 
+    /// The registry stores invalid defaults, so the library must too. Its reader still fails if it needs one.
     static Schema byLibrary(SchemaSource source) {
-        try {
-            return parse(new Schema.Parser(), source);
-        } catch (AvroRuntimeException e) {
-            if (!"Schema fields not set yet".equals(e.getMessage())) {
-                throw e;
-            }
-        }
-        // The library checks a default too early if records contain each other. A field's copy checks it afterwards.
         var parser = new Schema.Parser().setValidateDefaults(false);
-        var schema = parse(parser, source);
-        for (var type : parser.getTypes().values()) {
-            if (type.getType() == Schema.Type.RECORD) {
-                var _ = type.getFields().stream()
-                        .map(field -> new Schema.Field(field, field.schema()))
-                        .toList();
-            }
-        }
-        return schema;
-    }
-
-    private static Schema parse(Schema.Parser parser, SchemaSource source) {
         source.references().forEach(reference -> parser.parse(reference.text()));
         return parser.parse(source.text());
     }
