@@ -10,6 +10,7 @@ import io.weirlog.client.PartitionDescription;
 import io.weirlog.client.PartitionRef;
 import io.weirlog.client.TopicConfig;
 import io.weirlog.common.BrokerId;
+import io.weirlog.server.config.ConfigKeys;
 import io.weirlog.server.fixture.TestCluster;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -62,7 +63,8 @@ class CanaryClusterTest {
 
     @Test
     void followsBrokersThatComeAndGo() throws Exception {
-        try (var cluster = new TestCluster(folder, 2, 1)) {
+        // The machine's disk may be nearly full.
+        try (var cluster = new TestCluster(folder, 2, 1).with(ConfigKeys.BALANCE_DISK_PERCENT, "100")) {
             cluster.start(1);
             try (var canary = RunningCanary.verifying(TOPIC, PATIENT, cluster.clientAddresses())) {
                 canary.awaitReads(1);
