@@ -64,7 +64,7 @@ class CanaryClusterTest {
     @Test
     void followsBrokersThatComeAndGo() throws Exception {
         // The machine's disk may be nearly full.
-        try (var cluster = new TestCluster(folder, 2, 1).with(ConfigKeys.BALANCE_DISK_PERCENT, "100")) {
+        try (var cluster = new TestCluster(folder, 4, 1).with(ConfigKeys.BALANCE_DISK_PERCENT, "100")) {
             cluster.start(1);
             try (var canary = RunningCanary.verifying(TOPIC, PATIENT, cluster.clientAddresses())) {
                 canary.awaitReads(1);
@@ -73,7 +73,12 @@ class CanaryClusterTest {
                 canary.awaitLine("topic " + TOPIC + " has one replica");
                 assertEquals(
                         List.of(new BrokerId(2)), partitions(cluster).get(1).replicas());
-                succeed(cluster, "cluster rebalance --remove 2 --yes");
+                // Internal topics grow to three replicas meanwhile, so only a fourth broker can leave.
+                for (int id = 3; id <= 4; id++) {
+                    cluster.start(id);
+                    canary.awaitReads(id);
+                }
+                succeed(cluster, "cluster rebalance --remove 4 --yes");
                 await(() -> cluster.node(1)
                                 .client()
                                 .admin()
@@ -82,13 +87,13 @@ class CanaryClusterTest {
                                 .getLast()
                                 .replicas()
                         == 0);
-                assertTrue(succeed(cluster, "canary --for 1ms").contains("broker 2 is unchecked"));
-                cluster.stop(2);
-                cluster.node(1).client().admin().unregisterBroker(new BrokerId(2));
+                assertTrue(succeed(cluster, "canary --for 1ms").contains("broker 4 is unchecked"));
+                cluster.stop(4);
+                cluster.node(1).client().admin().unregisterBroker(new BrokerId(4));
                 assertEquals(Optional.empty(), canary.end().failure());
             }
             assertFalse(succeed(cluster, "canary --for 1ms").contains("unchecked"));
-            assertEquals(2, partitions(cluster).size(), "a cordoned broker gets no partition");
+            assertEquals(4, partitions(cluster).size(), "a cordoned broker gets no partition");
         }
     }
 
