@@ -57,16 +57,17 @@ final class CallFailures {
         return UnaryCalls.isSilence(problem) || (RetryPolicy.isConnectionLoss(problem) && !neverConnected(failure));
     }
 
-    /// Returns whether the attempt failed before it was sent, for a cause that says nothing about the broker. Another
-    /// thread may have discarded its channel, which gRPC reports only as text.
+    /// Returns whether the attempt's failure may say nothing about the broker. Another thread may have discarded its
+    /// channel, which gRPC reports only as text.
     static boolean isLocal(Throwable failure) {
         return TlsContext.needsJdk(failure)
                 || "Channel shutdown invoked"
                         .equals(Status.fromThrowable(failure).getDescription());
     }
 
+    /// A discarded channel proves nothing: calls in flight get the same status if their connection breaks afterwards.
     private static boolean neverConnected(Throwable failure) {
-        return isLocal(failure)
+        return TlsContext.needsJdk(failure)
                 || Stream.iterate(failure, cause -> cause != null, Throwable::getCause)
                         .anyMatch(cause -> cause instanceof ConnectException
                                 || cause instanceof NoRouteToHostException
