@@ -8,11 +8,11 @@ import io.weirlog.client.BrokerDescription;
 import io.weirlog.client.LeaderDescription;
 import io.weirlog.client.Producer;
 import io.weirlog.client.ProducerOptions;
+import io.weirlog.client.StartAt;
 import io.weirlog.client.TopicDescription;
 import io.weirlog.client.WeirlogClient;
 import io.weirlog.client.WeirlogException;
 import io.weirlog.common.BrokerId;
-import io.weirlog.server.config.Units;
 import io.weirlog.v1.ErrorReason;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -41,6 +41,7 @@ final class Canary implements AutoCloseable {
     private final CanaryTopic topics;
     private final Findings findings;
     private final List<PartitionProbe> probes = new CopyOnWriteArrayList<>();
+    private final List<LogEndProbe> ends = new ArrayList<>();
     private final GroupProbe group;
     private final Availability metadata;
     private final RunningClock clock;
@@ -94,18 +95,26 @@ final class Canary implements AutoCloseable {
     }
 
     /// Runs until the first failure, or until `isOver` and a last round trip in each partition. The limit on outages
-    /// bounds that last wait.
+    /// bounds that last wait. A cancelled run fails, because it lacks its time or its last pass.
     ///
     /// @param isOver takes the time since all partitions first worked, so a slow start does not shorten the run
     void verify(Predicate<Duration> isOver, BooleanSupplier isCancelled) throws CommandFailed {
         BooleanSupplier isCutShort = () -> findings.verdict().isPresent() || isCancelled.getAsBoolean();
         watch(() -> isCutShort.getAsBoolean() || hasBegun());
         long beganNanos = clock.nanos();
-        while (!isCutShort.getAsBoolean() && !isFinished()) {
+        while (!isCutShort.getAsBoolean()) {
+            if (isFinished()) {
+                // An outage may have ended during the last look-up.
+                reportOutages(false);
+                return;
+            }
             if (isOver.test(Duration.ofNanos(clock.nanos() - beganNanos))) {
                 probes.forEach(PartitionProbe::finish);
             }
             tick();
+        }
+        if (findings.verdict().isEmpty()) {
+            findings.add(List.of(new Failure(Cause.INTERRUPTED, "the run was stopped before its end")));
         }
     }
 
@@ -123,61 +132,53 @@ final class Canary implements AutoCloseable {
         if (Thread.currentThread().isInterrupted()) {
             throw new CommandFailed("interrupted");
         }
+        reportOutages(clock.nanos() >= refreshNanos);
+    }
+
+    private void reportOutages(boolean isRefreshDue) throws CommandFailed {
         var begun = newOutages();
         // An outage needs a fresh look-up, which tells a cluster that is gone from a partition that is down.
         // A look-up that has just failed is not repeated: it would delay the report by another timeout.
-        if ((!begun.isEmpty() && reachable) || clock.nanos() >= refreshNanos) {
+        if ((!begun.isEmpty() && reachable) || isRefreshDue) {
             refresh();
             refreshNanos = clock.nanos() + options.refresh().toNanos();
         }
         begun.stream().map(this::diagnose).distinct().forEach(failure -> findings.add(List.of(failure)));
     }
 
-    private record Outage(Availability check, Optional<Failure> error) {}
-
     private List<Outage> newOutages() {
-        var checks = new ArrayList<Availability>();
-        probes.stream().filter(probe -> !probe.isFinished()).forEach(probe -> checks.add(probe.availability));
-        checks.add(metadata);
+        var begun = new ArrayList<Outage>();
+        probes.forEach(
+                probe -> newOutage(probe.availability, probe.gapEndNanos()).ifPresent(begun::add));
+        newOutage(metadata, clock.nanos()).ifPresent(begun::add);
         // The group has nothing to commit before the first read.
         if (probes.stream().anyMatch(probe -> probe.position().isPresent())) {
-            checks.add(group.availability);
+            newOutage(group.availability, clock.nanos()).ifPresent(begun::add);
         } else {
             group.availability.succeeded(clock.nanos());
-        }
-        var begun = new ArrayList<Outage>();
-        for (var check : checks) {
-            var error = check.error();
-            if (check.takeGap(clock.nanos()).compareTo(options.outageMax()) > 0
-                    || error.filter(Failure::isDenial).isPresent()) {
-                if (down.add(check)) {
-                    begun.add(new Outage(check, error));
-                }
-            } else if (down.remove(check)) {
-                log.accept("available again: " + check.name());
-            }
         }
         return begun;
     }
 
+    private Optional<Outage> newOutage(Availability check, long nowNanos) {
+        var error = check.error();
+        if (check.takeGap(nowNanos).compareTo(options.outageMax()) > 0
+                || error.filter(Failure::isDenial).isPresent()) {
+            return down.add(check) ? Optional.of(new Outage(check, error)) : Optional.empty();
+        }
+        if (down.remove(check)) {
+            log.accept("available again: " + check.name());
+        }
+        return Optional.empty();
+    }
+
     private Failure diagnose(Outage outage) {
-        var denial =
-                outage.error.filter(Failure::isDenial).or(() -> metadata.error().filter(Failure::isDenial));
-        if (denial.isPresent()) {
-            return denial.get();
-        }
-        if (!reachable) {
-            return new Failure(Cause.UNREACHABLE, metadata.error().orElseThrow().detail());
-        }
         var where = probes.stream()
-                .filter(probe -> probe.availability.equals(outage.check))
+                .filter(probe -> probe.availability.equals(outage.check()))
                 .map(probe ->
                         leader(probe).map(broker -> " (broker " + broker + ")").orElse(" (no leader)"))
                 .collect(Collectors.joining());
-        return new Failure(
-                Cause.UNAVAILABLE,
-                outage.check.name() + where + " did not work for " + Units.showDuration(options.outageMax())
-                        + outage.error.map(error -> ": " + error.detail()).orElse(""));
+        return outage.diagnose(metadata.error(), where, options.outageMax());
     }
 
     private void refresh() throws CommandFailed {
@@ -186,6 +187,12 @@ final class Canary implements AutoCloseable {
             var brokers = client.admin().describeCluster().brokers();
             reachable = true;
             var found = topics.open(brokers);
+            if (topic.isPresent() && !topic.get().id().equals(found.id())) {
+                // The loss decides a run with --for, whatever may be wrong with the new topic.
+                startOver();
+                return;
+            }
+            topics.check(found, brokers);
             if (found.configs().isEmpty()) {
                 metadata.failed(new Failure(
                         Cause.DENIED,
@@ -204,8 +211,25 @@ final class Canary implements AutoCloseable {
             if (topic.isEmpty() && metadata.error().isEmpty() && !Failure.of(e).isDenial()) {
                 log.accept("waiting for the cluster: " + e.getMessage());
             }
-            metadata.failed(Failure.of(e));
+            metadata.failed(lookUpFailure(e));
         }
+    }
+
+    /// A missing topic is reported only with an outage, because one lagging broker may not know it.
+    private Failure lookUpFailure(WeirlogException error) {
+        if (reachable && topic.isPresent() && topics.wasMissing()) {
+            return topics.deleted(", and was not created again: " + error.getMessage());
+        }
+        var failure = Failure.of(error);
+        return reachable || failure.isDenial() ? failure : new Failure(Cause.UNREACHABLE, failure.detail());
+    }
+
+    private void startOver() {
+        findings.add(List.of(topics.deleted("")));
+        metadata.succeeded(clock.nanos());
+        topic = Optional.empty();
+        dropProbes();
+        producer = producer(client, options);
     }
 
     private TopicDescription grown(TopicDescription found, List<BrokerDescription> brokers) {
@@ -223,22 +247,22 @@ final class Canary implements AutoCloseable {
     }
 
     private void follow(TopicDescription found) {
-        if (topic.isPresent() && !topic.get().id().equals(found.id())) {
-            findings.add(List.of(new Failure(Cause.LOST, "topic " + found.name() + " was deleted with its records")));
-            dropProbes();
-            producer = producer(client, options);
-        }
         topic = Optional.of(found);
         while (probes.size() < found.partitions().size()) {
             var probe = new PartitionProbe(client::consumer, producer, options, probes.size(), findings, registry);
             measure(probe.availability);
             probes.add(probe);
             probe.start();
+            var ref = List.of(probe.partition);
+            ends.add(new LogEndProbe(probe, end -> client.admin().listOffsets(ref, StartAt.offset(end)), options));
+            ends.getLast().start();
         }
         probes.forEach(probe -> probe.setRetention(CanaryTopic.retention(found)));
     }
 
     private void dropProbes() {
+        ends.forEach(Probe::stop);
+        ends.clear();
         for (var probe : probes) {
             probe.stop();
             down.remove(probe.availability);
@@ -258,11 +282,13 @@ final class Canary implements AutoCloseable {
 
     CanaryReport report() {
         var rows = probes.stream().map(probe -> probe.row(leader(probe))).toList();
+        // The probes still run. The verdict is read last, so that it covers each counted anomaly.
+        var anomalies = findings.anomalies();
         var failure = findings.verdict();
         if (failure.isEmpty() && !hasBegun()) {
             failure = Optional.of(new Failure(Cause.UNAVAILABLE, "stopped before each partition returned a record"));
         }
-        return new CanaryReport(rows, unchecked, findings.anomalies(), failure);
+        return new CanaryReport(rows, unchecked, anomalies, failure);
     }
 
     @Override

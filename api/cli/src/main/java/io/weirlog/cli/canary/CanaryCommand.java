@@ -35,7 +35,8 @@ public final class CanaryCommand extends ClientCommand {
     @Option(
             names = "--for",
             paramLabel = "DURATION",
-            description = "End after this time with exit code 0, or at the first failure with 1.")
+            description =
+                    "End after this time with exit code 0, or at the first failure with 1. A signal fails the run.")
     private Optional<Duration> duration = Optional.empty();
 
     @Option(
@@ -109,10 +110,25 @@ public final class CanaryCommand extends ClientCommand {
     }
 
     private int run(MeterRegistry registry) throws CommandFailed {
+        try (var interruption = new Interruption(streams().out())) {
+            var failure = run(registry, interruption).map(Failure::line);
+            if (failure.isEmpty()) {
+                return ExitCode.OK;
+            }
+            if (!interruption.isRequested()) {
+                throw new CommandFailed(failure.get());
+            }
+            // The process exits as soon as `interruption` is closed, so an exception would be printed too late.
+            streams().err().println("weirlog: " + ErrorLines.oneLine(failure.get()));
+            streams().err().flush();
+            return ExitCode.SOFTWARE;
+        }
+    }
+
+    private Optional<Failure> run(MeterRegistry registry, Interruption interruption) throws CommandFailed {
         var clock = new RunningClock(System::nanoTime, InstantSource.system());
         var options = new CanaryOptions(topic, interval, outageMax, replicas, clock);
         try (clock;
-                var interruption = new Interruption(streams().out());
                 var client = bootstrap.client(options.requestTimeout());
                 var canary = new Canary(client, options, registry, this::log)) {
             if (duration.isPresent()) {
@@ -123,10 +139,7 @@ public final class CanaryCommand extends ClientCommand {
             var report = canary.report();
             print(report::text, report::json);
             streams().out().flush();
-            if (report.failure().isPresent()) {
-                throw new CommandFailed(report.failure().get().line());
-            }
-            return ExitCode.OK;
+            return report.failure();
         }
     }
 

@@ -48,12 +48,18 @@ record CanaryReport(
         unchecked.forEach(
                 broker -> lines.add("broker " + broker + " is unchecked: it leads no partition of the topic"));
         long read = rows.stream().mapToLong(row -> row.counts.read).sum();
-        lines.add((failure.isEmpty() ? "ok: " : "failed: ") + Quantities.count(read, "record") + " read back"
+        lines.add(verdict() + ": " + Quantities.count(read, "record") + " read back"
                 + anomalies.entrySet().stream()
                         .map(count ->
                                 ", " + count.getValue() + " " + count.getKey().label())
                         .collect(Collectors.joining()));
         return String.join("\n", lines);
+    }
+
+    private String verdict() {
+        return failure.map(one ->
+                        one.cause() == Failure.Cause.INTERRUPTED ? one.cause().label() : "failed")
+                .orElse("ok");
     }
 
     private static String millis(OptionalLong micros) {

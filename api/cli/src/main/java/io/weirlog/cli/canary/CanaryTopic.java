@@ -37,6 +37,7 @@ final class CanaryTopic {
     private final Optional<Integer> replicas;
     private final Consumer<String> log;
     private boolean warned;
+    private boolean missing;
 
     CanaryTopic(Admin admin, CanaryOptions options, Consumer<String> log) {
         this.admin = admin;
@@ -45,17 +46,29 @@ final class CanaryTopic {
         this.log = log;
     }
 
-    /// @throws CommandFailed if the topic's name is invalid, or its configs let it delete recent records
+    /// @throws CommandFailed if the topic's name is invalid
     TopicDescription open(List<BrokerDescription> brokers) throws CommandFailed {
-        TopicDescription topic;
         try {
-            topic = describeOrCreate(brokers);
+            return describeOrCreate(brokers);
         } catch (WeirlogException e) {
             if (e.reason() == ErrorReason.ERROR_REASON_INVALID_TOPIC) {
                 throw new CommandFailed(e.getMessage(), e);
             }
             throw e;
         }
+    }
+
+    /// Returns whether the latest [#open] found no topic.
+    boolean wasMissing() {
+        return missing;
+    }
+
+    Failure deleted(String sequel) {
+        return new Failure(Failure.Cause.LOST, "topic " + name + " was deleted with its records" + sequel);
+    }
+
+    /// @throws CommandFailed if the topic's configs let it delete recent records
+    void check(TopicDescription topic, List<BrokerDescription> brokers) throws CommandFailed {
         for (var config : topic.configs()) {
             var needed = unmetNeed(config);
             if (needed.isPresent()) {
@@ -71,7 +84,6 @@ final class CanaryTopic {
                     "topic " + name + " has one replica, so a broker's restart is an outage: run weirlog topic alter "
                             + name + " -r " + Math.min(3, brokers.size()));
         }
-        return topic;
     }
 
     private static Optional<String> unmetNeed(TopicConfig config) {
@@ -100,6 +112,7 @@ final class CanaryTopic {
     }
 
     private TopicDescription describeOrCreate(List<BrokerDescription> brokers) {
+        missing = false;
         try {
             return admin.describeTopic(name);
         } catch (WeirlogException e) {
@@ -107,6 +120,7 @@ final class CanaryTopic {
                 throw e;
             }
         }
+        missing = true;
         try {
             // The cluster's defaults and the canary's clock must not make records expire early.
             var wanted = NewTopic.named(name)
@@ -122,6 +136,7 @@ final class CanaryTopic {
             if (e.reason() != ErrorReason.ERROR_REASON_TOPIC_EXISTS) {
                 throw e;
             }
+            missing = false;
             return admin.describeTopic(name);
         }
     }

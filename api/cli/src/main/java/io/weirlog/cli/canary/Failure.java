@@ -8,7 +8,7 @@ import java.util.Set;
 /// A reason why the canary fails.
 record Failure(Cause cause, String detail) {
     enum Cause {
-        /// A record that was acknowledged or read is no longer at its offset.
+        /// A record that was acknowledged or read is no longer at its offset, or the log is damaged beyond repair.
         LOST,
         /// A record has two offsets.
         DUPLICATED,
@@ -21,7 +21,9 @@ record Failure(Cause cause, String detail) {
         /// No broker answers.
         UNREACHABLE,
         /// The login or a right is missing.
-        DENIED;
+        DENIED,
+        /// A signal stopped a run with `--for` before its end.
+        INTERRUPTED;
 
         static final Set<Cause> ANOMALIES = Set.of(LOST, DUPLICATED, REORDERED, PHANTOM);
 

@@ -7,12 +7,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /// Judges one run's records in one partition. It has no clock, thread or I/O.
 ///
 /// A record is *confirmed* once an acknowledgement or a read has given its offset, and must stay there. The reader
 /// works in *passes* that begin at the oldest remembered record, so it also finds losses after the first read.
+/// A log that has lost its end returns no record that shows the loss, so *end checks* ask the leader.
 /// A write with an unknown outcome may appear late or never.
 final class PartitionChecker {
     /// Confirmed and unconfirmed records each have this bound, so the failed writes of an outage displace no evidence.
@@ -36,6 +38,8 @@ final class PartitionChecker {
 
         boolean read;
         boolean overtaken;
+        /// Whether the record was confirmed before the latest end check began.
+        boolean precedesEndCheck;
         /// Each record counts as at most one anomaly, however many passes meet it.
         boolean reported;
 
@@ -119,13 +123,25 @@ final class PartitionChecker {
         return position < passEnd;
     }
 
+    /// Returns whether a record was acknowledged at an offset that the pass had left behind. Only a new pass can judge
+    /// it.
+    boolean hasMissedRecord() {
+        return byOffset.headMap(position).values().stream().anyMatch(entry -> !entry.read);
+    }
+
+    /// Takes the reader's position, which also advances over offsets without records.
+    void readerIsAt(long offset) {
+        if (offset > position) {
+            lose(byOffset.subMap(position, offset).values(), "the log continues at offset " + offset);
+            position = offset;
+        }
+    }
+
     /// Takes the next record of the pass. Returns the time of its sending if it is read for the first time.
     ///
     /// @param number empty for a record that is not of this run
     OptionalLong read(long offset, OptionalLong number) {
-        if (offset > position) {
-            lose(byOffset.subMap(position, offset).values(), "the log continues at offset " + offset);
-        }
+        readerIsAt(offset);
         var expected = byOffset.get(offset);
         if (expected != null && !number.equals(OptionalLong.of(expected.number))) {
             lose(List.of(expected), "another record has its offset");
@@ -152,6 +168,32 @@ final class PartitionChecker {
 
     void logStartsAt(long offset) {
         lose(byOffset.headMap(offset).values(), "the log starts at offset " + offset);
+    }
+
+    /// Returns the offset that the log must reach, or empty while no record is confirmed.
+    OptionalLong beginEndCheck() {
+        byOffset.values().forEach(entry -> entry.precedesEndCheck = true);
+        return byOffset.isEmpty() ? OptionalLong.empty() : OptionalLong.of(byOffset.lastKey() + 1);
+    }
+
+    /// Takes the answer to the latest end check. Records that were confirmed meanwhile may be newer than the answer.
+    void logEndsAt(long offset) {
+        loseFrom(offset, entry -> entry.precedesEndCheck, "the log ends at offset " + offset);
+    }
+
+    /// Takes the news that the reader's records were cut. Unread records may have been written after the cut.
+    void truncatedTo(long offset) {
+        loseFrom(offset, entry -> entry.read, "the log was truncated to offset " + offset);
+    }
+
+    /// Takes the news that the pass has met damage beyond repair. The next pass begins behind its position, because
+    /// the damage would otherwise hide all later records.
+    void damaged() {
+        anomalies.add(new Failure(
+                Cause.LOST,
+                "partition " + partition + " is damaged at or after offset " + position
+                        + ", and no replica has a good copy"));
+        List.copyOf(byOffset.headMap(position, true).values()).forEach(this::forget);
     }
 
     /// Returns whether every write has its answer, and the current pass has met every confirmed record.
@@ -208,6 +250,10 @@ final class PartitionChecker {
         } else if (entry.read && entry.write == Write.NOT_APPENDED) {
             report(entry, Cause.PHANTOM, "is in the log, although its write was refused");
         }
+    }
+
+    private void loseFrom(long offset, Predicate<Entry> isAffected, String evidence) {
+        lose(byOffset.tailMap(offset).values().stream().filter(isAffected).toList(), evidence);
     }
 
     private void lose(Collection<Entry> entries, String evidence) {

@@ -14,6 +14,7 @@ import io.weirlog.client.StartAt;
 import io.weirlog.client.WeirlogException;
 import io.weirlog.common.BrokerId;
 import io.weirlog.v1.AppendOutcome;
+import io.weirlog.v1.ErrorReason;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -23,7 +24,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 
 /// Writes and reads one partition, and passes the results to its checker. The lock guards the checker and the counts,
-/// which the producer's thread also uses. No call to the cluster holds it.
+/// which the threads of the producer and the [LogEndProbe] also use. No call to the cluster holds it.
 final class PartitionProbe extends Probe {
     private static final long PASS_NANOS = TimeUnit.SECONDS.toNanos(30);
     private static final int BUFFER_BYTES = 256 << 10;
@@ -85,10 +86,11 @@ final class PartitionProbe extends Probe {
                 reader.get()
                         .poll(Duration.ofNanos(Math.max(0, dueNanos - clock.nanos())))
                         .forEach(this::onRead);
+                reader.get().position(partition).ifPresent(this::onPosition);
                 return;
             }
         } catch (WeirlogException e) {
-            onError(e);
+            onReadFailed(e);
             release();
         }
         LockSupport.parkNanos(dueNanos - clock.nanos());
@@ -130,6 +132,7 @@ final class PartitionProbe extends Probe {
 
     private synchronized boolean isPassOver(long nowNanos) {
         return nowNanos - passAdvancedNanos > PASS_NANOS
+                || checker.hasMissedRecord()
                 || (finishNanos.isPresent() && !isAfter(passBeganNanos, finishNanos));
     }
 
@@ -156,7 +159,8 @@ final class PartitionProbe extends Probe {
     private synchronized void onWriteFailed(long number, WeirlogException failure) {
         checker.failed(number, !failure.outcome().equals(Optional.of(AppendOutcome.APPEND_OUTCOME_NOT_APPENDED)));
         meters.failed();
-        onError(failure);
+        availability.failed(Failure.of(failure));
+        findings.add(checker.takeAnomalies());
     }
 
     private synchronized void onRead(ConsumerRecord record) {
@@ -167,19 +171,51 @@ final class PartitionProbe extends Probe {
         checker.read(record.offset(), number(record)).ifPresent(sentNanos -> {
             long nowNanos = clock.nanos();
             meters.read(latency(sentNanos));
-            availability.succeeded(nowNanos);
+            if (!isLastAnswerOverdue(nowNanos)) {
+                availability.succeeded(nowNanos);
+            }
             position = OptionalLong.of(record.offset() + 1);
             firstReadNanos = OptionalLong.of(firstReadNanos.orElse(nowNanos));
         });
         findings.add(checker.takeAnomalies());
     }
 
-    private synchronized void onError(WeirlogException error) {
+    /// Records can come back although each write times out. Counting them would keep the run waiting for ever.
+    private boolean isLastAnswerOverdue(long nowNanos) {
+        return !acknowledgedAfterFinish
+                && isAfter(nowNanos - options.outageMax().toNanos(), finishNanos);
+    }
+
+    private synchronized void onPosition(long offset) {
+        expire();
+        checker.readerIsAt(offset);
+        findings.add(checker.takeAnomalies());
+    }
+
+    private synchronized void onReadFailed(WeirlogException error) {
         availability.failed(Failure.of(error));
+        expire();
+        var endOffset = error.metadata().get("end_offset");
         if (error instanceof OffsetOutOfRangeException range) {
-            expire();
             checker.logStartsAt(range.logStartOffset());
+        } else if (error.reason() == ErrorReason.ERROR_REASON_TRUNCATED && endOffset != null) {
+            checker.truncatedTo(Long.parseLong(endOffset));
+        } else if (error.reason() == ErrorReason.ERROR_REASON_LOG_CORRUPT) {
+            checker.damaged();
         }
+        findings.add(checker.takeAnomalies());
+    }
+
+    /// Returns the offset that the log must reach. It is empty while records come back, because they show any loss.
+    synchronized OptionalLong beginEndCheck() {
+        return availability.gap(clock.nanos()).compareTo(options.refresh()) > 0
+                ? checker.beginEndCheck()
+                : OptionalLong.empty();
+    }
+
+    synchronized void onLogEnd(long offset) {
+        expire();
+        checker.logEndsAt(offset);
         findings.add(checker.takeAnomalies());
     }
 
@@ -222,7 +258,11 @@ final class PartitionProbe extends Probe {
     }
 
     synchronized CanaryReport.Row row(Optional<BrokerId> leader) {
-        // A finished probe has stopped writing, so the time since then is no gap.
-        return meters.row(leader, availability.longestGap(isFinished() ? finishNanos.orElseThrow() : clock.nanos()));
+        return meters.row(leader, availability.longestGap(gapEndNanos()));
+    }
+
+    /// A finished probe has stopped writing, so the time since then is no gap.
+    synchronized long gapEndNanos() {
+        return isFinished() ? finishNanos.orElseThrow() : clock.nanos();
     }
 }

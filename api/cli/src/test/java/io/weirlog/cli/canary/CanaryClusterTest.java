@@ -22,6 +22,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("long")
 @Timeout(240)
@@ -129,8 +131,9 @@ class CanaryClusterTest {
         }
     }
 
-    @Test
-    void findsTheLossOfAnUncleanElection() throws Exception {
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void findsTheLossOfAnUncleanElection(boolean takesWrites) throws Exception {
         try (var cluster = new TestCluster(folder, 3, 1).withFixedClientPorts().startAll()) {
             succeed(cluster, "canary --for 1ms");
             assertTrue(cluster.node(1)
@@ -148,6 +151,9 @@ class CanaryClusterTest {
             cluster.stop(3);
             try (var canary = RunningCanary.verifying(TOPIC, Duration.ofMinutes(1), cluster.clientAddresses())) {
                 canary.awaitReads(1);
+                if (!takesWrites) {
+                    client.admin().alterTopic(TOPIC, Map.of("max.message.bytes", "1"), Set.of());
+                }
                 cluster.stop(2);
                 cluster.start(3);
                 canary.assertFails("lost: the record at offset ");

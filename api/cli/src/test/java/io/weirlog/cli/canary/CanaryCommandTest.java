@@ -99,6 +99,21 @@ class CanaryCommandTest {
     }
 
     @Test
+    void aSignalFailsOnlyARunThatHasAnEnd() throws Exception {
+        var topic = NODE.name("weirlog-canary-signal");
+        try (var canary = RunningCanary.verifying(topic, OUTAGE_MAX, NODE.get().clientAddress())) {
+            canary.awaitReads(1);
+            var report = canary.signal();
+            assertTrue(report.text().lines().toList().getLast().startsWith("interrupted: "), report::text);
+            assertEquals("interrupted", report.json().get("cause").getAsString());
+        }
+        try (var canary = RunningCanary.watching(topic, OUTAGE_MAX, NODE.get().clientAddress())) {
+            canary.awaitReads(1);
+            assertEquals(Optional.empty(), canary.signal().failure());
+        }
+    }
+
+    @Test
     void refusesConfigsThatDeleteRecentRecords() {
         Map.of("retention.ms", "1000", "retention.bytes", "0", "cleanup.policy", "compact")
                 .forEach((key, value) -> {
@@ -144,6 +159,19 @@ class CanaryCommandTest {
             canary.awaitLine("lost: topic " + topic + " was deleted");
             canary.awaitReads(1);
             canary.assertFails("lost: ");
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void aDeletedTopicThatCannotBeCreatedAgainIsALoss() throws Exception {
+        var topic = NODE.name("weirlog-canary-gone");
+        NODE.get().create(topic, 1);
+        try (var canary = new RunningCanary(
+                true, topic, Duration.ofSeconds(5), Optional.of(2), NODE.get().clientAddress())) {
+            canary.awaitReads(1);
+            NODE.get().client().admin().deleteTopic(topic);
+            canary.assertFails("lost: topic " + topic + " was deleted with its records, and was not created again");
         }
     }
 

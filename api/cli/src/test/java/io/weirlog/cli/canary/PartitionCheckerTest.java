@@ -17,6 +17,7 @@ class PartitionCheckerTest {
 
     /// The events: `s` sends, `aN@O` acknowledges record N at offset O, `rN@O` reads it, `x@O` reads a foreign record,
     /// `uN` and `nN` fail with `UNKNOWN` and `NOT_APPENDED`, `p` begins a pass, and `d@O` finds the log's start.
+    /// `e` begins an end check and `z@O` answers it, `t@O` truncates, `k@O` skips to O, and `c` meets damage.
     private void play(String history) {
         for (var event : history.split(" ", -1)) {
             var parts = (event.substring(1) + "@").split("@", -1);
@@ -31,6 +32,11 @@ class PartitionCheckerTest {
                 case 'n' -> checker.failed(number, false);
                 case 'p' -> checker.beginPass();
                 case 'd' -> checker.logStartsAt(offset);
+                case 'e' -> checker.beginEndCheck();
+                case 'z' -> checker.logEndsAt(offset);
+                case 't' -> checker.truncatedTo(offset);
+                case 'k' -> checker.readerIsAt(offset);
+                case 'c' -> checker.damaged();
                 default -> throw new AssertionError(event);
             }
         }
@@ -57,6 +63,15 @@ class PartitionCheckerTest {
             the log goes back,                s a0@7 s a1@8 p r0@7 r1@8 s a2@0 p r2@0,       lost lost
             one offset for two,               s s a0@0 a1@0 p r1@0,                          lost
             deleted,                          s a0@0 s a1@1 d@1 p r1@1,                      lost
+            the end is lost unread,           s a0@0 p r0@0 s a1@1 e z@1 e z@1,              lost
+            the whole log is lost,            s a0@7 s a1@8 p r0@7 r1@8 e z@0,               lost lost
+            a write overtakes an end check,   s a0@0 s a1@1 e s a2@1 z@1 p r0@0 r2@1,        lost
+            a write overtakes a truncation,   s a0@0 s a1@1 p r0@0 r1@1 s a2@1 t@1 p r0@0 r2@1, lost
+            truncated under the reader,       s a0@0 s a1@1 p r0@0 r1@1 t@1 e z@1,           lost
+            the last record is skipped,       s a0@0 s a1@1 p r0@0 k@1 k@2,                  lost
+            a reader without a start yet,     s a0@5 p k@0 r0@5 k@6,                         ''
+            damaged,                          s a0@0 s a1@1 s a2@2 p r0@0 c p r2@2,          lost
+            a foreign record is damaged,      s a0@0 s a1@2 p r0@0 c p r1@2,                 lost
             stored twice,                     s a0@0 p r0@0 r0@1 p r0@0 r0@1,                duplicated
             delivered twice,                  s a0@0 p r0@0 r0@0,                            duplicated
             swapped,                          s s a0@1 a1@0 p r1@0 r0@1,                     reordered
@@ -97,6 +112,18 @@ class PartitionCheckerTest {
             play("s a" + i + "@" + i);
         }
         assertEquals(OptionalLong.of(0), checker.beginPass());
+    }
+
+    @Test
+    void anAnswerBehindTheReaderAsksForOneNewPass() {
+        play("s a0@0 p r0@0 s x@1");
+        assertFalse(checker.hasMissedRecord());
+        play("a1@1");
+        assertTrue(checker.hasMissedRecord());
+        play("p");
+        assertFalse(checker.hasMissedRecord());
+        play("r0@0 x@1");
+        assertEquals("lost", anomalies());
     }
 
     @Test

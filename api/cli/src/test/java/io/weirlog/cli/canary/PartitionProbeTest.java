@@ -27,13 +27,11 @@ class PartitionProbeTest {
     private final MemoryPartition partition = new MemoryPartition(new PartitionRef(TOPIC, 0));
     private final MeterRegistry registry = new SimpleMeterRegistry();
     private final List<String> log = new ArrayList<>();
-    private final PartitionProbe probe = new PartitionProbe(
-            partition::consumer,
-            partition,
-            new CanaryOptions(TOPIC, INTERVAL, Duration.ofSeconds(20), Optional.empty(), clock),
-            0,
-            new Findings(registry, log::add),
-            registry);
+    private final CanaryOptions options =
+            new CanaryOptions(TOPIC, INTERVAL, Duration.ofSeconds(20), Optional.empty(), clock);
+    private final PartitionProbe probe =
+            new PartitionProbe(partition::consumer, partition, options, 0, new Findings(registry, log::add), registry);
+    private final LogEndProbe end = new LogEndProbe(probe, partition::lookUp, options);
 
     @AfterEach
     void stopClock() {
@@ -44,6 +42,7 @@ class PartitionProbeTest {
         for (long steps = length.dividedBy(INTERVAL); steps > 0; steps--) {
             nanos.addAndGet(INTERVAL.toNanos());
             probe.step();
+            end.check();
         }
     }
 
@@ -53,6 +52,66 @@ class PartitionProbeTest {
         partition.deleteRecordsBefore(1);
         run(Duration.ofSeconds(31));
         assertEquals(List.of("lost: the record at offset 0 of partition 0 is gone: the log starts at offset 1"), log);
+    }
+
+    /// Ends with two records that were read, one that was only acknowledged, and a partition that refuses writes.
+    private void stall() {
+        run(INTERVAL.multipliedBy(2));
+        partition.limitPolls(0);
+        run(INTERVAL);
+        partition.refuseWrites();
+        partition.limitPolls(Integer.MAX_VALUE);
+    }
+
+    @Test
+    void refusedWritesAreNoLoss() {
+        stall();
+        run(Duration.ofSeconds(35));
+        assertEquals(List.of(), log);
+    }
+
+    @Test
+    void findsALostEndThatTheReaderWaitsFor() {
+        stall();
+        partition.truncateTo(2);
+        run(Duration.ofSeconds(5));
+        assertEquals(List.of("lost: the record at offset 2 of partition 0 is gone: the log ends at offset 2"), log);
+    }
+
+    @Test
+    void reportsATruncationUnderTheReaderAtOnce() {
+        stall();
+        partition.truncateTo(1);
+        run(INTERVAL);
+        assertEquals(
+                List.of("lost: the record at offset 1 of partition 0 is gone: the log was truncated to offset 1"), log);
+    }
+
+    @Test
+    void findsALastRecordThatWasSkipped() {
+        stall();
+        partition.skip(2);
+        run(INTERVAL);
+        assertEquals(
+                List.of("lost: the record at offset 2 of partition 0 is gone: the log continues at offset 3"), log);
+    }
+
+    @Test
+    void reportsDamageOnceAndReadsOn() {
+        run(Duration.ofSeconds(1));
+        partition.damage(2);
+        run(Duration.ofSeconds(35));
+        assertEquals(List.of("lost: partition 0 is damaged at or after offset 2, and no replica has a good copy"), log);
+        assertEquals(Duration.ZERO, probe.availability.gap(clock.nanos()));
+    }
+
+    @Test
+    void aLastWriteThatIsNeverAcknowledgedBecomesAnOutage() {
+        run(Duration.ofSeconds(1));
+        partition.loseAnswers();
+        probe.finish();
+        run(Duration.ofSeconds(41));
+        assertTrue(probe.availability.gap(probe.gapEndNanos()).compareTo(options.outageMax()) > 0);
     }
 
     @Test
@@ -77,6 +136,7 @@ class PartitionProbeTest {
         partition.limitPolls(0);
         run(Duration.ofSeconds(31));
         assertTrue(probe.isFinished());
+        assertEquals(INTERVAL, probe.availability.takeGap(probe.gapEndNanos()));
     }
 
     @Test

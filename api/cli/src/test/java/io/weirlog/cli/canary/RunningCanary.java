@@ -21,12 +21,17 @@ final class RunningCanary implements AutoCloseable {
     private final List<String> log = new CopyOnWriteArrayList<>();
     private final FutureTask<CanaryReport> run;
     private volatile boolean over;
+    private volatile boolean signalled;
     private volatile Duration paused = Duration.ZERO;
 
     private RunningCanary(boolean verifies, String topic, Duration outageMax, String... addresses) {
+        this(verifies, topic, outageMax, Optional.empty(), addresses);
+    }
+
+    RunningCanary(boolean verifies, String topic, Duration outageMax, Optional<Integer> replicas, String... addresses) {
         var clock = new RunningClock(
                 () -> System.nanoTime() + paused.toNanos(), () -> Instant.now().plus(paused));
-        var options = new CanaryOptions(topic, Duration.ofMillis(50), outageMax, Optional.empty(), clock);
+        var options = new CanaryOptions(topic, Duration.ofMillis(50), outageMax, replicas, clock);
         run = new FutureTask<>(() -> {
             try (clock;
                     var client = WeirlogClient.builder()
@@ -35,9 +40,9 @@ final class RunningCanary implements AutoCloseable {
                             .build();
                     var canary = new Canary(client, options, registry, log::add)) {
                 if (verifies) {
-                    canary.verify(_ -> over, () -> false);
+                    canary.verify(_ -> over, () -> signalled);
                 } else {
-                    canary.watch(() -> over);
+                    canary.watch(() -> over || signalled);
                 }
                 return canary.report();
             }
@@ -78,6 +83,12 @@ final class RunningCanary implements AutoCloseable {
 
     CanaryReport end() throws Exception {
         over = true;
+        return run.get(1, TimeUnit.MINUTES);
+    }
+
+    /// Stops the run as a signal would.
+    CanaryReport signal() throws Exception {
+        signalled = true;
         return run.get(1, TimeUnit.MINUTES);
     }
 
