@@ -2,11 +2,14 @@ package io.weirlog.cli.canary;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.gson.JsonParser;
 import io.weirlog.cli.Console;
+import io.weirlog.client.OffsetOutOfRangeException;
 import io.weirlog.client.PartitionRef;
+import io.weirlog.client.StartAt;
 import io.weirlog.server.fixture.NodeSetup;
 import io.weirlog.server.fixture.Shared;
 import io.weirlog.server.fixture.TestNode;
@@ -96,6 +99,19 @@ class CanaryCommandTest {
             admin.deleteRecords(Map.of(new PartitionRef(topic, 0), 1L));
             assertEquals(Optional.empty(), canary.end().failure());
         }
+    }
+
+    /// [LogEndProbe] relies on this answer.
+    @Test
+    void aLeaderRefusesOnlyOffsetsBeyondItsEndAndNamesThatEnd() {
+        var topic = NODE.name("weirlog-canary-end");
+        NODE.get().create(topic, 1);
+        var admin = NODE.get().client().admin();
+        var partitions = List.of(new PartitionRef(topic, 0));
+        assertEquals(1, admin.listOffsets(partitions, StartAt.offset(0)).size());
+        var refusal =
+                assertThrows(OffsetOutOfRangeException.class, () -> admin.listOffsets(partitions, StartAt.offset(1)));
+        assertEquals(0, refusal.highWatermark());
     }
 
     @Test
