@@ -2,8 +2,10 @@ package io.weirlog.coordinator.schemas;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Set;
 import java.util.TreeSet;
@@ -29,6 +31,9 @@ public final class SchemaMerge {
     private final SchemaQueries queries = new SchemaQueries(merged);
     private final Set<String> diverged = new HashSet<>();
     private final Set<Integer> visited = new HashSet<>();
+    /// The copy's versions that its new schemas reference, by their ids.
+    private final Map<Integer, Set<VersionKey>> needed = new HashMap<>();
+
     private final NavigableSet<Integer> conflicts = new TreeSet<>();
     private final NavigableSet<String> displaced = new TreeSet<>();
     private final List<List<SchemaRecord>> parts = new ArrayList<>();
@@ -37,7 +42,7 @@ public final class SchemaMerge {
 
     /// @param revives whether permanently deleted schemas return
     /// @param allSettings whether the settings of the registry and of subjects without new ids are added too
-    /// @param onlyNewIds for an older copy, whose other versions may have been deleted since
+    /// @param onlyNewIds with the versions that they reference; an older copy's others may have been deleted since
     /// @param nextIdMin no new schema gets a lower id afterwards
     public record Options(boolean revives, boolean allSettings, boolean onlyNewIds, long nextIdMin) {}
 
@@ -75,6 +80,10 @@ public final class SchemaMerge {
             if (record instanceof SchemaRecord.Settings values && isMissing(values.subject())) {
                 settings++;
                 add(List.of(values));
+            } else if (record instanceof SchemaRecord.Id id && own.id(id.id()).isEmpty()) {
+                referenced(id)
+                        .forEach(target -> needed.computeIfAbsent(target.id(), _ -> new HashSet<>())
+                                .add(target.key()));
             }
         }
         for (var record : records) {
@@ -110,6 +119,7 @@ public final class SchemaMerge {
         var path = new ArrayDeque<>(List.of(root));
         while (!path.isEmpty()) {
             var next = referenced(path.getLast())
+                    .map(SchemaRecord.Version::id)
                     .filter(id -> !visited.contains(id))
                     .flatMap(id -> copy.id(id).stream())
                     .findFirst();
@@ -122,11 +132,10 @@ public final class SchemaMerge {
         }
     }
 
-    private Stream<Integer> referenced(SchemaRecord.Id id) {
+    private Stream<SchemaRecord.Version> referenced(SchemaRecord.Id id) {
         return id.schema().stream()
                 .flatMap(schema -> schema.references().stream())
-                .flatMap(reference -> copy.versions(true).get(reference.target()).stream())
-                .map(SchemaRecord.Version::id);
+                .flatMap(reference -> copy.versions(true).get(reference.target()).stream());
     }
 
     private void bring(SchemaRecord.Id theirs) {
@@ -136,7 +145,9 @@ public final class SchemaMerge {
             conflicts.add(theirs.id());
         } else if (theirs.schema().isEmpty()) {
             add(mine.isEmpty() ? List.of(theirs) : List.of());
-        } else if (isInUse ? !options.onlyNewIds() : mine.isEmpty() || options.revives()) {
+        } else if (isInUse
+                ? !options.onlyNewIds() || needed.containsKey(theirs.id())
+                : mine.isEmpty() || options.revives()) {
             if (keepsItsMeaning(theirs)) {
                 addVersions(theirs, !isInUse);
             } else {
@@ -162,6 +173,11 @@ public final class SchemaMerge {
                 use.isPresent();
                 use = uses.useAfter(id.id(), use.get().key())) {
             var key = use.get().key();
+            if (!isNew
+                    && options.onlyNewIds()
+                    && !needed.getOrDefault(id.id(), Set.of()).contains(key)) {
+                continue;
+            }
             boolean isFree = merged.versions(true).get(key).isEmpty();
             if (isFree && !diverged.contains(key.subject())) {
                 records.add(new SchemaRecord.Version(key, id.id(), use.get().deleted() || !mayLive));

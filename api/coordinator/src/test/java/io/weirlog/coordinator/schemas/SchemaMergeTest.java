@@ -122,6 +122,14 @@ class SchemaMergeTest {
             change(own, random);
             var before = from(1, own.snapshot());
 
+            var sparing = from(1, own.snapshot());
+            var left = merge(sparing, copy, new SchemaMerge.Options(false, false, true, 0));
+            assertSound(sparing);
+            assertTrue(versions(sparing).containsAll(versions(before)));
+            versions(copy)
+                    .forEach(one -> assertTrue(
+                            sparing.knows(one.id()) || left.conflicts().contains(one.id())));
+
             var plan = merge(own, copy, new SchemaMerge.Options(true, true, false, 0));
             assertSound(own);
             assertTrue(versions(own).containsAll(versions(before)));
@@ -153,6 +161,24 @@ class SchemaMergeTest {
         assertEquals(
                 new SchemaRecord.Version(new VersionKey("s", 3), lost, true),
                 versions(own).getLast());
+    }
+
+    @Test
+    void aNewIdBringsTheVersionThatItReferencesAndNoOtherOfThatSchema() {
+        var copy = from(1, List.of());
+        add(copy, "known", "shared");
+        var own = from(101, copy.snapshot());
+        add(copy, "lib", "shared");
+        add(copy, "twin", "shared");
+        int lost = add(copy, "user", "referrer", new VersionKey("lib", 1));
+
+        var onlyNew = new SchemaMerge.Options(false, false, true, 0);
+        assertEquals(List.of(), merge(own, copy, onlyNew).conflicts());
+        assertEquals(copy.queries().schema(lost), own.queries().schema(lost));
+        assertEquals(
+                List.of("known", "lib", "user"),
+                own.lists().subjects("", false, "", 0).items());
+        assertEquals(List.of(), own.merge(copy, onlyNew).parts());
     }
 
     @Test
