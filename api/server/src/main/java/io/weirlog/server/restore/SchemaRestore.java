@@ -45,11 +45,10 @@ record SchemaRestore(
                 .setRevive(source.isRegistry())
                 .setAllSettings(source.isRegistry() || (source.isWhole() && !hasEnded))
                 .setAcceptDamage(asked.getAcceptLoss());
-        boolean skips = !source.isOwn() && mayHaveRegistry(source, cluster);
-        var former = source.checkpoint()
-                .filter(_ -> skips)
-                .map(one -> new Former(
-                        source.image().state().nextSchemaId(), one.key().millis(), SchemaChecks.IDS_MAX));
+        // The backup's cluster may have raised its feature level after its last checkpoint.
+        var former = !source.isOwn() && cluster.state().has(Feature.SCHEMAS)
+                ? Optional.of(former(source))
+                : Optional.<Former>empty();
         boolean adds = !asked.getWithoutSchemas() && (source.isRegistry() || former.isPresent());
         var restore = planned(context, adds ? withBackup(request, source.backup()) : request, former);
         if (!(source.isRegistry() && asked.getAcceptLoss())) {
@@ -58,11 +57,17 @@ record SchemaRestore(
         return restore;
     }
 
-    /// The backup's cluster may have raised its feature level after its last checkpoint.
-    private static boolean mayHaveRegistry(RestoreSource source, MetadataImage cluster) throws IOException {
-        return source.image().state().has(Feature.SCHEMAS)
-                || (cluster.state().has(Feature.SCHEMAS)
-                        && !source.backup().schemas().keys().isEmpty());
+    /// A restore to an earlier time also skips the ids that the backup's cluster has given out since.
+    private static Former former(RestoreSource source) throws IOException {
+        var chosen = source.checkpoint().orElseThrow();
+        long nextId = source.image().state().nextSchemaId();
+        if (source.request().hasAt()) {
+            var last = source.backup()
+                    .newest(source.backup().checkpoints(), _ -> {})
+                    .orElse(chosen);
+            nextId = Math.max(nextId, last.image().state().nextSchemaId());
+        }
+        return new Former(nextId, chosen.key().millis(), SchemaChecks.IDS_MAX);
     }
 
     /// Plans to add the schemas of another history of this cluster. No conflict refuses it, because the cluster could

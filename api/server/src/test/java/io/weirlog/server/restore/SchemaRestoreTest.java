@@ -15,6 +15,7 @@ import io.weirlog.client.RestoreOptions;
 import io.weirlog.client.RestoreReport;
 import io.weirlog.client.RestoreSettings;
 import io.weirlog.client.StartAt;
+import io.weirlog.coordinator.schemas.SchemaChecks;
 import io.weirlog.log.archive.ArchiveCheck;
 import io.weirlog.log.store.StoreLocation;
 import io.weirlog.metadata.codec.SnapshotCodec;
@@ -41,6 +42,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -303,19 +305,62 @@ class SchemaRestoreTest extends RivalScene {
             upload(old, archived);
             lost = register(old, "lost", "lost");
         }
-        // A node always founds its cluster at the highest level, so the test lowers that of the checkpoint.
-        var last = backup.newest(backup.checkpoints(), _ -> {}).orElseThrow();
-        var lowered = MetadataState.EMPTY.evolve(new MetadataEvent.FeatureLevelFinalized(3));
-        var body = last.body().toBuilder().setMetadata(ByteString.copyFrom(SnapshotCodec.encode(lowered)));
-        Files.write(
-                scene.root().resolve(last.key().text()),
-                new Checkpoint(last.key(), body.build(), last.readers()).encode());
+        lowerLevel(backup);
         try (var node = start("new")) {
             restore(node, RestoreOptions.cluster(backup.name()), RestoreSettings.DEFAULT);
             assertEquals(
                     List.of(archived.getId()),
                     versions(node).stream().map(SchemaVersion::getId).toList());
             assertTrue(register(node, "new", "new").getId() > lost.getId() + IdRules.SCHEMA_ID_MARGIN);
+        }
+    }
+
+    @Test
+    void aBackupWithoutATraceOfTheUpgradeRepeatsNoId() throws Exception {
+        BackupFolder backup;
+        SchemaVersion lost;
+        try (var old = start("old")) {
+            flush(old);
+            backup = scene.backupOf(old.client());
+            lost = register(old, "lost", "lost");
+        }
+        lowerLevel(backup);
+        assertEquals(List.of(), scene.files("/schemas/", "").stream().toList());
+        try (var node = start("new")) {
+            restore(node, RestoreOptions.cluster(backup.name()), RestoreSettings.DEFAULT);
+            assertTrue(register(node, "new", "new").getId() > lost.getId() + IdRules.SCHEMA_ID_MARGIN);
+        }
+    }
+
+    /// A node always founds its cluster at the highest level, so the tests lower that of the checkpoint.
+    private void lowerLevel(BackupFolder backup) throws IOException {
+        var last = backup.newest(backup.checkpoints(), _ -> {}).orElseThrow();
+        var lowered = MetadataState.EMPTY.evolve(new MetadataEvent.FeatureLevelFinalized(3));
+        var body = last.body().toBuilder().setMetadata(ByteString.copyFrom(SnapshotCodec.encode(lowered)));
+        Files.write(
+                scene.root().resolve(last.key().text()),
+                new Checkpoint(last.key(), body.build(), last.readers()).encode());
+    }
+
+    @Test
+    void aRestoreToAnEarlierTimeSkipsTheLaterIds() throws Exception {
+        String backup;
+        Instant before;
+        SchemaVersion later;
+        try (var old = start("old")) {
+            register(old, "early", "early");
+            before = ProtoTimes.instant(
+                    old.client().backups().flush(Optional.empty(), TIMEOUT).getCheckpointTime());
+            long restoreBegins = IdRules.schemaIdAfter(0, System.currentTimeMillis()) + SchemaChecks.IDS_MAX;
+            old.client().schemas().reserveIdsBelow(Math.toIntExact(restoreBegins + 1_000));
+            later = register(old, "later", "later");
+            flush(old);
+            backup = scene.backupName(old.client());
+        }
+        try (var node = start("new")) {
+            restore(node, RestoreOptions.cluster(backup), RestoreSettings.DEFAULT.at(before));
+            assertEquals(1, versions(node).size());
+            assertTrue(register(node, "new", "new").getId() > later.getId() + IdRules.SCHEMA_ID_MARGIN);
         }
     }
 }
