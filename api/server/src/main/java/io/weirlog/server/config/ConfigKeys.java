@@ -344,12 +344,13 @@ public final class ConfigKeys {
             Units.showBytes(Math.max(MIB, Runtime.getRuntime().maxMemory() / 4 / MIB * MIB)),
             "The heap for the state of coordinators, half for groups and half for transactions; by default a quarter"
                     + " of the heap. Queues may take another half. Each user gets a share.");
+    /// The registry's copy must fit into one object of the archive, or uploads would wait for ever.
     public static final ConfigKey<Long> SCHEMAS_MAX_BYTES = key(
             "schemas.max.bytes",
-            ConfigTypes.bytesLong(MIB, 1024 * GIB),
-            Units.showBytes(Math.max(MIB, Runtime.getRuntime().maxMemory() / 8 / MIB * MIB)),
-            "The heap for all schemas and versions; by default an eighth of the heap. The value of the broker that"
-                    + " coordinates the registry counts, even if its schemas.port is off.");
+            ConfigTypes.bytesLong(MIB, 512 * MIB),
+            Units.showBytes(Math.clamp(Runtime.getRuntime().maxMemory() / 8 / MIB * MIB, MIB, 512 * MIB)),
+            "The heap for all schemas and versions; by default an eighth of the heap, up to 512MiB. The value of the"
+                    + " broker that coordinates the registry counts, even if its schemas.port is off.");
     public static final ConfigKey<Durability> QUEUE_DURABILITY = key(
             "queue.durability",
             ConfigTypes.durability(),

@@ -42,9 +42,11 @@ import org.slf4j.LoggerFactory;
 /// magic "WLSC" | version i32 = 1 | CRC32C of the body, i32 | body: gzip of SchemaEntryRecords, each after its length
 /// ```
 public record SchemaCopies(ObjectStore store, String backup) {
+    /// Twice the highest `schemas.max.bytes`. An entry counts against that limit with more than its encoded size.
+    static final int BYTES_MAX = 1 << 30;
+
     private static final Logger LOG = LoggerFactory.getLogger(SchemaCopies.class);
     private static final Pattern FORM = Pattern.compile(".*/\\d{10}-[0-9a-f]{8}-\\d{3}");
-    private static final int BYTES_MAX = 1 << 30;
     private static final int MAGIC = 0x574c5343;
     private static final int VERSION = 1;
     private static final int HEADER_BYTES = 12;

@@ -2,18 +2,24 @@ package io.weirlog.server.schema;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.ByteString;
 import io.weirlog.coordinator.schemas.Definition;
 import io.weirlog.coordinator.schemas.Policy;
 import io.weirlog.coordinator.schemas.Predecessors;
 import io.weirlog.coordinator.schemas.SchemaMachine;
 import io.weirlog.coordinator.schemas.SchemaRecord;
 import io.weirlog.coordinator.schemas.SchemaRequests.Registration;
+import io.weirlog.coordinator.schemas.VersionKey;
 import io.weirlog.log.fault.FaultyStore;
+import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.config.ConfigType;
 import io.weirlog.storage.v1.SchemaEntryRecord;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
@@ -65,6 +71,28 @@ class SchemaCopiesTest {
             flipped[at] ^= 1;
             store.objects().put(key, flipped);
             assertTrue(copies.check(key).orElseThrow().contains("damaged"));
+        }
+    }
+
+    @Test
+    void theLargestRegistryFitsIntoAnObject() {
+        var limit = ConfigKeys.SCHEMAS_MAX_BYTES.type();
+        assertInstanceOf(ConfigType.Parsed.Bad.class, limit.parse(Integer.toString(SchemaCopies.BYTES_MAX / 2 + 1)));
+
+        var machine = new SchemaMachine(Long.MAX_VALUE);
+        var key = new VersionKey("€".repeat(166), Integer.MAX_VALUE);
+        var references = Collections.nCopies(256, new Definition.Reference(key.subject(), key));
+        var schema = new Definition(Definition.Type.PROTOBUF, "€".repeat(10_000), references);
+        for (var record : List.of(
+                new SchemaRecord.Id(1, ByteString.copyFrom(new byte[32]), Optional.of(schema)),
+                new SchemaRecord.Id(Integer.MAX_VALUE, ByteString.copyFrom(new byte[32]), Optional.empty()),
+                new SchemaRecord.Version(key, 1, true),
+                new SchemaRecord.Settings(
+                        key.subject(), new Policy(Optional.of(Policy.Level.FULL), Optional.empty())))) {
+            long before = machine.bytes();
+            machine.replay(record);
+            var entry = SchemaRecordCodec.entry(SchemaRecordCodec.encode(record));
+            assertTrue(entry.getSerializedSize() + Integer.BYTES < machine.bytes() - before);
         }
     }
 
