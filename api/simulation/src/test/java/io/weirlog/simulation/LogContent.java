@@ -85,6 +85,17 @@ final class LogContent {
         life.world().count("reader refuses a damaged batch");
     }
 
+    /// Values consist of zeros, so each one of five bytes or more begins with a schema id.
+    static boolean namesSchema(RecordBatch batch) {
+        try {
+            return RecordReader.readAll(batch, BYTES_MAX).stream()
+                    .map(record -> record.value())
+                    .anyMatch(value -> value != null && value.length > Integer.BYTES && value[0] == 0);
+        } catch (MalformedBatchException e) {
+            throw new ClusterOracle.Violation("a log has a batch that cannot be read: " + e.getMessage());
+        }
+    }
+
     /// The records of a batch from one offset up to another. Their times are their numbers.
     static void visit(RecordBatch batch, long from, long upTo, Visitor visitor) {
         try {

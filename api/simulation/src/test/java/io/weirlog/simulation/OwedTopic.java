@@ -40,6 +40,9 @@ final class OwedTopic {
     /// The values of records that may or may not be served, such as those of failed appends.
     private final Set<Long> doubtful = new HashSet<>();
 
+    /// The last offset of the first partition's last archived batch that names a schema, or -1.
+    long lastWithSchema = -1;
+
     private OwedTopic(String name, boolean isCompacted) {
         this.name = name;
         this.isCompacted = isCompacted;
@@ -58,6 +61,9 @@ final class OwedTopic {
                 StoredHead.forEachBatch(store, object, (batch, isAborted) -> {
                     if (!isAborted && !batch.isControl()) {
                         LogContent.visit(batch, head.start().value(), head.end().value(), add);
+                        if (partition == 0 && LogContent.namesSchema(batch)) {
+                            owed.lastWithSchema = batch.lastOffset();
+                        }
                     }
                 });
             }
@@ -69,6 +75,7 @@ final class OwedTopic {
         var copy = new OwedTopic(other, isCompacted);
         partitions.forEach(records -> copy.partitions.add(new TreeMap<>(records)));
         copy.doubtful.addAll(doubtful);
+        copy.lastWithSchema = lastWithSchema;
         return copy;
     }
 

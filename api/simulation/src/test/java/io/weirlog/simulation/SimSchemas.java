@@ -81,7 +81,7 @@ final class SimSchemas implements Activity {
         electIfLeaderless();
     }
 
-    /// Uploads wait for the registry, so an operator resumes it even if that loses schemas.
+    /// Most uploads wait for the registry, so an operator resumes it even if that loses schemas.
     private void electIfLeaderless() {
         topic().ifPresent(topic -> {
             var partition = topic.partitions().getFirst();
@@ -207,10 +207,9 @@ final class SimSchemas implements Activity {
                 : topic().flatMap(topic -> new SimInternalTopic(cluster, topic.name(), topic.id()).unrest());
     }
 
-    /// S6: a restored cluster has each schema that was acknowledged before one of its records was committed.
+    /// S6: a restored cluster has each schema that was acknowledged before a record that can name it was committed.
     void checkRestored(SimSite site, OwedTopic topic, long disasterMillis) {
-        long lastOffset = topic.offsets(0).stream().reduce(-1L, Math::max);
-        oracle.requireAll(oracle.keptBefore(disasterMillis, lastOffset), versionsAt(site), "S6");
+        oracle.requireAll(oracle.keptBefore(disasterMillis, topic.lastWithSchema), versionsAt(site), "S6");
         registerAt(site);
         cluster.world.count("schemas: restored");
     }

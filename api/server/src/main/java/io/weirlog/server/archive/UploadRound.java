@@ -82,10 +82,16 @@ final class UploadRound {
             stage = Stage.PUT_MANIFEST;
             return;
         }
-        // A restore can find an object that no checkpoint names, so its records' schemas must precede it (S6).
-        ports.schemas().save();
+        var allowed = limit;
+        try {
+            // A restore can find an object that no checkpoint names, so its records' schemas must precede it (S6).
+            ports.schemas().save();
+        } catch (IOException e) {
+            // The registry's failure must not stop the topics that do not use it.
+            allowed = PlainRecords.end(log, end, limit, config.roundBytes()).orElseThrow(() -> e);
+        }
         var upload = new ObjectUpload(log, config);
-        var object = upload.put(ports.store(), newKey(ArchiveKey.Kind.RECORDS), end, limit);
+        var object = upload.put(ports.store(), newKey(ArchiveKey.Kind.RECORDS), end, allowed);
         if (target.compacted() && hasMissedDeletes(log)) {
             throw new IOException(
                     "compaction dropped tombstones during the upload; a higher delete.retention.ms prevents that");

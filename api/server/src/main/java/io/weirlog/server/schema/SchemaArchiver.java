@@ -97,14 +97,14 @@ public final class SchemaArchiver {
     /// @param verify whether the store's listing must confirm the earlier uploads
     /// @return the last object of the copy; empty if the cluster has no registry
     public Optional<String> save(boolean verify) throws IOException {
-        // A record may name a schema before this broker has heard of the registry's topic.
-        if (topic().isEmpty()
-                && !(config.port().isPresent()
-                        && SchemaCalls.await(ports.calls().hasTopic()))) {
-            return Optional.empty();
-        }
         var request = SaveSchemasRequest.newBuilder().setVerify(verify).build();
         try {
+            // A record may name a schema before this broker has heard of the registry's topic.
+            if (topic().isEmpty()
+                    && !(config.port().isPresent()
+                            && SchemaCalls.await(ports.calls().hasTopic()))) {
+                return Optional.empty();
+            }
             var method = SchemaCoordinatorServiceGrpc.getSaveSchemasMethod();
             var key =
                     atCoordinator(method, request, this::saveHere, SAVE_MILLIS).getKey();

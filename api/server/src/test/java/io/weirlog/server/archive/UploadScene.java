@@ -73,6 +73,7 @@ final class UploadScene implements ReplicationClock {
     long clockJumpMillis;
     boolean controllersAway;
     boolean answersLost;
+    boolean registryAway;
     ArchiveUploader uploader;
     ArchiveVerifier verifier;
     boolean verifies;
@@ -114,7 +115,7 @@ final class UploadScene implements ReplicationClock {
 
     private void startArchive() {
         var ports = new ArchiveUploader.Ports(
-                store, this::propose, this::image, this::view, () -> appendedBytes, this, random, () -> {});
+                store, this::propose, this::image, this::view, () -> appendedBytes, this, random, this::saveSchemas);
         var config = new UploadConfig(INTERVAL, ROUND_BYTES, 200, 3, 2, new Backoff(10, 100));
         verifier = new ArchiveVerifier(
                 new ArchiveVerifier.Setup(BROKER, config, VERIFY_INTERVAL, () -> ownsFolder),
@@ -122,6 +123,12 @@ final class UploadScene implements ReplicationClock {
                 owner::add,
                 uploads::add);
         uploader = new ArchiveUploader(BROKER, config, ports, verifier, owner::add, uploads::add);
+    }
+
+    private void saveSchemas() throws IOException {
+        if (registryAway) {
+            throw new IOException("no registry");
+        }
     }
 
     Optional<PartitionView> view(TopicPartition id) {
