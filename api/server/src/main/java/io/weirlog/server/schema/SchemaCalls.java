@@ -7,16 +7,15 @@ import io.weirlog.internal.v1.SchemaCoordinatorServiceGrpc;
 import io.weirlog.metadata.core.Feature;
 import io.weirlog.server.InternalTopics;
 import io.weirlog.server.ServerProblems;
+import io.weirlog.server.coordinator.CallsInFlight;
 import io.weirlog.server.coordinator.CoordinatorCall;
 import io.weirlog.server.coordinator.CoordinatorCalls;
 import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.server.request.ProblemException;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.Routing;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.UnaryOperator;
 
 /// Routes calls to the registry's coordinator. The first call creates `__schemas`. Thread-safe.
@@ -35,8 +34,7 @@ public final class SchemaCalls implements AutoCloseable {
 
     private final TopicLookup topics;
     private final CoordinatorCalls<AskRegistryRequest, AskRegistryResponse> calls;
-    private final Map<Object, CompletableFuture<?>> inFlight = new ConcurrentHashMap<>();
-    private volatile boolean closed;
+    private final CallsInFlight inFlight = new CallsInFlight();
 
     public SchemaCalls(TopicLookup topics, CoordinatorCalls<AskRegistryRequest, AskRegistryResponse> calls) {
         this.topics = topics;
@@ -92,24 +90,11 @@ public final class SchemaCalls implements AutoCloseable {
     }
 
     private CompletableFuture<AskRegistryResponse> send(AskRegistryRequest request, long waitMillisMax) {
-        var answer = calls.call(ASK, request, waitMillisMax);
-        var key = new Object();
-        inFlight.put(key, answer);
-        var _ = answer.whenComplete((_, _) -> inFlight.remove(key));
-        if (closed) {
-            fail(answer);
-        }
-        return answer;
+        return inFlight.untilClosed(calls.call(ASK, request, waitMillisMax));
     }
 
-    private static void fail(CompletableFuture<?> answer) {
-        answer.completeExceptionally(new ProblemException(ServerProblems.shuttingDown()));
-    }
-
-    /// Fails the calls in flight. A stopping node drops their retries, so their threads would wait for ever.
     @Override
     public void close() {
-        closed = true;
-        inFlight.values().forEach(SchemaCalls::fail);
+        inFlight.close();
     }
 }

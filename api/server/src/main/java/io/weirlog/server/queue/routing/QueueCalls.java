@@ -7,7 +7,7 @@ import io.weirlog.coordinator.queue.message.QueueRequest;
 import io.weirlog.internal.v1.ChangeQueueRequest;
 import io.weirlog.internal.v1.ChangeQueueResponse;
 import io.weirlog.metadata.core.Feature;
-import io.weirlog.server.ServerProblems;
+import io.weirlog.server.coordinator.CallsInFlight;
 import io.weirlog.server.coordinator.CoordinatorCall;
 import io.weirlog.server.coordinator.CoordinatorCalls;
 import io.weirlog.server.partition.TopicLookup;
@@ -15,10 +15,8 @@ import io.weirlog.server.queue.QueueProblems;
 import io.weirlog.server.queue.QueuesTopic;
 import io.weirlog.server.request.ProblemException;
 import io.weirlog.v1.Problem;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 
 /// Routes calls to the coordinator of their queue. A cluster without `__queues` has no queues, and only creating a
 /// queue creates that topic. Thread-safe.
@@ -28,8 +26,7 @@ public final class QueueCalls implements AutoCloseable {
 
     private final TopicLookup topics;
     private final CoordinatorCalls<QueueRequest, QueueReply> calls;
-    private final Map<Object, CompletableFuture<?>> inFlight = new ConcurrentHashMap<>();
-    private volatile boolean closed;
+    private final CallsInFlight inFlight = new CallsInFlight();
 
     public QueueCalls(TopicLookup topics, CoordinatorCalls<QueueRequest, QueueReply> calls) {
         this.topics = topics;
@@ -79,30 +76,14 @@ public final class QueueCalls implements AutoCloseable {
             CoordinatorCall<M, A, QueueRequest, QueueReply> call, M message, long waitMillisMax) {
         var previous = Context.ROOT.attach();
         try {
-            return untilClosed(calls.callFromHere(call, message, waitMillisMax));
+            return inFlight.untilClosed(calls.callFromHere(call, message, waitMillisMax));
         } finally {
             Context.ROOT.detach(previous);
         }
     }
 
-    private <A> CompletableFuture<A> untilClosed(CompletableFuture<A> answer) {
-        var key = new Object();
-        inFlight.put(key, answer);
-        var _ = answer.whenComplete((_, _) -> inFlight.remove(key));
-        if (closed) {
-            fail(answer);
-        }
-        return answer;
-    }
-
-    private static void fail(CompletableFuture<?> answer) {
-        answer.completeExceptionally(new ProblemException(ServerProblems.shuttingDown()));
-    }
-
-    /// Fails the calls in flight. A stopping node drops their retries, so their threads would wait for ever.
     @Override
     public void close() {
-        closed = true;
-        inFlight.values().forEach(QueueCalls::fail);
+        inFlight.close();
     }
 }
