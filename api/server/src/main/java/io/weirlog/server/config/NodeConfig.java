@@ -90,11 +90,17 @@ public record NodeConfig(
             return reachable;
         }
 
-        /// The configs that the metadata store for a new topic: its own, and these defaults.
+        /// The configs that the metadata store for a new topic: its own, and these defaults. A default that demands
+        /// schemas waits for their feature level, because the feature gate would refuse every topic.
         public Map<String, String> stored(Map<String, String> own, int replicas, int featureLevel) {
             var apart = Feature.LENIENT_CONFIGS.isIn(featureLevel);
             var stored = new TreeMap<String, String>();
-            configs(replicas).forEach((name, value) -> stored.put(apart ? TopicConfigs.inherited(name) : name, value));
+            var defaults = new TreeMap<>(configs(replicas));
+            if (!Feature.SCHEMAS.isIn(featureLevel)) {
+                defaults.remove(TopicConfigs.KEY_SCHEMA_REQUIRED);
+                defaults.remove(TopicConfigs.VALUE_SCHEMA_REQUIRED);
+            }
+            defaults.forEach((name, value) -> stored.put(apart ? TopicConfigs.inherited(name) : name, value));
             stored.putAll(own);
             return stored;
         }
