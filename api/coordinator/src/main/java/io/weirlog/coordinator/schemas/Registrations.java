@@ -9,6 +9,9 @@ import java.util.stream.Stream;
 
 /// Decides on new versions. It returns records and changes nothing.
 final class Registrations {
+    /// The rights to one topic cover three subjects, so its writers leave more than half of the registry to others.
+    private static final int SHARES = 8;
+
     private final SchemaStore store;
     private final SchemaQueries queries;
     private final IdBlock block;
@@ -64,8 +67,32 @@ final class Registrations {
         }
         store.checkRoom(bytes, bytesMax);
         store.checkIds(former.isEmpty() ? 1 : 0);
+        if (request.id().isEmpty()) {
+            checkShare(key, new SchemaRecord.Id(id, fingerprint, Optional.of(request.schema())));
+        }
         records.add(new SchemaRecord.Version(key, id, false));
         return records;
+    }
+
+    /// A shared schema counts for each of its subjects, because each one keeps it. Imports have no share: they need a
+    /// right on the cluster, and must move a subject of any size.
+    private void checkShare(VersionKey key, SchemaRecord.Id schema) {
+        var versions = store.versions(true).of(key.subject());
+        long bytes = (versions.size() + 1L) * SchemaStore.bytes(key)
+                + SchemaStore.bytes(schema)
+                + versions.stream()
+                        .map(SchemaRecord.Version::id)
+                        .filter(id -> id != schema.id())
+                        .distinct()
+                        .mapToLong(id -> SchemaStore.bytes(store.id(id).orElseThrow()))
+                        .sum();
+        if (bytes > bytesMax / SHARES) {
+            throw new SchemaRefusal(
+                    SchemaRefusal.Reason.FULL,
+                    ("the subject '%s' would hold %d bytes, above its share of %d: delete versions permanently, or"
+                                    + " raise schemas.max.bytes")
+                            .formatted(key.subject(), bytes, bytesMax / SHARES));
+        }
     }
 
     private VersionKey key(Registration request) {

@@ -75,7 +75,9 @@ class SchemaMachineTest {
 
     @Test
     void aFullRegistryRefusesUntilSchemasAreDeletedPermanently() {
-        machine = withAllIds(3_000);
+        machine = withAllIds(24_000);
+        machine.replay(new SchemaRecord.Id(
+                0, ByteString.EMPTY, Optional.of(new Definition(Definition.Type.AVRO, "x".repeat(20_616), List.of()))));
         var none = OptionalInt.empty();
         Function<String, Registration> large = name ->
                 new Registration(name, new Definition(Definition.Type.AVRO, name.repeat(1_500), List.of()), none, none);
@@ -85,6 +87,39 @@ class SchemaMachineTest {
         var _ = machine.delete(new Deletion(requestId(), "a", true, none, true));
         var _ = machine.add(large.apply("b"), List.of(), UNCHECKED);
         assertEquals(2, machine.queries().version("b", none, false).schema().id());
+    }
+
+    /// The rights to one topic cover three subjects.
+    @Test
+    void theWriterOfOneTopicLeavesRoomForOthers() {
+        machine = withAllIds(80_000);
+        machine.replay(new SchemaRecord.Settings("", new Policy(Optional.of(Policy.Level.NONE), Optional.empty())));
+        var none = OptionalInt.empty();
+        BiFunction<String, OptionalInt, SchemaMachine.Addition> add = (subject, id) -> {
+            var schema = new Definition(Definition.Type.AVRO, "é".repeat(500) + requests++, List.of());
+            return logged(machine.add(new Registration(subject, schema, id, none), List.of(), UNCHECKED));
+        };
+        for (var subject : List.of("t", "t-key", "t-value")) {
+            var full = assertThrows(
+                    SchemaRefusal.class,
+                    () -> Stream.generate(() -> add.apply(subject, none))
+                            .limit(6)
+                            .toList());
+            assertTrue(String.valueOf(full.getMessage()).contains("its share of 10000"), full::getMessage);
+            assertEquals(
+                    5, machine.queries().version(subject, none, false).key().version());
+        }
+        assertInstanceOf(SchemaMachine.Addition.Done.class, add.apply("other", none));
+
+        var _ = machine.delete(new Deletion(requestId(), "t", false, OptionalInt.of(1), false));
+        assertRefused(SchemaRefusal.Reason.FULL, () -> add.apply("t", none));
+        var _ = machine.delete(new Deletion(requestId(), "t", false, OptionalInt.of(1), true));
+        assertInstanceOf(SchemaMachine.Addition.Done.class, add.apply("t", none));
+
+        machine.replay(new SchemaRecord.Settings("t", new Policy(Optional.empty(), Optional.of(Policy.Mode.IMPORT))));
+        assertInstanceOf(SchemaMachine.Addition.Done.class, add.apply("t", OptionalInt.of(900)));
+        var restored = new SchemaMachine(80_000).merge(machine, new SchemaMerge.Options(false, true, false, 0));
+        assertEquals(machine.schemas(), restored.schemas());
     }
 
     @Test

@@ -25,8 +25,8 @@ final class SchemaLoad extends Load {
     private static final String VALUES = TOPIC + "-value";
     private static final Pattern NAME = Pattern.compile("\"(f\\d+)\"");
     private static final Duration PERIOD = Duration.ofSeconds(2);
-    /// A very long run begins the series again, because a subject holds 10,000 versions.
-    private static final int SCHEMAS_MAX = 5_000;
+    /// A very long run begins the series again, because a subject's share of a small heap holds about 4,500 versions.
+    private static final int SCHEMAS_MAX = 3_000;
 
     /// The first calls are quick. A run may end just after its upgrade, and the judge wants ten successes.
     private static final int QUICK_CALLS = 10;
