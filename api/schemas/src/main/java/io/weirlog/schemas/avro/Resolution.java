@@ -40,6 +40,7 @@ final class Resolution {
     private final IdentityHashMap<Schema, Set<Schema>> seen = new IdentityHashMap<>();
     private final Map<String, String> typeAliases = new HashMap<>();
     private final Map<String, Map<String, String>> fieldAliases = new HashMap<>();
+    /// The names of the writer's fields that an alias changes.
     private final Set<String> formerFieldNames = new HashSet<>();
 
     Resolution(Types readers, Types writers) {
@@ -49,6 +50,7 @@ final class Resolution {
 
     List<Incompatibility> obstacles() throws SchemaException {
         collectAliases();
+        collectFormerFieldNames();
         checkRenamedWriter();
         meet(readers.root(), writers.root(), new Path(null, readers.rootName()));
         while (!queue.isEmpty()) {
@@ -69,12 +71,23 @@ final class Resolution {
             }
             for (var field : type.getType() == Schema.Type.RECORD ? type.getFields() : List.<Field>of()) {
                 for (var alias : field.aliases()) {
-                    formerFieldNames.add(alias);
                     // The last field with an alias gets it, as in the library.
                     fieldAliases
                             .computeIfAbsent(type.getFullName(), _ -> new HashMap<>())
                             .put(alias, field.name());
                 }
+            }
+        }
+    }
+
+    private void collectFormerFieldNames() throws SchemaException {
+        for (var type : writers.all()) {
+            if (type.getType() == Schema.Type.RECORD && fieldAliases.containsKey(renamed(type))) {
+                renamedFields(type).forEach((name, field) -> {
+                    if (!name.equals(field.name())) {
+                        formerFieldNames.add(field.name());
+                    }
+                });
             }
         }
     }

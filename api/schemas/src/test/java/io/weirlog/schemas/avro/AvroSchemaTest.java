@@ -282,6 +282,14 @@ class AvroSchemaTest {
     }
 
     @Test
+    void anAliasThatRenamesNothingBreaksNoDefault() throws Exception {
+        var inner = field("r", record("I", field("a", "'int'")) + ",'default':{'a':1}");
+        var text = record("R", inner + "," + field("b", "'int','aliases':['a']"));
+        var _ = Schema.applyAliases(new Schema.Parser().parse(json(text)), new Schema.Parser().parse(json(text)));
+        assertEquals(List.of(), obstacles(text, text));
+    }
+
+    @Test
     void schemasBeyondTheLimitsAreRefused() {
         refused("(100)", () -> parse("{'type':'array','items':".repeat(10_000)));
         refused("limit of 500 characters", () -> parse(record("a".repeat(501))));
