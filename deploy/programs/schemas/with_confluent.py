@@ -59,6 +59,8 @@ def write(client: SchemaRegistryClient) -> None:
     producer = Producer(KAFKA)
     for topic, (serialize, order) in orders.items():
         value = serialize(order, context(topic))
+        if topic == "shop-protobuf":  # This deserializer finds the registration's answer in the client's cache.
+            assert ProtobufDeserializer(Order, schema_registry_client=client)(value, context(topic)) == order
         producer.produce(topic, value, "python", on_delivery=lambda error, _: outcomes.append(error))
     producer.flush(120)
     assert outcomes == [None] * len(orders), outcomes

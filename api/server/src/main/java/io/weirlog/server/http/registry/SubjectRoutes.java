@@ -13,6 +13,7 @@ import io.weirlog.v1.ListSubjectsRequest;
 import io.weirlog.v1.LookUpSchemaRequest;
 import io.weirlog.v1.RegisterSchemaRequest;
 import io.weirlog.v1.SchemaDefinition;
+import io.weirlog.v1.SchemaType;
 import io.weirlog.v1.SchemaVersion;
 import java.util.List;
 import java.util.TreeSet;
@@ -84,8 +85,12 @@ final class SubjectRoutes {
         if (version > 0) {
             request.setVersion(version);
         }
-        var registered = call.service().registerSchema(request.build()).getVersion();
-        return RegistryJson.certain(out -> RegistryJson.write(out, registered));
+        var registered = call.service().registerSchema(request.build()).getVersion().toBuilder();
+        if (request.getSchema().getType() == SchemaType.SCHEMA_TYPE_PROTOBUF) {
+            // Python's client caches this answer by id, and its deserializer needs the descriptor that it has sent.
+            registered.getSchemaBuilder().setText(request.getSchema().getText());
+        }
+        return RegistryJson.certain(out -> RegistryJson.write(out, registered.build()));
     }
 
     static ByteString lookUp(RegistryCall call) throws HttpRefusal {

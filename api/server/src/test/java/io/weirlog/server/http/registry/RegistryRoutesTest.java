@@ -210,7 +210,9 @@ class RegistryRoutesTest {
                 .getAsString();
         var file = FileDescriptorProto.parseFrom(Base64.getDecoder().decode(descriptor));
         assertEquals("Bill", file.getMessageType(0).getName());
-        assertEquals(id, admin.register("bill", schema(descriptor, fields)));
+        var again = admin.object("POST /subjects/bill/versions", schema(descriptor, fields));
+        assertEquals(id, again.get("id").getAsInt());
+        assertEquals(descriptor, again.get("schema").getAsString(), "Python's client caches this form");
         admin.answers("[" + id + "]", "GET /subjects/money.proto/versions/1/referencedby");
         admin.refuses(42206, "DELETE /subjects/money.proto");
     }
