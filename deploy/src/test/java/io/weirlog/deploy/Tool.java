@@ -31,8 +31,8 @@ public enum Tool {
             "the registry clients for Node (npm ci in deploy/programs/schemas)",
             "command -v node && test -e deploy/programs/schemas/node_modules/@confluentinc/schemaregistry"),
     REGISTRY_PYTHON(
-            "Confluent's client for Python (.ci/install)",
-            "test -d .ci/target/confluent/lib/python3.13/site-packages/confluent_kafka"),
+            "Confluent's client for Python, with gRPC (.ci/install)",
+            "cd .ci/target/confluent/lib/python3.13/site-packages && test -d confluent_kafka && test -d grpc"),
     KAFKA_JARS(
             "Kafka Streams, Kafka Connect and older Java clients (./check, which lays them out in"
                     + " deploy/programs/target)",

@@ -1,6 +1,7 @@
 package io.weirlog.deploy.kafka;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.client.TlsOptions;
 import io.weirlog.client.WeirlogClient;
@@ -10,6 +11,7 @@ import io.weirlog.deploy.Repository;
 import io.weirlog.deploy.Run;
 import io.weirlog.deploy.Tool;
 import io.weirlog.v1.ListSchemaVersionsRequest;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -18,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -42,7 +45,9 @@ class RegistryClientsTest {
     private Path folder;
 
     private final List<String> connection = new ArrayList<>(List.of("--token", ADMIN_TOKEN));
-    private final Map<String, String> environment = new HashMap<>();
+    /// Confluent's client for JavaScript loads the libraries of clouds, which must not look for theirs.
+    private final Map<String, String> environment = new HashMap<>(
+            Map.of("AWS_EC2_METADATA_DISABLED", "true", "METADATA_SERVER_DETECTION", "none", "no_proxy", "*"));
 
     private Path ca() {
         return folder.resolve("tls/ca.crt");
@@ -99,14 +104,7 @@ class RegistryClientsTest {
                 "DESCRIPTORS",
                 descriptors.toString(),
                 "RECORDS",
-                Integer.toString(expected(true).size()),
-                // Confluent's client for JavaScript loads the libraries of clouds, which must not look for theirs.
-                "AWS_EC2_METADATA_DISABLED",
-                "true",
-                "METADATA_SERVER_DETECTION",
-                "none",
-                "no_proxy",
-                "*"));
+                Integer.toString(expected(true).size())));
     }
 
     private Run start(String interpreter, String program, String registry) {
@@ -152,6 +150,49 @@ class RegistryClientsTest {
             }
             assertEachSchemaIsStoredOnce(printed(cluster, "ready "));
         }
+    }
+
+    /// Only the addresses differ from the page. Node reads Python's record too.
+    @Test
+    @Needs(Tool.NODE_LIBRARY)
+    void theSnippetsOfTheManualRun() throws Exception {
+        var modules = Files.createDirectories(folder.resolve("node_modules"));
+        Files.createSymbolicLink(modules.resolve("weirlog"), Repository.ROOT.resolve("api/node"));
+        Files.createSymbolicLink(modules.resolve("@confluentinc"), HOME.resolve("node_modules/@confluentinc"));
+        environment.put("PYTHONPATH", Repository.ROOT.resolve("api/python/src").toString());
+        var data = folder.resolve("data").toString();
+        try (var node = Run.weirlog("dev", "--port", "0", "--schemas", "0", "--data-dir", data)) {
+            var broker = printed(node, "ready ");
+            var registry = printed(node, "schemas ");
+            var schema = HOME.resolve("shop/money.avsc").toString();
+            Command.run("schema", "register", "prices-value", schema, "-b", broker)
+                    .success();
+            var page = Files.readString(Repository.ROOT.resolve("docs/schemas.md"))
+                    .replace("127.0.0.1:7171", broker)
+                    .replace("http://127.0.0.1:8081", registry);
+
+            try (var python = start(PYTHON.toString(), snippet(page, "python", "snippet.py"), registry)) {
+                assertTrue(
+                        python.success(WAIT_SECONDS).contains("{'cents': 250, 'currencyCode': 'EUR'}"), python::output);
+            }
+            try (var javascript = start("node", snippet(page, "js", "snippet.mjs"), registry)) {
+                var lines = javascript.success(WAIT_SECONDS);
+                var expected = List.of(
+                        "Money { cents: 250, currencyCode: 'EUR' }", "Money { cents: 990, currencyCode: 'USD' }");
+                assertTrue(lines.containsAll(expected), javascript::output);
+            }
+        }
+    }
+
+    /// Saves the page's only snippet in that language, and returns its path.
+    private String snippet(String page, String language, String file) throws IOException {
+        var snippets = Pattern.compile("(?ms)^```" + language + "\n(.*?)^```")
+                .matcher(page)
+                .results()
+                .toList();
+        assertEquals(1, snippets.size(), language);
+        return Files.writeString(folder.resolve(file), snippets.getFirst().group(1))
+                .toString();
     }
 
     /// The clients have sent each schema in several forms: with other white space, and as text or as a descriptor.
