@@ -37,9 +37,10 @@ await browse(address, async (page, complaints) => {
   await go('topics/orders', /orders/);
   await open('not decoded');
   await page.getByText(/Not decoded with schema 4711: .*4711/).waitFor();
-  await page.locator('.opened').getByText('00 00 00 12 67 ff').waitFor();
-  await open('"iban":"•••"');
   await page.getByText('The raw bytes are hidden').waitFor();
+  assert.doesNotMatch(await page.content(), /00 00 00 12 67 ff/);
+  await open('"iban":"•••"');
+  await page.getByText(/Decoded with.*The raw bytes are hidden/).waitFor();
   assert.doesNotMatch(await page.content(), /AT61|41 54 36 31/);
   await open('9223372036854775807');
   await page.getByText('"id": 9223372036854775807').waitFor();

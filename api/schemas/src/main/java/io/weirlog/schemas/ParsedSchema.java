@@ -28,6 +28,11 @@ public interface ParsedSchema {
     /// @param payload the bytes after the schema's id; its position stays
     String decode(ByteBuffer payload, int charsMax) throws SchemaException;
 
+    /// Returns whether a record has fields that [#decode] leaves out, such as Protobuf's extensions.
+    default boolean omitsFields(ByteBuffer payload) throws SchemaException {
+        return false;
+    }
+
     /// Returns the bytes after the schema's id. Accepts what [#decode] returns.
     ///
     /// @param message the name of a Protobuf message, by default the file's first

@@ -102,6 +102,15 @@ public final class ProtobufSchema implements ParsedSchema {
     }
 
     @Override
+    public boolean omitsFields(ByteBuffer payload) throws SchemaException {
+        try {
+            return records.parse(payload).hasUnknownFields();
+        } catch (IOException | RuntimeException e) {
+            throw refusal("the record cannot be decoded: ", e);
+        }
+    }
+
+    @Override
     public byte[] encode(String json, Optional<String> message) throws SchemaException {
         try {
             return records.encode(json, message);

@@ -31,6 +31,9 @@ final class Records {
     private final JsonFormat.TypeRegistry types;
     private final int weightMax;
 
+    /// @param hasUnknownFields at any depth, and including extensions
+    record Parsed(Message message, boolean hasUnknownFields) {}
+
     /// @param files the schema's file and all that it imports
     Records(FileDescriptor file, List<FileDescriptor> files) {
         this.file = file;
@@ -40,11 +43,15 @@ final class Records {
         this.weightMax = messages.stream().mapToInt(RecordBounds::weight).max().orElse(1);
     }
 
-    String decode(ByteBuffer payload, int charsMax) throws SchemaException, IOException {
+    Parsed parse(ByteBuffer payload) throws SchemaException, IOException {
         var bytes = ByteString.copyFrom(payload.duplicate());
         var in = bytes.newCodedInput();
         var type = MessageIndexes.read(file, in);
-        var message = parse(type, bytes.substring(in.getTotalBytesRead()), 1, newBounds());
+        return parse(type, bytes.substring(in.getTotalBytesRead()), 1, newBounds());
+    }
+
+    String decode(ByteBuffer payload, int charsMax) throws SchemaException, IOException {
+        var message = parse(payload).message();
         var json = new BoundedText(Math.min(charsMax, SchemaLimits.JSON_CHARS_MAX));
         JsonFormat.printer()
                 .usingTypeRegistry(types)
@@ -65,16 +72,18 @@ final class Records {
         return new RecordBounds(ExtensionRegistry.getEmptyRegistry());
     }
 
-    private Message parse(Descriptor type, ByteString bytes, int depth, RecordBounds bounds)
+    private Parsed parse(Descriptor type, ByteString bytes, int depth, RecordBounds bounds)
             throws SchemaException, IOException {
         bounds.check(type, bytes, depth);
         var message = DynamicMessage.parseFrom(type, bytes);
-        checkPacked(message, depth, bounds);
-        return message;
+        return new Parsed(message, checkPacked(message, depth, bounds));
     }
 
     /// The printer unpacks each `Any` without a bound, so its content counts here.
-    private void checkPacked(Message message, int depth, RecordBounds bounds) throws SchemaException, IOException {
+    ///
+    /// @return whether the message has unknown fields at any depth
+    private boolean checkPacked(Message message, int depth, RecordBounds bounds) throws SchemaException, IOException {
+        boolean hasUnknown = !message.getUnknownFields().isEmpty();
         var type = message.getDescriptorForType();
         if (type.getFullName().equals("google.protobuf.Any")
                 && message.getField(type.findFieldByName("type_url")) instanceof String url
@@ -83,20 +92,21 @@ final class Records {
             if (packed != null) {
                 // Each level holds a copy of its content.
                 bounds.spend(content.size() / 32);
-                parse(packed, content, depth + 1, bounds);
+                hasUnknown |= parse(packed, content, depth + 1, bounds).hasUnknownFields();
             } else if (!url.isEmpty()) {
                 throw new SchemaException(
                         "the schema does not import the type of an Any: " + ProtobufSchema.brief(url));
             }
-            return;
+            return hasUnknown;
         }
         for (var value : message.getAllFields().values()) {
             for (var element : value instanceof List<?> list ? list : List.of(value)) {
                 if (element instanceof Message nested) {
-                    checkPacked(nested, depth + 1, bounds);
+                    hasUnknown |= checkPacked(nested, depth + 1, bounds);
                 }
             }
         }
+        return hasUnknown;
     }
 
     byte[] encode(String json, Optional<String> name) throws SchemaException, IOException {

@@ -2,6 +2,7 @@ package io.weirlog.schemas.protobuf;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -46,6 +47,15 @@ class ProtobufRecordsTest {
         var schema = ProtobufSchema.parse(SchemaSource.of(
                 "syntax = 'proto3'; package google.protobuf; message Value { Value struct_value = 5; }"));
         assertThrows(SchemaException.class, () -> schema.encode("{}", Optional.empty()));
+    }
+
+    @Test
+    void unknownFieldsAreNoticedAtAnyDepth() throws Exception {
+        // Each prefix is followed by a field of two bytes: at the top, in a list, and in an Any of the type p.A.
+        for (var prefix : List.of("00", "00" + "1202", "00" + "1a0a" + "0a042f702e41" + "1202")) {
+            assertFalse(schema.omitsFields(ByteBuffer.wrap(hex(prefix + "0807"))), prefix);
+            assertTrue(schema.omitsFields(ByteBuffer.wrap(hex(prefix + "7807"))), prefix);
+        }
     }
 
     @Test

@@ -14,7 +14,8 @@ import java.util.function.LongConsumer;
 /// | Outcome | The raw bytes, if the broker has masks |
 /// |---|---|
 /// | JSON with a masked field | are hidden, because they contain its value |
-/// | no JSON, although the schema may exist | are hidden, or an outage, a fault or a missing right would reveal them |
+/// | JSON that leaves fields out | are hidden, because a masked field may be among those |
+/// | no JSON, in a cluster with a registry | are hidden, or an outage, a deletion or a refusal would reveal them |
 /// | any other | are treated as without decoding |
 final class DecodingView implements RecordView {
     /// The limit on a record's JSON grows with the record, so that small records need little memory.
@@ -62,7 +63,7 @@ final class DecodingView implements RecordView {
         return switch (schemas.find(frame)) {
             case SchemaLookups.Found found -> decoded(found, frame.payload());
             case SchemaLookups.Missing missing ->
-                failed(frame.id(), missing.reason(), missing.mayExist() && hasMasks());
+                failed(frame.id(), missing.reason(), hasMasks() && schemas.hasRegistry());
         };
     }
 
@@ -73,7 +74,9 @@ final class DecodingView implements RecordView {
         try {
             var json = found.schema().decode(payload.asReadOnlyByteBuffer(), charsMax);
             var masked = masks.ofJson(json);
-            return new Decoded(id, true, masked.orElse(json), masked.isPresent());
+            boolean hidesBytes =
+                    masked.isPresent() || (hasMasks() && found.schema().omitsFields(payload.asReadOnlyByteBuffer()));
+            return new Decoded(id, true, masked.orElse(json), hidesBytes);
         } catch (SchemaException e) {
             // A decoder's message may quote the record.
             var reason = hasMasks()

@@ -26,10 +26,11 @@ final class SchemaLookups {
     static final int REFUSALS_MAX = 16;
 
     private static final long WAIT_SECONDS_MAX = 5;
-    private static final Set<ErrorReason> ABSENT =
-            Set.of(ErrorReason.ERROR_REASON_UNKNOWN_SCHEMA, ErrorReason.ERROR_REASON_UNSUPPORTED);
-    private static final Set<ErrorReason> WITHHELD =
-            Set.of(ErrorReason.ERROR_REASON_SCHEMA_REFUSED, ErrorReason.ERROR_REASON_NOT_ALLOWED);
+    private static final Set<ErrorReason> LASTING = Set.of(
+            ErrorReason.ERROR_REASON_UNKNOWN_SCHEMA,
+            ErrorReason.ERROR_REASON_SCHEMA_REFUSED,
+            ErrorReason.ERROR_REASON_NOT_ALLOWED,
+            ErrorReason.ERROR_REASON_UNSUPPORTED);
 
     private final Channel services;
     private final SchemaCache cache;
@@ -46,13 +47,16 @@ final class SchemaLookups {
     record Found(int id, ParsedSchema schema) implements Lookup {}
 
     /// @param mayPass whether another request may find the schema
-    /// @param mayExist false if the registry is off or has no such schema
-    record Missing(String reason, boolean mayPass, boolean mayExist) implements Lookup {}
+    record Missing(String reason, boolean mayPass) implements Lookup {}
 
     /// @param services a channel that carries the client's identity
     SchemaLookups(Channel services, SchemaCache cache) {
         this.services = services;
         this.cache = cache;
+    }
+
+    boolean hasRegistry() {
+        return cache.hasRegistry();
     }
 
     Lookup find(SchemaFrame frame) {
@@ -93,14 +97,13 @@ final class SchemaLookups {
     }
 
     private static Missing missing(Problem problem) {
-        boolean isWithheld = WITHHELD.contains(problem.getReason());
-        return isWithheld || ABSENT.contains(problem.getReason())
-                ? new Missing(problem.getMessage(), false, isWithheld)
+        return LASTING.contains(problem.getReason())
+                ? new Missing(problem.getMessage(), false)
                 : outage(problem.getMessage());
     }
 
     private static Missing outage(String cause) {
-        return new Missing("the schema is not available now: " + cause, true, true);
+        return new Missing("the schema is not available now: " + cause, true);
     }
 
     private Missing refuse(GetSchemaRequest wanted, Missing missing) {
@@ -117,7 +120,6 @@ final class SchemaLookups {
         return new Missing(
                 "the schema was not looked up: the limit for one request is " + REFUSALS_MAX
                         + " schemas that are unknown or not allowed",
-                true,
                 true);
     }
 }

@@ -77,6 +77,11 @@ public final class SchemaCache {
         return work.isOn();
     }
 
+    /// Returns whether this broker serves the registry, or knows that another one has served it.
+    public boolean hasRegistry() {
+        return isOn() || calls.knowsTopic();
+    }
+
     /// Returns whether [#get] would find the schema in the cache.
     public boolean has(int id) {
         return schemas.getIfPresent(id) != null;

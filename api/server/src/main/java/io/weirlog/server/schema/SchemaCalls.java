@@ -73,13 +73,17 @@ public final class SchemaCalls implements AutoCloseable {
         }
     }
 
+    boolean knowsTopic() {
+        return SchemaKind.TOPIC.in(topics.image()).isPresent();
+    }
+
     /// Completes with false if the cluster has no registry yet. Fails if this broker cannot know that (S2).
     CompletableFuture<Boolean> hasTopic() {
-        if (SchemaKind.TOPIC.in(topics.image()).isPresent()) {
+        if (knowsTopic()) {
             return CompletableFuture.completedFuture(true);
         }
         return topics.surelyNewest().handle((_, failure) -> {
-            boolean exists = SchemaKind.TOPIC.in(topics.image()).isPresent();
+            boolean exists = knowsTopic();
             if (!exists && failure != null) {
                 throw new ProblemException(ServerProblems.unavailable(
                         ErrorReason.ERROR_REASON_METADATA_UNAVAILABLE,

@@ -8,6 +8,7 @@ import com.google.gson.Gson;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import com.google.gson.JsonPrimitive;
 import com.google.protobuf.ByteString;
 import io.weirlog.client.NewTopic;
 import io.weirlog.server.config.ConfigKeys;
@@ -21,9 +22,11 @@ import io.weirlog.v1.SchemaVersion;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -187,7 +190,22 @@ class DecodedRecordsTest {
         int proto = register("q", SchemaType.SCHEMA_TYPE_PROTOBUF, "syntax = 'proto3'; message Q { string iban = 1; }")
                 .getId();
         // KafkaJS's registry client writes Protobuf without the message index.
-        write("undecoded", List.of(value(own, "020441540a"), value(foreign, "02044154"), value(proto, "0a0441543631")));
+        var withoutIndex = value(proto, "0a0441543631");
+        int deleted = avro("deleted", "iban").getId();
+        running.client().schemas().delete("deleted-value", OptionalInt.empty(), false);
+        running.client().schemas().delete("deleted-value", OptionalInt.empty(), true);
+        int extended = register("e", SchemaType.SCHEMA_TYPE_PROTOBUF, """
+                    syntax = 'proto2'; message E { optional E next = 1; extensions 2; }
+                    extend E { optional string iban = 2; }\
+                    """).getId();
+        write(
+                "undecoded",
+                List.of(
+                        value(own, "020441540a"),
+                        value(foreign, "02044154"),
+                        withoutIndex,
+                        value(deleted, "02044154"),
+                        value(extended, "00" + "0a04" + "12024154")));
         var topic = AclResourceType.ACL_RESOURCE_TYPE_TOPIC;
         node.allow(Callers.rule("bea", AclOperation.ACL_OPERATION_READ, topic, "undecoded"));
 
@@ -198,8 +216,29 @@ class DecodedRecordsTest {
                             .map(one -> one.get("offset"))
                             .toList());
             var shown = search("undecoded", "", login);
-            assertEquals(3, shown.size());
-            shown.forEach(one -> assertEquals(MASK, one.get("value").getAsString()));
+            assertEquals(
+                    Collections.nCopies(5, new JsonPrimitive(MASK)),
+                    shown.stream().map(one -> one.get("value")).toList());
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void aBrokerWithoutThePortHidesTheRecordsOfTheClustersRegistry(@TempDir Path folder) throws Exception {
+        int id;
+        try (var before = Callers.setup(folder, "on").withSchemas().start()) {
+            var schema = SchemaDefinition.newBuilder().setText("\"string\"").build();
+            id = before.client().schemas().register("t-value", schema).getId();
+            before.client().admin().createTopic(new NewTopic("t", 1, 1, Map.of()));
+        }
+        var setup = Callers.setup(folder, "on").with(ConfigKeys.HTTP_RECORDS_MASK, "iban");
+        try (var off = new Callers(setup.start())) {
+            var records = new Gson().toJson(Map.of("records", List.of(value(id, "044154"))));
+            assertEquals(200, off.http("/v1/topics/t/records", ADMIN, records).statusCode());
+            var decoded = off.http("/v1/topics/t/search?decode=json", ADMIN, "").body();
+            assertTrue(decoded.contains(MASK) && decoded.contains("schemas.port"), decoded);
+            var plain = off.http("/v1/topics/t/search", ADMIN, "").body();
+            assertTrue(plain.contains("\\u0004AT"), plain);
         }
     }
 
@@ -230,11 +269,9 @@ class DecodedRecordsTest {
         var answer = get("unknown/search?decode=json&from=earliest&max_records=1000", ADMIN);
         var page = records(answer);
         assertTrue(answer.get("decode_error").getAsString().contains("1000000"), answer::toString);
-        assertEquals(
-                new Gson().toJsonTree(framed(1_000_000, "ff")), page.getFirst().get("value"));
         for (int i = 0; i < Math.min(500, page.size()); i++) {
             assertEquals(i >= 16, decoded(page.get(i), "error").contains("the limit for one request is 16"));
-            assertEquals(i >= 16, page.get(i).get("value").toString().contains(MASK), "its schema might exist");
+            assertEquals(MASK, page.get(i).get("value").getAsString());
         }
         assertEquals(1, search("unknown", "value=city", ADMIN).size());
     }

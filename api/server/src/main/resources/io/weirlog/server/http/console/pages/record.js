@@ -1,6 +1,6 @@
 // One record in a list, closed or opened. Copies and downloads use the broker's answer, so masked fields stay masked.
 import {a, button, dd, details, div, dl, dt, p, span, summary, td, tr} from '../js/dom.js';
-import {servesAppends} from '../js/api.js';
+import {servesAppends, servesSchemas} from '../js/api.js';
 import {copyButton, download} from '../js/copy.js';
 import {count, time} from '../js/format.js';
 import {recordLink} from '../js/route.js';
@@ -26,6 +26,9 @@ export const save = (name, records) => download(name + '.jsonl', [...records]
   .sort((one, other) => one.partition - other.partition || one.offset - other.offset)
   .map(one => JSON.stringify({...one, decoded_key: undefined, decoded_value: undefined}) + '\n').join(''));
 
+/** @type {(decoded: Decoded) => boolean} A cluster without a registry needs no word about decoding. */
+const matters = decoded => servesSchemas() || Boolean(decoded.masked);
+
 /**
  * @param {Found} record
  * @param {boolean} open
@@ -36,7 +39,8 @@ export const row = (record, open, toggle) => tr({key: id(record), class: open ? 
   td({class: 'number', 'data-title': 'partition'}, record.partition),
   td({class: 'number', 'data-title': 'offset'}, count(record.offset)),
   td({class: 'cut key', 'data-title': 'key'}, brief(record.decoded_key?.json ?? record.key)),
-  td({class: 'cut value'}, record.decoded_value?.error && [span({class: 'tag warn'}, 'not decoded'), ' '],
+  td({class: 'cut value'}, record.decoded_value?.error && matters(record.decoded_value)
+    && [span({class: 'tag warn'}, 'not decoded'), ' '],
     brief(record.decoded_value?.json ?? record.value)));
 
 /**
@@ -44,7 +48,7 @@ export const row = (record, open, toggle) => tr({key: id(record), class: open ? 
  * @param {Decoded} [decoded]
  */
 function content(bytes, decoded) {
-  if (!decoded) {
+  if (!decoded || !matters(decoded)) {
     return whole(bytes);
   }
   const {schema_id: schema, json, error, masked} = decoded;
@@ -54,7 +58,7 @@ function content(bytes, decoded) {
   }
   return [whole(json),
     p({class: 'faint'}, 'Decoded with ', a({href: `#/schemas?id=${schema}`}, `schema ${schema}`), '.',
-      masked && ' The raw bytes are hidden, because they contain a masked field.'),
+      masked && ' The raw bytes are hidden, because they may contain a masked field.'),
     !masked && details(summary('Raw bytes'), whole(bytes))];
 }
 

@@ -2,7 +2,7 @@
 // @ts-nocheck
 import {Component, a, button, div, form, input, label, link, option, select, span, table, tbody, th, thead, tr}
   from '../js/dom.js';
-import {search, servesAppends, servesSchemas} from '../js/api.js';
+import {masksFields, search, servesAppends, servesSchemas} from '../js/api.js';
 import {count, plural} from '../js/format.js';
 import {nothing, problem} from '../js/live.js';
 import {AS_TYPED} from '../js/table.js';
@@ -87,7 +87,8 @@ export class Records extends Component {
     const {from, at, offset, key, value, header, partitions, isolation} = this.state;
     const start = from === 'time' ? instant(at) : from === 'offset' ? offset : from;
     return {from: live ? 'newest' : start, key, value, header, partitions, isolation, match: 'loose', max_records: PAGE,
-      decode: servesSchemas() ? 'json' : ''};
+      // Masks need the broker's verdict on a record with a schema, even if only other brokers serve the registry.
+      decode: servesSchemas() || masksFields() ? 'json' : ''};
   }
 
   /** Starts a new search. A live search continues until it is stopped or replaced. */
