@@ -86,6 +86,13 @@ const sendExactBytes = async (page, {act, go, press}) => {
   await act({}, /All readers of bytes/, 'Write it', /offset 2/, 'send-bytes');
   const {records: [{key, value, headers}]} = await call('topics/bytes/search', {from: '2'});
   assert.deepEqual({key, value, headers}, record);
+
+  // This value begins like a schema's id. A cluster without a registry searches its bytes, and says nothing of decoding.
+  await call('topics/bytes/records', {records: [{value: {base64: 'AAAAAAdoaQ=='}}]});
+  await page.getByLabel('Value contains').fill('hi');
+  await press('Search');
+  await page.getByText('1 record of 4 scanned.').waitFor();
+  assert.equal(await page.getByText('not decoded').count(), 0);
 };
 
 /** @type {Scene} */

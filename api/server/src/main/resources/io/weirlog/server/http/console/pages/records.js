@@ -283,7 +283,7 @@ export class Records extends Component {
     return div(this.filters(state),
       error && problem(error),
       note,
-      state.undecoded && (this.asked.key || this.asked.value)
+      state.undecoded && servesSchemas() && (this.asked.key || this.asked.value)
         && div({class: 'notice warn'}, `Some records were not decoded, so the search may miss them: ${state.undecoded}`),
       records.length > 0 && div({class: 'scroll'}, table({class: 'records', 'aria-label': 'Records'},
         thead(tr(th('Time'), th({class: 'number'}, 'Partition'), th({class: 'number'}, 'Offset'), th('Key'), th('Value'))),
