@@ -106,8 +106,8 @@
     <jar-plugin.version>3.4.2</jar-plugin.version>
     <resources-plugin.version>3.3.1</resources-plugin.version>
 
-    <!-- The tag of the tests that a run leaves out. For named tests ./check sets it to one that no test has. -->
-    <weirlog.test.excluded>long</weirlog.test.excluded>
+    <!-- The tags of the tests that a run leaves out. For named tests ./check sets one that no test has. -->
+    <weirlog.test.excluded>long,slow</weirlog.test.excluded>
     <weirlog.test-jar.phase>package</weirlog.test-jar.phase>
     <!-- How many processes share the test classes of a module: more where one class leaves processors idle. -->
     <weirlog.test.forks>1</weirlog.test.forks>

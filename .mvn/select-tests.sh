@@ -7,8 +7,12 @@ weirlog_test_files() { # prints all test classes
         -path '*/src/test/java/*Test.java' -print | sed 's#^\./##' | LC_ALL=C sort
 }
 
+weirlog_tagged_test_files() { # prints the classes that have tests with the tag $1
+    weirlog_test_files | xargs grep -l "^ *@Tag(\"$1\")" || true
+}
+
 weirlog_long_test_files() { # prints the classes that have tests of the long tier
-    weirlog_test_files | xargs grep -l '^ *@Tag("long")' || true
+    weirlog_tagged_test_files long
 }
 
 weirlog_part() { # prints part $1 of $2; long classes are dealt first, so that each part gets as many of them

@@ -52,7 +52,7 @@
     <profile>
       <!-- Only the long tier computes long enough for the second compiler to pay off. -->
       <id>long-tier</id>
-      <activation><property><name>weirlog.test.excluded</name></property></activation>
+      <activation><property><name>weirlog.test.excluded</name><value>no-test</value></property></activation>
       <properties>
         <weirlog.test.jvm>-XX:+UseSerialGC ${weirlog.test.inlining}</weirlog.test.jvm>
       </properties>

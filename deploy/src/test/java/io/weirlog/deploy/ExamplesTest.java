@@ -57,6 +57,7 @@ class ExamplesTest {
 
     @Test
     @Needs(Tool.NODE_GRPC)
+    @Tag("slow")
     void node() throws Exception {
         roundTrip("node-lines", "node weirlog-client.js", "node", "produce", "consume");
         documentedCommandsWork("node");

@@ -91,6 +91,7 @@ class LauncherTest {
     }
 
     @Test
+    @Tag("slow")
     void itBuildsAtFirstUseAndWhenSourcesHaveChanged() throws Exception {
         var first = launch().success();
         assertEquals(FIRST_BUILD, first.getFirst());

@@ -8,8 +8,10 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import io.weirlog.metadata.quorum.MetadataQuorum;
 import java.util.Random;
 import java.util.UUID;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class ArchitectureTest {
     /// A search by package would open every library on the class path.
     private static final JavaClasses CLASSES = new ClassFileImporter()

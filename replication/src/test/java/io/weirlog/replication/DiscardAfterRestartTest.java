@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -45,6 +46,7 @@ class DiscardAfterRestartTest extends ThreeBrokers {
 
     @ParameterizedTest
     @CsvSource({"false,true,false,false", "false,false,false,true", "true,true,false,true", "false,false,true,true"})
+    @Tag("slow")
     void onlyAFollowerWaitsForTheFirstTryOfTheStore(boolean leads, boolean isStored, boolean neverTries, boolean isKept)
             throws Exception {
         lagMax = Duration.ofMinutes(1);

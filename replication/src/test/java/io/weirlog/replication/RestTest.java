@@ -7,6 +7,7 @@ import io.weirlog.log.LogConfig;
 import io.weirlog.replication.append.Acks;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -21,6 +22,7 @@ class RestTest extends ThreeBrokers {
     }
 
     @Test
+    @Tag("slow")
     void afterARestAFollowerThatHangsGetsItsWholeTimeAndThenLeaves() throws Exception {
         start(LogConfig.defaults(), 2);
         appended(ONE);

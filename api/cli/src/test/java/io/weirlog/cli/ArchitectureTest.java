@@ -28,9 +28,11 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Holds the house together: who may know whom.
+@Tag("slow")
 class ArchitectureTest {
     private static final JavaClasses WEIRLOG = ProductClasses.load();
 

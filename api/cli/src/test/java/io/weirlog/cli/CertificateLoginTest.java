@@ -22,12 +22,14 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Clients that show a certificate at the gRPC port of a node with `auth.mode=on`.
 @Timeout(60)
+@Tag("slow")
 class CertificateLoginTest {
     private static TlsScene scene;
     private static TestNode node;

@@ -53,6 +53,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /// Every kind of caller at every kind of port: those who may get an answer, the others a cause.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("slow")
 class TlsMatrixTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 

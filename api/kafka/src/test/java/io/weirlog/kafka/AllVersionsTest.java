@@ -15,10 +15,12 @@ import org.apache.kafka.common.requests.ApiVersionsResponse;
 import org.apache.kafka.common.requests.FetchResponse;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Every API in every version that is announced: an answer with a field that the version does not have is no answer.
+@Tag("slow")
 class AllVersionsTest {
     /// Requests of members that their group does not know. [MembershipVersionsTest] has those of real ones.
     private static final Set<ApiKeys> OF_STRANGERS =

@@ -29,6 +29,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
@@ -37,6 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Kafka's clients show a certificate to a node with `auth.mode=on`.
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Timeout(60)
+@Tag("slow")
 class CertificateLoginTest {
     @SuppressWarnings("TimeInStaticInitializer") // The certificates are for this run.
     private static final DevelopmentCa.Validity VALID = new DevelopmentCa.Validity(Instant.now(), Duration.ofDays(1));

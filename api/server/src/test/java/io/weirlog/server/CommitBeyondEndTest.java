@@ -46,6 +46,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Offsets that no log has yet, committed through every broker: one of them coordinates the group, and each of them
 /// leads one partition and has nothing of the others.
 @Timeout(120)
+@Tag("slow")
 class CommitBeyondEndTest {
     private static final int BROKERS = 3;
     private static final long END = 2;

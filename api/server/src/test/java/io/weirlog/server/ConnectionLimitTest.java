@@ -48,6 +48,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Connections beyond the limits of a node, from two addresses of the loopback interface.
 @Timeout(60)
 @EnabledOnOs(value = OS.LINUX, disabledReason = "only Linux has loopback addresses beside 127.0.0.1")
+@Tag("slow")
 class ConnectionLimitTest {
     private static final String ONE = "127.0.0.1";
     private static final String OTHER = "127.0.0.2";

@@ -42,6 +42,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Two brokers: the first gives everything over HTTP, the second only lets people watch.
 @Timeout(120)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("slow")
 class ConsoleOverHttpTest {
     private static final int WIRE_BYTES_MAX = 150_000;
 

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A Consume stream goes on while partitions, leaders and topics come and go.
+@Tag("slow")
 class ConsumeRelayChangesTest extends StreamRelay {
     @Test
     void partitionsComeAndGoWhileTheStreamLives() throws InterruptedException {

@@ -29,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Broker 1 in rack a leads, 2 in rack b follows, 3 in rack c is being added for ever.
 @Timeout(120)
+@Tag("slow")
 class FollowerReadsTest {
     @TempDir
     private Path folder;

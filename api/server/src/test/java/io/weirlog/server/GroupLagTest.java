@@ -45,6 +45,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// How far a group is behind, in records and in time: in its description, on the streams of its members, in `/metrics`.
 @Timeout(120)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("slow")
 class GroupLagTest {
     private static final long HOUR_SECONDS = 3600;
     private static final long SLACK_SECONDS = 300;

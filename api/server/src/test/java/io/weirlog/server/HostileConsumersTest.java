@@ -40,6 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// notice.
 @Timeout(120)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("slow")
 class HostileConsumersTest {
     private static final Credit PLENTY =
             Credit.newBuilder().setRecords(1_000_000).setBytes(1 << 30).build();

@@ -57,6 +57,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
@@ -66,6 +67,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Clients that use more than their quotas allow. Each test has clients of its own.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(60)
+@Tag("slow")
 class LimitedClientsTest {
     private static final Metadata.Key<String> CLIENT_ID =
             Metadata.Key.of("weirlog-client-id", Metadata.ASCII_STRING_MARSHALLER);

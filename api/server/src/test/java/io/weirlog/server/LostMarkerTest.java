@@ -48,6 +48,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// An unclean election keeps the records of transactions and loses their markers. The operator ends these
 /// transactions as `docs/transactions.md` says.
 @Timeout(120)
+@Tag("slow")
 class LostMarkerTest {
     private static final String TOPIC = "orders";
     private static final int COORDINATOR = 1;

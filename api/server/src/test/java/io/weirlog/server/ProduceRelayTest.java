@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A Produce stream to one broker writes to all leaders.
+@Tag("slow")
 class ProduceRelayTest extends StreamRelay {
     @Test
     void oneProduceStreamWritesToAllLeadersInOrder() throws InterruptedException {

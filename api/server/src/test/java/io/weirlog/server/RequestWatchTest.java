@@ -41,6 +41,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -83,6 +84,7 @@ class RequestWatchTest {
     }
 
     @Test
+    @Tag("slow")
     void aSlowAppendIsToldOfByItsLeaderWithTheTraceOfItsProducer(@TempDir Path folder) throws Exception {
         try (var cluster =
                 new TestCluster(folder, 2, 1).with(ConfigKeys.HTTP_PORT, "0").with(ConfigKeys.SLOW_REQUEST_MS, "1")) {

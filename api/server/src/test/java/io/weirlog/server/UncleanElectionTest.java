@@ -19,12 +19,14 @@ import io.weirlog.v1.Replicas;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The only broker with all records stays away, and the others lack some: one more than the other.
 @Timeout(120)
+@Tag("slow")
 class UncleanElectionTest {
     private static final String TOPIC = "t";
 

@@ -33,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(300)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("side-by-side")
+@Tag("slow")
 class MetricNamesTest {
     private static final int NODES = 3;
     private static final long TOLD_SECONDS_MAX = 60;

@@ -41,7 +41,7 @@ class CheckTest {
         checkout = Checkout.in(folder);
         checkout.program("jdk/bin/mvn", MAVEN);
         checkout.testClass("log", "ATest", "long");
-        checkout.testClass("log", "BTest");
+        checkout.testClass("log", "BTest", "slow");
         checkout.testClass("api/server", "CTest");
         checkout.testClass("api/server", "DTest", "long");
         checkout.testClass("api/server", "ETest");
@@ -51,12 +51,21 @@ class CheckTest {
     void aRunEndsWithItsSlowestClassesItsTimeAndItsCounts() throws Exception {
         var lines = checkout.run("./check").success();
         assertFalse(arguments().contains(BOTH_TIERS));
-        assertEquals(14, lines.size(), lines::toString);
+        assertEquals(15, lines.size(), lines::toString);
         assertEquals("    11 s  T11", lines.get(1));
         assertEquals("     2 s  T2", lines.get(10));
-        assertEquals("2 classes have long tests, which ./check all runs", lines.get(11));
-        assertTrue(lines.get(12).matches("took \\d+ min \\d+ s"), lines.get(12));
-        assertEquals("11 passed, 0 failed, 11 skipped", lines.get(13));
+        assertEquals("1 classes have slow tests, which ./check --slow adds", lines.get(11));
+        assertEquals("2 classes have long tests, which ./check all runs", lines.get(12));
+        assertTrue(lines.get(13).matches("took \\d+ min \\d+ s"), lines.get(13));
+        assertEquals("11 passed, 0 failed, 11 skipped", lines.get(14));
+    }
+
+    @Test
+    void slowTestsRunOnRequest() throws Exception {
+        checkout.run("./check --slow").success();
+        assertTrue(arguments().contains("-Dweirlog.test.excluded=long"));
+        checkout.run("./check --slow ATest").success();
+        assertFalse(arguments().contains("-Dweirlog.test.excluded=long"));
     }
 
     @ParameterizedTest

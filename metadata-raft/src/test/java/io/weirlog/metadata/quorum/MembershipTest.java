@@ -212,6 +212,7 @@ class MembershipTest {
     }
 
     @Test
+    @Tag("slow")
     void refusesWhatWouldRiskTheQuorum() throws Exception {
         try (var cluster = new QuorumCluster(directory, 3, QuorumConfig.Tuning.DEFAULT).startAll(1, 2, 3)) {
             cluster.propose(Commands.register(1));

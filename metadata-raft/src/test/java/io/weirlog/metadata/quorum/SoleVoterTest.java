@@ -58,6 +58,7 @@ class SoleVoterTest {
 
     /// The log has snapshots and several files.
     @Test
+    @Tag("slow")
     void theLastVoterGoesOnAlone() throws Exception {
         goOnAlone(130);
     }

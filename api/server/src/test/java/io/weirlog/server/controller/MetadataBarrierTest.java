@@ -18,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -26,6 +27,7 @@ class MetadataBarrierTest {
     private static final BrokerId SELF = new BrokerId(1);
 
     @Test
+    @Tag("slow")
     void aQuestionWithoutAnAnswerHoldsUpNobodyForEver() throws Exception {
         var answers = new ArrayDeque<>(List.of(new CompletableFuture<Long>(), CompletableFuture.completedFuture(0L)));
         try (var connections = new NodeConnections(NodeTls.off(new SimpleMeterRegistry()), Runnable::run)) {

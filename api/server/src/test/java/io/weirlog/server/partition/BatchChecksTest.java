@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class BatchChecksTest {
@@ -50,6 +51,7 @@ class BatchChecksTest {
 
     /// There is never enough for it, and yet it gets through: alone.
     @Test
+    @Tag("slow")
     void aBatchThatIsLargerThanAllMemoryIsTakenByItself() {
         var memory = new RequestMemory(4 * MIB, 4 * MIB);
         var checks = new BatchChecks(memory);

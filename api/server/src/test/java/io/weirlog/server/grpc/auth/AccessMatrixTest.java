@@ -148,6 +148,7 @@ class AccessMatrixTest {
     }
 
     @Test
+    @Tag("slow")
     void eachMethodTakesWhatTheDocumentationSays() throws Exception {
         var rows = documented();
         assertEquals(

@@ -40,6 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Reads and searches with `decode=json`, at a node that has logins and masks the field `iban`.
 @Timeout(180)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("slow")
 class DecodedRecordsTest {
     private static final String ADMIN = "Bearer " + NodeSetup.ADMIN_TOKEN;
     private static final String MASK = "•••";

@@ -27,12 +27,14 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The Java producer fails records promptly with the broker's refusal, and works again once it is allowed to.
 @Timeout(60)
+@Tag("slow")
 class ProducerRightsTest {
     private static final AclRule WRITE = rule(AclOperation.ACL_OPERATION_WRITE, "mail");
     private static final char[] PASSWORD = "the-first-password".toCharArray();

@@ -21,12 +21,14 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// Suspects and hung jobs. The raw Work streams use only the messages that the clients of 0.3.0 send.
 @Timeout(120)
+@Tag("slow")
 class CrashingWorkersTest {
     @RegisterExtension
     static final Shared<TestNode> SHARED = Shared.node();

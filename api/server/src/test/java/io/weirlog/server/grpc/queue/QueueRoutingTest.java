@@ -14,12 +14,14 @@ import io.weirlog.v1.QueueServiceGrpc;
 import io.weirlog.v1.Replicas;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// Worker, coordinator and partition are at different brokers.
 @Timeout(120)
+@Tag("slow")
 class QueueRoutingTest {
     @RegisterExtension
     static final Shared<TestCluster> SHARED = Shared.cluster();

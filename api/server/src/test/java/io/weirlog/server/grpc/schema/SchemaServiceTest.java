@@ -61,6 +61,7 @@ class SchemaServiceTest {
     }
 
     @Test
+    @Tag("slow")
     void oneNodeKeepsItsRulesAcrossARestart() throws Exception {
         var setup = NodeSetup.in(folder).withSchemas();
         SchemaVersion deleted;

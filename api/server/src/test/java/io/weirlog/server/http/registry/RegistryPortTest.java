@@ -19,6 +19,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,6 +28,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /// The limits and the audit lines of the registry's port.
 @Timeout(120)
+@Tag("slow")
 class RegistryPortTest {
     private static final int SERIALIZERS = 200;
     private static final String ADMIN = "Bearer " + NodeSetup.ADMIN_TOKEN;
