@@ -16,7 +16,8 @@ import java.util.Optional;
 /// | The records | Risk |
 /// |---|---|
 /// | precede an unclean election, or lie below the watermark of a log that is not compacted | lost |
-/// | are at least two epochs old, and the replica is still eligible, so too few others follow the leader | lost |
+/// | are at least two epochs old, and the replica is the last eligible one, so no other can show more | lost |
+/// | are at least two epochs old, and another replica is eligible too, which has them if they were acknowledged | suspect |
 /// | are at least two epochs old otherwise | unsure |
 /// | may precede an unclean election that the feature level does not record | unsure |
 /// | lie below the watermark of a complete replica, whose log is compacted | unsure |
@@ -43,10 +44,12 @@ record RiskyCut(Offset from, Risk risk) {
         }
         var isCommitted = from.isBefore(highWatermark);
         var isOld = endsBefore(log, assignment.leaderEpoch().value() - 1);
-        if (isOverruled
-                || (isCommitted && !assignment.logConfig().wasCompacted())
-                || (isOld && elections.eligible().contains(self))) {
+        if (isOverruled || (isCommitted && !assignment.logConfig().wasCompacted())) {
             return Optional.of(new RiskyCut(from, Risk.LOST));
+        }
+        if (isOld && elections.eligible().contains(self)) {
+            var hasWitness = elections.eligible().size() > 1;
+            return Optional.of(new RiskyCut(from, hasWitness && !isCommitted ? Risk.SUSPECT : Risk.LOST));
         }
         var mayBeOverruled = elections.unclean() && elections.cleanSince().isEmpty() && !assignment.isComplete(self);
         return isOld || mayBeOverruled || (isCommitted && assignment.isComplete(self))
