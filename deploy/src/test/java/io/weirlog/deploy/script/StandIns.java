@@ -42,7 +42,7 @@ abstract class StandIns {
         *-DskipTests*) echo 'begins build' >>events; exit ;;
         *-Plint*) exit ;;
         esac
-        echo 'begins quick' >>events
+        case $* in *-Dweirlog.test.excluded=long*) echo 'begins quick' ;; *) echo 'begins quick without slow tests' ;; esac >>events
         mkdir -p log/target/surefire-reports
         echo "<testsuite name=\\"p.T\\" time=\\"1\\" tests=\\"$(cat quick-tests)\\">" >log/target/surefire-reports/TEST-T.xml
         touch -t 209901010000 log/target/surefire-reports/TEST-T.xml

@@ -6,7 +6,7 @@ import io.weirlog.log.EpochEnd;
 import java.util.Optional;
 
 /// A log of nothing but its ends, all of it of the leader's epoch.
-final class PlainLog implements LogOutline {
+public final class PlainLog implements LogOutline {
     static final LeaderEpoch EPOCH = new LeaderEpoch(3);
 
     long start = 10;

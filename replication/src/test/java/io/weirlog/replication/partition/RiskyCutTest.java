@@ -1,0 +1,50 @@
+package io.weirlog.replication.partition;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.weirlog.common.BrokerId;
+import io.weirlog.common.LeaderEpoch;
+import io.weirlog.common.Offset;
+import io.weirlog.log.LogConfig;
+import io.weirlog.replication.LonePartition;
+import io.weirlog.replication.core.PartitionMetadata;
+import io.weirlog.replication.core.PlainLog;
+import io.weirlog.replication.directory.KeptTails.Risk;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// Broker 1 cuts the offsets 90 to 99 of epoch 3 for broker 2, which leads alone. Each digit is a broker.
+class RiskyCutTest {
+    private static List<BrokerId> brokers(String digits) {
+        return digits.chars().mapToObj(digit -> new BrokerId(digit - '0')).toList();
+    }
+
+    @ParameterizedTest
+    @CsvSource(useHeadersInDisplayName = true, textBlock = """
+            epoch, eligible, watermark, compacted, risk
+            4,     13,       90,        false,
+            5,     13,       90,        false,     SUSPECT
+            5,     1,        90,        false,     LOST
+            5,     3,        90,        false,     UNSURE
+            5,     13,       91,        false,     LOST
+            5,     13,       91,        true,      LOST
+            """)
+    void recordsAreOnlySuspectWhileAnotherCompleteReplicaMayLackThem(
+            int epoch, String eligible, long watermark, boolean compacted, Risk risk) {
+        var assignment = new PartitionAssignment(
+                LonePartition.ID,
+                "orders",
+                Optional.of(new BrokerId(2)),
+                new PartitionMetadata(new LeaderEpoch(epoch), 9, brokers("123"), brokers("2"), 2, Map.of()),
+                Set.of(),
+                new PartitionAssignment.Elections(Set.copyOf(brokers(eligible)), false, Optional.empty()),
+                LogConfig.builder().compacted(compacted).wasCompacted(compacted).build(),
+                Optional.empty());
+        var cut = RiskyCut.of(assignment, new BrokerId(1), new PlainLog(), new Offset(watermark), new Offset(90));
+        assertEquals(Optional.ofNullable(risk), cut.map(RiskyCut::risk));
+    }
+}
