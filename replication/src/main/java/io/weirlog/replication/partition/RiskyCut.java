@@ -17,7 +17,7 @@ import java.util.Optional;
 /// |---|---|
 /// | precede an unclean election, or lie below the watermark of a log that is not compacted | lost |
 /// | are at least two epochs old, and the replica is the last eligible one, so no other can show more | lost |
-/// | are at least two epochs old, and another replica is eligible too, which has them if they were acknowledged | suspect |
+/// | are at least two epochs old, and both this replica and another are eligible | suspect |
 /// | are at least two epochs old otherwise | unsure |
 /// | may precede an unclean election that the feature level does not record | unsure |
 /// | lie below the watermark of a complete replica, whose log is compacted | unsure |
