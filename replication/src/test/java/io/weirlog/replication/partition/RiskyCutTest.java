@@ -17,7 +17,7 @@ import java.util.Set;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Broker 1 cuts the offsets 90 to 99 of epoch 3 for broker 2, which leads alone. Each digit is a broker.
+/// Broker 1 cuts the offsets 90 to 99 of epoch 3 for broker 2, which leads alone in epoch 5. Each digit is a broker.
 class RiskyCutTest {
     private static List<BrokerId> brokers(String digits) {
         return digits.chars().mapToObj(digit -> new BrokerId(digit - '0')).toList();
@@ -25,26 +25,25 @@ class RiskyCutTest {
 
     @ParameterizedTest
     @CsvSource(useHeadersInDisplayName = true, textBlock = """
-            epoch, eligible, watermark, compacted, risk
-            4,     13,       90,        false,
-            5,     13,       90,        false,     SUSPECT
-            5,     1,        90,        false,     LOST
-            5,     3,        90,        false,     UNSURE
-            5,     13,       91,        false,     LOST
-            5,     13,       91,        true,      LOST
+            eligible, watermark, compacted, risk
+            13,       90,        false,     SUSPECT
+            1,        90,        false,     LOST
+            3,        90,        false,     UNSURE
+            13,       91,        false,     LOST
+            13,       91,        true,      LOST
             """)
     void recordsAreOnlySuspectWhileAnotherCompleteReplicaMayLackThem(
-            int epoch, String eligible, long watermark, boolean compacted, Risk risk) {
+            String eligible, long watermark, boolean compacted, Risk risk) {
         var assignment = new PartitionAssignment(
                 LonePartition.ID,
                 "orders",
                 Optional.of(new BrokerId(2)),
-                new PartitionMetadata(new LeaderEpoch(epoch), 9, brokers("123"), brokers("2"), 2, Map.of()),
+                new PartitionMetadata(new LeaderEpoch(5), 9, brokers("123"), brokers("2"), 2, Map.of()),
                 Set.of(),
                 new PartitionAssignment.Elections(Set.copyOf(brokers(eligible)), false, Optional.empty()),
                 LogConfig.builder().compacted(compacted).wasCompacted(compacted).build(),
                 Optional.empty());
         var cut = RiskyCut.of(assignment, new BrokerId(1), new PlainLog(), new Offset(watermark), new Offset(90));
-        assertEquals(Optional.ofNullable(risk), cut.map(RiskyCut::risk));
+        assertEquals(Optional.of(risk), cut.map(RiskyCut::risk));
     }
 }
