@@ -60,6 +60,7 @@ class KeptDataTest {
     private Path scratch;
 
     @Test
+    @Tag("slow")
     void oneNodeOfTheLatestRelease() throws Exception {
         everythingIsThere(Released.LATEST, 1);
     }
