@@ -3,6 +3,7 @@ package io.weirlog.replication.core;
 import io.weirlog.common.ArchiveHead;
 import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.Offset;
+import io.weirlog.log.AnsweredBatches;
 import io.weirlog.log.EpochEnd;
 import io.weirlog.log.PartitionLog;
 import io.weirlog.log.ProducerTable;
@@ -62,6 +63,11 @@ public interface LogOutline {
         return Optional.empty();
     }
 
+    /// Returns whether the writer of a batch from an offset on has evidently had its answer; see [AnsweredBatches].
+    default boolean hasAnsweredBatch(Offset from) {
+        return false;
+    }
+
     static LogOutline of(PartitionLog log) {
         return new LogOutline() {
             @Override
@@ -116,6 +122,11 @@ public interface LogOutline {
             @Override
             public Offset droppedDeletesEnd() {
                 return log.compaction().deletes().end();
+            }
+
+            @Override
+            public boolean hasAnsweredBatch(Offset from) {
+                return AnsweredBatches.existFrom(log, from);
             }
 
             @Override

@@ -13,12 +13,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -38,39 +36,16 @@ public final class KeptTails {
 
     private static final Logger LOG = LoggerFactory.getLogger(KeptTails.class);
     private static final Pattern NAME = Pattern.compile(
-            "(lost|suspect|unsure)_(\\p{XDigit}{8}(?:-\\p{XDigit}{4}){3}-\\p{XDigit}{12})_\\d+_(\\d{1,18})_(\\d{1,18})");
+            "(lost|unsure)_(\\p{XDigit}{8}(?:-\\p{XDigit}{4}){3}-\\p{XDigit}{12})_\\d+_(\\d{1,18})_(\\d{1,18})");
 
     public enum Risk {
         /// There is evidence that the leader lacks acknowledged records.
         LOST,
-        /// Another complete replica had not yet followed the leader. The records count as lost if it cuts them too.
-        SUSPECT,
         /// The replica cannot rule out that the leader lacks acknowledged records.
         UNSURE
     }
 
-    public record Tail(Path directory, Risk risk, TopicId topicId, long startOffset, long endOffset) {
-        /// Returns the copy that a path describes, without reading the disk.
-        public static Optional<Tail> at(Path directory) {
-            return Optional.ofNullable(directory.getParent())
-                    .map(parent -> NAME.matcher(String.valueOf(parent.getFileName())))
-                    .filter(Matcher::matches)
-                    .map(parts -> new Tail(
-                            directory,
-                            Risk.valueOf(parts.group(1).toUpperCase(Locale.ROOT)),
-                            new TopicId(UUID.fromString(parts.group(2))),
-                            Long.parseLong(parts.group(3)),
-                            Long.parseLong(parts.group(4))));
-        }
-
-        /// Returns whether both copies have an offset of the same partition.
-        public boolean overlaps(Tail other) {
-            return topicId.equals(other.topicId)
-                    && Objects.equals(directory.getFileName(), other.directory.getFileName())
-                    && startOffset < other.endOffset
-                    && other.startOffset < endOffset;
-        }
-    }
+    public record Tail(Path directory, Risk risk, TopicId topicId, long startOffset, long endOffset) {}
 
     private record Source(Path directory, Optional<LeaderEpoch> latestEpoch, Offset end, Copier copier) {}
 
@@ -180,10 +155,16 @@ public final class KeptTails {
     static List<Tail> in(Storage storage, Path root) {
         var tails = new ArrayList<Tail>();
         for (var name : names(storage, root.resolve(FOLDER))) {
+            var parts = NAME.matcher(name);
             var parent = root.resolve(FOLDER).resolve(name);
-            if (NAME.matcher(name).matches()) {
+            if (parts.matches()) {
                 names(storage, parent)
-                        .forEach(partition -> Tail.at(parent.resolve(partition)).ifPresent(tails::add));
+                        .forEach(partition -> tails.add(new Tail(
+                                parent.resolve(partition),
+                                Risk.valueOf(parts.group(1).toUpperCase(Locale.ROOT)),
+                                new TopicId(UUID.fromString(parts.group(2))),
+                                Long.parseLong(parts.group(3)),
+                                Long.parseLong(parts.group(4)))));
             }
         }
         return tails;

@@ -12,12 +12,13 @@ import java.util.Optional;
 /// The watermark alone cannot tell, because a follower's watermark lags, and a saved one is seconds old. But a leader
 /// that took over cleanly in the epoch right after the records has all that were acknowledged. If an epoch lies
 /// between, the partition may have had no leader, and this one may have returned from a crash with less than it had.
+/// It may also never have got the records: any outage under load leaves some in flight. So they count as lost only with
+/// evidence of an acknowledgement, and the cluster otherwise heals without an operator.
 ///
 /// | The records | Risk |
 /// |---|---|
 /// | precede an unclean election, or lie below the watermark of a log that is not compacted | lost |
-/// | are at least two epochs old, and the replica is the last eligible one, so no other can show more | lost |
-/// | are at least two epochs old, and both this replica and another are eligible | suspect |
+/// | are at least two epochs old and committed or answered, and the replica is still eligible | lost |
 /// | are at least two epochs old otherwise | unsure |
 /// | may precede an unclean election that the feature level does not record | unsure |
 /// | lie below the watermark of a complete replica, whose log is compacted | unsure |
@@ -44,12 +45,10 @@ record RiskyCut(Offset from, Risk risk) {
         }
         var isCommitted = from.isBefore(highWatermark);
         var isOld = endsBefore(log, assignment.leaderEpoch().value() - 1);
-        if (isOverruled || (isCommitted && !assignment.logConfig().wasCompacted())) {
+        if (isOverruled
+                || (isCommitted && !assignment.logConfig().wasCompacted())
+                || (isOld && elections.eligible().contains(self) && (isCommitted || log.hasAnsweredBatch(from)))) {
             return Optional.of(new RiskyCut(from, Risk.LOST));
-        }
-        if (isOld && elections.eligible().contains(self)) {
-            var hasWitness = elections.eligible().size() > 1;
-            return Optional.of(new RiskyCut(from, hasWitness && !isCommitted ? Risk.SUSPECT : Risk.LOST));
         }
         var mayBeOverruled = elections.unclean() && elections.cleanSince().isEmpty() && !assignment.isComplete(self);
         return isOld || mayBeOverruled || (isCommitted && assignment.isComplete(self))

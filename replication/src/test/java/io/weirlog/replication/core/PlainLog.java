@@ -13,6 +13,12 @@ public final class PlainLog implements LogOutline {
     long end = 100;
     long synced = Long.MAX_VALUE;
     int reads;
+    public boolean isAnswered;
+
+    @Override
+    public boolean hasAnsweredBatch(Offset from) {
+        return isAnswered;
+    }
 
     @Override
     public Offset droppedDeletesEnd() {

@@ -25,15 +25,20 @@ class RiskyCutTest {
 
     @ParameterizedTest
     @CsvSource(useHeadersInDisplayName = true, textBlock = """
-            eligible, watermark, compacted, risk
-            13,       90,        false,     SUSPECT
-            1,        90,        false,     LOST
-            3,        90,        false,     UNSURE
-            13,       91,        false,     LOST
-            13,       91,        true,      LOST
+            eligible, watermark, compacted, answered, risk
+            13,       90,        false,     false,    UNSURE
+            1,        90,        false,     false,    UNSURE
+            13,       90,        false,     true,     LOST
+            1,        90,        true,      true,     LOST
+            3,        90,        false,     true,     UNSURE
+            3,        91,        false,     false,    LOST
+            13,       91,        true,      false,    LOST
+            3,        91,        true,      false,    UNSURE
             """)
-    void recordsAreOnlySuspectWhileAnotherCompleteReplicaMayLackThem(
-            String eligible, long watermark, boolean compacted, Risk risk) {
+    void recordsCountAsLostOnlyWithEvidenceOfAnAcknowledgement(
+            String eligible, long watermark, boolean compacted, boolean answered, Risk risk) {
+        var log = new PlainLog();
+        log.isAnswered = answered;
         var assignment = new PartitionAssignment(
                 LonePartition.ID,
                 "orders",
@@ -43,7 +48,7 @@ class RiskyCutTest {
                 new PartitionAssignment.Elections(Set.copyOf(brokers(eligible)), false, Optional.empty()),
                 LogConfig.builder().compacted(compacted).wasCompacted(compacted).build(),
                 Optional.empty());
-        var cut = RiskyCut.of(assignment, new BrokerId(1), new PlainLog(), new Offset(watermark), new Offset(90));
+        var cut = RiskyCut.of(assignment, new BrokerId(1), log, new Offset(watermark), new Offset(90));
         assertEquals(Optional.of(risk), cut.map(RiskyCut::risk));
     }
 }

@@ -60,7 +60,6 @@ public final class VitalsReader {
 
     private List<KeptTail> keptTails() {
         return partitions.disks().keptTails().stream()
-                .sorted(Comparator.comparing(KeptTails.Tail::risk))
                 .map(tail -> KeptTail.newBuilder()
                         .setDirectory(tail.directory().toString())
                         .setStartOffset(tail.startOffset())
