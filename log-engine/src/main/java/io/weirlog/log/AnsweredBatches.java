@@ -7,7 +7,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 /// Finds evidence in the end of a log that a writer has had an answer. An idempotent producer has at most five batches
-/// in flight, so it sent a sixth only after it was done with the first. Only the log's owner may search.
+/// in flight, so it sent a sixth only after the answer or the timeout of the first.
+/// Only the log's owner may search.
 public final class AnsweredBatches {
     private record Producer(long id, short epoch) {}
 
@@ -19,8 +20,8 @@ public final class AnsweredBatches {
         this.from = from;
     }
 
-    /// Returns whether the batches from an offset on are too many to have all been in flight. An end that is
-    /// unreadable, or longer than a search may be, counts as answered.
+    /// Returns whether the batches from an offset on are too many to have all been in flight. So are more than a
+    /// search may read. An unreadable end is no evidence.
     public static boolean existFrom(PartitionLog log, Offset from) {
         var view = log.state().view();
         var search = new AnsweredBatches(Math.max(from.value(), view.logStartOffset()));
@@ -32,7 +33,7 @@ public final class AnsweredBatches {
             }
             return false;
         } catch (IOException unreadable) {
-            return true;
+            return false;
         }
     }
 
