@@ -134,7 +134,7 @@ public final class ConsumerGroupHeartbeatHandler
                         .ask(new GroupRequest.Join(group, member, metadata))
                         .thenApply(reply -> {
                             var joined = (GroupReply.Membership) reply;
-                            members.joined(group, member, ConsumerMember.after(metadata, new TreeSet<>(), joined));
+                            members.joined(group, member, ConsumerMember.joined(metadata, joined));
                             return response(joined, true);
                         }));
     }
@@ -220,7 +220,7 @@ public final class ConsumerGroupHeartbeatHandler
                 0);
         return groups.from(context).ask(heartbeat).thenApply(reply -> {
             var now = (GroupReply.Membership) reply;
-            members.answered(group, member, ConsumerMember.after(metadata, held, now));
+            members.answered(group, member, known.after(metadata, epoch, held, now));
             // Resend the assignment with a repeated subscription: a response may have been lost.
             return response(now, now.epoch() != epoch || request.subscribedTopicNames() != null);
         });

@@ -12,13 +12,19 @@ import java.util.TreeSet;
 /// last heartbeat, but the coordinator expects the full state each time.
 ///
 /// It also reports only once that it has given up a partition. The coordinator may have begun a new epoch by then, and
-/// ignores the report. `held` keeps it, so that the next heartbeat repeats it.
+/// ignores the report. `held` keeps it, so that the next heartbeat repeats it. A member that has missed an answer reports
+/// only once as well, in the epoch that it knows: it never learns of a partition that came and went meanwhile.
 ///
 /// @param epoch the member epoch of the last answer
 /// @param assigned the assignment in that epoch
 /// @param held an upper bound of the partitions that the member holds: those it reported last, and all assigned since
+/// @param heardEpoch the highest epoch in a heartbeat of the member, or 0 if this broker has had none
 record ConsumerMember(
-        MemberMetadata metadata, int epoch, NavigableSet<TopicPartition> assigned, NavigableSet<TopicPartition> held) {
+        MemberMetadata metadata,
+        int epoch,
+        NavigableSet<TopicPartition> assigned,
+        NavigableSet<TopicPartition> held,
+        int heardEpoch) {
 
     /// Rebuilds the state from the group's description. Revoked partitions count as held until the member reports
     /// otherwise.
@@ -29,7 +35,8 @@ record ConsumerMember(
                 member.metadata(),
                 current.epoch(),
                 assigned,
-                union(assigned, current.revoking().navigableKeySet()));
+                union(assigned, current.revoking().navigableKeySet()),
+                0);
     }
 
     /// An upper bound of the partitions that the member holds when it sends a heartbeat.
@@ -37,14 +44,26 @@ record ConsumerMember(
     /// @param inEpoch the epoch in the heartbeat
     /// @param reported the partitions in the heartbeat; empty if they have not changed
     NavigableSet<TopicPartition> held(int inEpoch, Optional<NavigableSet<TopicPartition>> reported) {
-        // The member may still add what it was assigned. A report from an older epoch says nothing about the newest
-        // assignment.
-        return inEpoch == epoch && reported.isPresent() ? union(reported.get(), assigned) : held;
+        // A heartbeat that a later one has overtaken is outdated.
+        if (reported.isEmpty() || inEpoch < heardEpoch) {
+            return held;
+        }
+        // The member may still add what it was assigned, unless it has missed that answer.
+        return inEpoch < epoch ? reported.get() : union(reported.get(), assigned);
     }
 
-    static ConsumerMember after(
-            MemberMetadata metadata, NavigableSet<TopicPartition> held, GroupReply.Membership answer) {
-        return new ConsumerMember(metadata, answer.epoch(), answer.assigned(), union(held, answer.assigned()));
+    static ConsumerMember joined(MemberMetadata metadata, GroupReply.Membership answer) {
+        return new ConsumerMember(metadata, answer.epoch(), answer.assigned(), answer.assigned(), 0);
+    }
+
+    /// Returns the state after the answer to a heartbeat.
+    ///
+    /// @param inEpoch the epoch in the heartbeat
+    /// @param holding the result of [#held(int, Optional)] for it
+    ConsumerMember after(
+            MemberMetadata terms, int inEpoch, NavigableSet<TopicPartition> holding, GroupReply.Membership answer) {
+        var now = answer.assigned();
+        return new ConsumerMember(terms, answer.epoch(), now, union(holding, now), Math.max(heardEpoch, inEpoch));
     }
 
     private static NavigableSet<TopicPartition> union(

@@ -138,6 +138,27 @@ class ConsumerGroupHeartbeatHandlerTest {
         assertEquals(Optional.of(1), assigned(ask(beat("other", other.memberEpoch()))));
     }
 
+    /// A client reports its partitions again after a failure, but not after an assignment that it has already.
+    @Test
+    void passesOnAPartitionThatCameAndWentInLostAnswers() throws IOException {
+        var one = ask(first("one"));
+        var visitor = ask(first("visitor"));
+        var less = ask(beat("one", one.memberEpoch()));
+        var kept = List.of(owned(less.assignment().topicPartitions().getFirst().partitions(), less));
+        ask(beat("one", less.memberEpoch()).setTopicPartitions(kept));
+        assertEquals(Optional.of(1), assigned(ask(beat("visitor", visitor.memberEpoch()))));
+        ask(beat("visitor", -1));
+        var lost = ask(beat("one", less.memberEpoch()));
+        assertEquals(Optional.of(2), assigned(lost));
+        var next = ask(first("visitor-2"));
+
+        var same = ask(beat("one", less.memberEpoch()).setTopicPartitions(kept));
+        assertEquals(less.assignment(), same.assignment());
+        ask(beat("one", same.memberEpoch()));
+
+        assertEquals(Optional.of(1), assigned(ask(beat("visitor-2", next.memberEpoch()))));
+    }
+
     private static TopicPartitions owned(List<Integer> partitions, ConsumerGroupHeartbeatResponseData told) {
         return new TopicPartitions()
                 .setTopicId(told.assignment().topicPartitions().getFirst().topicId())

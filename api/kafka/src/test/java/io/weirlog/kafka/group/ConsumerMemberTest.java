@@ -24,7 +24,7 @@ class ConsumerMemberTest {
             new MemberMetadata(Optional.empty(), "", "", Subscription.of("orders"), 1_000, 1_000, AssignorKind.STICKY);
     private static final Optional<NavigableSet<TopicPartition>> UNCHANGED = Optional.empty();
 
-    private final ConsumerMember member = ConsumerMember.after(TERMS, partitions(), assigned(1, 0, 1));
+    private final ConsumerMember member = ConsumerMember.joined(TERMS, assigned(1, 0, 1));
 
     private static NavigableSet<TopicPartition> partitions(int... numbers) {
         var all = new TreeSet<TopicPartition>();
@@ -41,7 +41,7 @@ class ConsumerMemberTest {
 
     @Test
     void holdsWhatItWasAssignedUntilItReportsOtherwise() {
-        var less = ConsumerMember.after(TERMS, member.held(1, UNCHANGED), assigned(2, 0));
+        var less = member.after(TERMS, 1, member.held(1, UNCHANGED), assigned(2, 0));
         assertEquals(partitions(0, 1), less.held(2, UNCHANGED));
         assertEquals(partitions(0), less.held(2, Optional.of(partitions(0))));
     }
@@ -49,9 +49,9 @@ class ConsumerMemberTest {
     /// The member reports it once, and the coordinator was in the next epoch by then.
     @Test
     void repeatsThatAPartitionWasGivenUp() {
-        var less = ConsumerMember.after(TERMS, member.held(1, UNCHANGED), assigned(2, 0));
+        var less = member.after(TERMS, 1, member.held(1, UNCHANGED), assigned(2, 0));
         var report = less.held(2, Optional.of(partitions(0)));
-        var next = ConsumerMember.after(TERMS, report, assigned(3, 0, 2));
+        var next = less.after(TERMS, 2, report, assigned(3, 0, 2));
         assertEquals(partitions(0, 2), next.held(3, UNCHANGED));
     }
 
@@ -67,11 +67,26 @@ class ConsumerMemberTest {
         assertEquals(Optional.empty(), members.findIn(-1, group, id), "it leaves, and names no epoch");
     }
 
-    /// It was sent before the member knew of the assignment, which it may add at any moment.
+    /// The answer repeats the assignment, which the member may add at any moment.
     @Test
-    void ignoresReportsFromOlderEpochs() {
-        var more = ConsumerMember.after(TERMS, member.held(1, UNCHANGED), assigned(2, 0, 1, 2));
-        assertEquals(partitions(0, 1, 2), more.held(1, Optional.of(partitions(0))));
+    void holdsWhatItHearsAfterAMissedAnswer() {
+        var missed = member.after(TERMS, 1, member.held(1, UNCHANGED), assigned(2, 0, 1, 2));
+        var more = missed.after(TERMS, 1, missed.held(1, Optional.of(partitions(0))), assigned(2, 0, 1, 2));
+        assertEquals(partitions(0, 1, 2), more.held(2, UNCHANGED));
         assertEquals(partitions(0, 1, 2), more.held(2, Optional.of(partitions(0, 1))));
+    }
+
+    @Test
+    void doesNotHoldWhatCameAndWentInMissedAnswers() {
+        var missed = member.after(TERMS, 1, member.held(1, UNCHANGED), assigned(2, 0, 1, 2));
+        var same = missed.after(TERMS, 1, missed.held(1, Optional.of(partitions(0, 1))), assigned(3, 0, 1));
+        assertEquals(partitions(0, 1), same.held(3, UNCHANGED));
+    }
+
+    @Test
+    void ignoresAReportThatALaterHeartbeatHasOvertaken() {
+        var more = member.after(TERMS, 1, member.held(1, UNCHANGED), assigned(2, 0, 1, 2));
+        var less = more.after(TERMS, 2, more.held(2, UNCHANGED), assigned(3, 0, 1));
+        assertEquals(partitions(0, 1, 2), less.held(1, Optional.of(partitions(0, 1))));
     }
 }
