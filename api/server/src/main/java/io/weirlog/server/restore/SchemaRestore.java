@@ -96,7 +96,7 @@ record SchemaRestore(
                 : context.schemas()
                         .restore(request.clone().setValidateOnly(true).build());
         request.setConflictsMax(plan.getConflictCount() + plan.getDisplacedCount())
-                .setAcceptDamage(!plan.getDamage().isEmpty());
+                .setAcceptDamage(request.getAcceptDamage() && !plan.getDamage().isEmpty());
         return new SchemaRestore(context, request.build(), plan, former);
     }
 
@@ -130,7 +130,7 @@ record SchemaRestore(
     List<String> notes() {
         var notes = new ArrayList<String>();
         if (!plan.getDamage().isEmpty()) {
-            notes.add("the newest schemas may be missing, because " + plan.getDamage());
+            notes.add("schemas may be missing, because " + plan.getDamage());
         }
         if (plan.getConflictCount() > 0) {
             notes.add("schemas are left out, because " + conflicts());

@@ -27,6 +27,8 @@ import io.weirlog.server.request.ServiceBuilder;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.GetSchemaSettingsRequest;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -44,6 +46,8 @@ import java.util.function.Supplier;
 public final class SchemaArchiver {
     /// Bounds the requests of a restore. The next change then begins a new series.
     private static final int PARTS_MAX = 256;
+
+    private static final int NAMED_MAX = 20;
 
     private static final long SAVE_MILLIS = 30_000;
     private static final long RESTORE_MILLIS = 300_000;
@@ -231,21 +235,18 @@ public final class SchemaArchiver {
 
     private RestoreSchemasResponse restoreHere(RestoreSchemasRequest request, Folder own) throws IOException {
         var call = SchemaMergeCall.newBuilder().setRequest(request);
-        var damage = request.getBackup().isEmpty()
-                ? Optional.<String>empty()
+        var gaps = request.getBackup().isEmpty()
+                ? List.<String>of()
                 : load(new SchemaCopies(own.unguarded(), request.getBackup()), call);
-        if (damage.isPresent() && !request.getAcceptDamage()) {
-            throw new ProblemException(ServerProblems.logCorrupt(
-                    damage.get() + ": put it back, or add --accept-loss to get the other schemas"));
-        }
         var merged = topic().isEmpty() && request.getValidateOnly()
                 ? new SchemaTransfers(new SchemaMachine(config.bytesMax())).merge(call.build(), _ -> {})
                 : ask(AskRegistryRequest.newBuilder().setMerge(call)).getMerged();
-        return merged.toBuilder().setDamage(damage.orElse("")).build();
+        return merged.toBuilder().setDamage(String.join(", and ", gaps)).build();
     }
 
-    /// Adds the backup's entries to the call, and returns the copy's damage.
-    private Optional<String> load(SchemaCopies copies, SchemaMergeCall.Builder call) throws IOException {
+    /// Adds the backup's entries to the call, and returns why schemas may be missing. Only damage refuses a restore,
+    /// because an id that is left out stays in the backup, and would refuse every later restore too.
+    private List<String> load(SchemaCopies copies, SchemaMergeCall.Builder call) throws IOException {
         var named = call.getRequest().getKey();
         var keys = copies.keys();
         if (!named.isEmpty()) {
@@ -253,7 +254,20 @@ public final class SchemaArchiver {
         }
         var loaded =
                 copies.load(call.getRequest().getEndsAtKey() ? keys.headSet(named, true) : keys, config.bytesMax());
+        var damage = loaded.damage();
+        if (damage.isPresent() && !call.getRequest().getAcceptDamage()) {
+            throw new ProblemException(ServerProblems.logCorrupt(
+                    damage.get() + ": put it back, or add --accept-loss to get the other schemas"));
+        }
         call.addAllEntries(SchemaRecordCodec.entries(loaded.registry()));
-        return loaded.damage();
+        var gaps = new ArrayList<String>();
+        damage.ifPresent(gaps::add);
+        var ids = loaded.leftOut();
+        if (!ids.isEmpty()) {
+            var first = ids.subList(0, Math.min(ids.size(), NAMED_MAX));
+            var more = ids.size() > NAMED_MAX ? " and " + (ids.size() - NAMED_MAX) + " more" : "";
+            gaps.add("the lost ids " + first + more + " reference versions that were deleted or replaced since");
+        }
+        return gaps;
     }
 }

@@ -52,7 +52,8 @@ public record SchemaCopies(ObjectStore store, String backup) {
     private static final int HEADER_BYTES = 12;
 
     /// @param damage why the newest series could not be read to its end
-    record Loaded(SchemaMachine registry, Optional<String> damage) {}
+    /// @param leftOut the lost ids of older series whose references are gone or name other schemas now
+    record Loaded(SchemaMachine registry, Optional<String> damage, List<Integer> leftOut) {}
 
     /// Returns the keys of all objects, oldest first.
     public NavigableSet<String> keys() throws IOException {
@@ -183,6 +184,7 @@ public record SchemaCopies(ObjectStore store, String backup) {
     Loaded load(NavigableSet<String> keys, long bytesMax) throws IOException {
         var registry = new SchemaMachine(bytesMax);
         var damage = Optional.<String>empty();
+        var conflicts = new TreeSet<Integer>();
         boolean hasState = false;
         for (var last : series(keys)) {
             if (hasState && !addsIds(last, registry)) {
@@ -198,13 +200,14 @@ public record SchemaCopies(ObjectStore store, String backup) {
             });
             damage = last.equals(keys.last()) ? problem : damage;
             if (hasState) {
-                registry.merge(copy, new SchemaMerge.Options(false, false, true, 0))
-                        .parts()
-                        .forEach(part -> part.forEach(registry::replay));
+                var plan = registry.merge(copy, new SchemaMerge.Options(false, false, true, 0));
+                plan.parts().forEach(part -> part.forEach(registry::replay));
+                conflicts.addAll(plan.conflicts());
             }
             hasState = registry.bytes() > 0;
         }
-        return new Loaded(registry, damage);
+        conflicts.removeIf(registry::knows);
+        return new Loaded(registry, damage, List.copyOf(conflicts));
     }
 
     /// Returns whether a series has ids that the registry lacks, and raises the registry's next id to that of the
@@ -230,6 +233,8 @@ public record SchemaCopies(ObjectStore store, String backup) {
 
     /// Deletes the series before that of this key. A series stays if it has an id that was unknown at this key, because
     /// archived records may name that id (S6), and a restore to a point in time reads no later object.
+    /// A permanently deleted id counts as known, because no record says whether its text came before the deletion or
+    /// with a later registration that was lost.
     public void deleteBefore(String key) throws IOException {
         var keys = keys();
         var known = new HashSet<Integer>();

@@ -34,8 +34,10 @@ import io.weirlog.server.fixture.NodeSetup;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.v1.CompatibilityLevel;
 import io.weirlog.v1.ListSchemaVersionsRequest;
+import io.weirlog.v1.RegisterSchemaRequest;
 import io.weirlog.v1.SchemaDefinition;
 import io.weirlog.v1.SchemaMode;
+import io.weirlog.v1.SchemaReference;
 import io.weirlog.v1.SchemaVersion;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -220,11 +222,7 @@ class SchemaRestoreTest extends RivalScene {
         }
         Files.move(folder.resolve("old/partitions/__schemas-0"), folder.resolve("aside"));
         try (var node = start("old")) {
-            var partition = List.of(new PartitionRef(InternalTopics.SCHEMAS, 0));
-            awaitAccepted(() -> {
-                node.client().admin().electLeaders(LeaderElection.UNCLEAN, partition);
-                assertEquals(List.of(), versions(node));
-            });
+            electEmptyLog(node);
             var later = register(node, "orders-value", "later");
             assertTrue(later.getId() > lost.getId());
             flush(node);
@@ -245,6 +243,51 @@ class SchemaRestoreTest extends RivalScene {
                     restore(node, REGISTRY, RestoreSettings.DEFAULT).overview().getSchemas());
             restore(node, REGISTRY, RestoreSettings.DEFAULT.at(before));
             assertEquals(List.of("{\"lost\":21}"), decoded(node));
+        }
+    }
+
+    private void electEmptyLog(TestNode node) {
+        var partition = List.of(new PartitionRef(InternalTopics.SCHEMAS, 0));
+        awaitAccepted(() -> {
+            node.client().admin().electLeaders(LeaderElection.UNCLEAN, partition);
+            assertEquals(List.of(), versions(node));
+        });
+    }
+
+    @Test
+    void aRestoreNamesALostIdWhoseReferenceWasReplacedAndBringsItAfterAnImport() throws Exception {
+        SchemaVersion target;
+        SchemaVersion lost;
+        try (var node = start("old")) {
+            target = register(node, "lib", "first");
+            var text = "{'type':'record','name':'U','fields':[{'name':'r','type':'R'}]}";
+            var reference = SchemaReference.newBuilder().setName("R").setSubject("lib");
+            var user = SchemaDefinition.newBuilder().setText(text.replace('\'', '"'));
+            user.addReferences(reference);
+            lost = node.client().schemas().register("user", user.build());
+            flush(node);
+        }
+        Files.move(folder.resolve("old/partitions/__schemas-0"), folder.resolve("aside"));
+        try (var node = start("old")) {
+            electEmptyLog(node);
+            register(node, "lib", "second");
+            flush(node);
+            var notes = restore(node, REGISTRY, RestoreSettings.DEFAULT).notes();
+            assertTrue(notes.toString().contains("the lost ids [" + lost.getId() + "]"), notes::toString);
+
+            var schemas = node.client().schemas();
+            schemas.delete("lib", OptionalInt.of(1), false);
+            schemas.delete("lib", OptionalInt.of(1), true);
+            schemas.setMode("lib", SchemaMode.SCHEMA_MODE_IMPORT, true);
+            schemas.register(RegisterSchemaRequest.newBuilder()
+                    .setSubject("lib")
+                    .setSchema(target.getSchema())
+                    .setId(target.getId())
+                    .setVersion(1)
+                    .build());
+            flush(node);
+            restore(node, REGISTRY, RestoreSettings.DEFAULT);
+            assertEquals(lost.getSchema(), schemas.get(lost.getId()).getSchema());
         }
     }
 

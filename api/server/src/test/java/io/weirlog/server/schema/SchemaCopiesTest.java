@@ -9,8 +9,10 @@ import com.google.protobuf.ByteString;
 import io.weirlog.coordinator.schemas.Definition;
 import io.weirlog.coordinator.schemas.Policy;
 import io.weirlog.coordinator.schemas.Predecessors;
+import io.weirlog.coordinator.schemas.SchemaAnswers;
 import io.weirlog.coordinator.schemas.SchemaMachine;
 import io.weirlog.coordinator.schemas.SchemaRecord;
+import io.weirlog.coordinator.schemas.SchemaRequests.Deletion;
 import io.weirlog.coordinator.schemas.SchemaRequests.Registration;
 import io.weirlog.coordinator.schemas.VersionKey;
 import io.weirlog.log.fault.FaultyStore;
@@ -31,6 +33,7 @@ import org.junit.jupiter.api.Test;
 class SchemaCopiesTest {
     private final FaultyStore store = new FaultyStore();
     private final SchemaCopies copies = new SchemaCopies(store, "shop");
+    private int requests;
 
     /// Returns the entries of a registry in which each id is version 1 of a subject of its own.
     private static List<SchemaEntryRecord> registry(int... ids) {
@@ -55,6 +58,75 @@ class SchemaCopiesTest {
 
     private List<String> subjects(SchemaCopies.Loaded loaded) {
         return loaded.registry().lists().subjects("", false, "", 0).items();
+    }
+
+    private static SchemaMachine from(int firstId, List<SchemaRecord> records) {
+        var machine = new SchemaMachine(Long.MAX_VALUE);
+        records.forEach(machine::replay);
+        machine.ids().add(firstId, firstId + 100);
+        return machine;
+    }
+
+    private static int add(SchemaMachine machine, String subject, String text, Definition.Reference... references) {
+        var schema = new Definition(Definition.Type.AVRO, text, List.of(references));
+        var ids = machine.queries().dependencies(schema, false).stream()
+                .map(SchemaAnswers.Dependency::id)
+                .toList();
+        var request = new Registration(subject, schema, OptionalInt.empty(), OptionalInt.empty());
+        var added = machine.add(request, ids, machine.queries().predecessors(subject));
+        return ((SchemaMachine.Addition.Done) added.answer()).version().schema().id();
+    }
+
+    private void deletePermanently(SchemaMachine machine, String subject) {
+        for (boolean permanent : List.of(false, true)) {
+            var request = ByteString.copyFromUtf8("request " + requests++);
+            var _ = machine.delete(new Deletion(request, subject, true, OptionalInt.empty(), permanent));
+        }
+    }
+
+    private SchemaCopies.Loaded saveAndLoad(SchemaMachine machine) throws IOException {
+        var key = begin(SchemaRecordCodec.entries(machine));
+        copies.deleteBefore(key);
+        return copies.load(copies.keys(), 1 << 20);
+    }
+
+    @Test
+    void aLostIdWhoseReferenceWasReplacedIsNamedAndKeptUntilTheReferenceReturns() throws IOException {
+        var old = from(1, List.of());
+        add(old, "lib", "first");
+        var afterLoss = from(101, old.snapshot());
+        int lost = add(old, "user", "referrer", new Definition.Reference("name", new VersionKey("lib", 1)));
+        assertEquals(List.of(), saveAndLoad(old).leftOut());
+
+        deletePermanently(afterLoss, "lib");
+        add(afterLoss, "lib", "second");
+        var loaded = saveAndLoad(afterLoss);
+        assertEquals(List.of("lib"), subjects(loaded));
+        assertEquals(List.of(lost), loaded.leftOut());
+
+        deletePermanently(afterLoss, "lib");
+        add(afterLoss, "lib", "first");
+        var mended = saveAndLoad(afterLoss);
+        assertEquals(List.of(), mended.leftOut());
+        assertEquals(old.queries().schema(lost), mended.registry().queries().schema(lost));
+    }
+
+    /// The manual states this limit of S6, and its two remedies.
+    @Test
+    void aLostReturnOfADeletedSchemaLooksLikeItsDeletion() throws IOException {
+        var old = from(1, List.of());
+        int id = add(old, "s", "text");
+        var beforeDeletion = old.snapshot();
+        deletePermanently(old, "s");
+        var afterLoss = from(101, old.snapshot());
+        assertEquals(id, add(old, "s", "text"));
+        assertEquals(beforeDeletion, old.snapshot());
+        var beforeLoss = begin(SchemaRecordCodec.entries(old));
+        var _ = begin(SchemaRecordCodec.entries(afterLoss));
+
+        assertEquals(List.of("s"), subjects(copies.load(copies.keys().headSet(beforeLoss, true), 1 << 20)));
+        assertEquals(List.of(), subjects(saveAndLoad(afterLoss)));
+        assertEquals(id, add(afterLoss, "s", "text"));
     }
 
     @Test
