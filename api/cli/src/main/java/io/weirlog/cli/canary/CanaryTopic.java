@@ -4,6 +4,7 @@ import io.weirlog.cli.support.CommandFailed;
 import io.weirlog.client.Admin;
 import io.weirlog.client.BrokerDescription;
 import io.weirlog.client.NewTopic;
+import io.weirlog.client.PartitionDescription;
 import io.weirlog.client.TopicConfig;
 import io.weirlog.client.TopicDescription;
 import io.weirlog.client.WeirlogException;
@@ -32,12 +33,21 @@ final class CanaryTopic {
     /// Growth ends here, in case an operator or the balancer keeps moving leaders off a broker.
     private static final int PARTITIONS_PER_BROKER_MAX = 3;
 
+    private static final String MIN_IN_SYNC = "min.insync.replicas";
+    private static final TopicConfig TIMESTAMPS = new TopicConfig("message.timestamp.type", "LogAppendTime", true);
+    private static final TopicConfig SEGMENT_AGE = new TopicConfig("segment.ms", "3600000", true);
+
+    /// The first two configs tell the canary's own topic from one that an operator created.
+    private static final List<TopicConfig> OWN_WITH_ONE_COPY =
+            List.of(TIMESTAMPS, SEGMENT_AGE, new TopicConfig(MIN_IN_SYNC, "1", false));
+
     private final Admin admin;
     private final String name;
     private final Optional<Integer> replicas;
     private final Consumer<String> log;
     private boolean warned;
     private boolean missing;
+    private boolean raiseFailed;
 
     CanaryTopic(Admin admin, CanaryOptions options, Consumer<String> log) {
         this.admin = admin;
@@ -49,7 +59,7 @@ final class CanaryTopic {
     /// @throws CommandFailed if the topic's name is invalid
     TopicDescription open(List<BrokerDescription> brokers) throws CommandFailed {
         try {
-            return describeOrCreate(brokers);
+            return requireTwoCopies(describeOrCreate(brokers));
         } catch (WeirlogException e) {
             if (e.reason() == ErrorReason.ERROR_REASON_INVALID_TOPIC) {
                 throw new CommandFailed(e.getMessage(), e);
@@ -128,10 +138,10 @@ final class CanaryTopic {
                     .withConfig("retention.ms", Long.toString(RETENTION.toMillis()))
                     .withConfig("retention.bytes", "-1")
                     .withConfig("cleanup.policy", "delete")
-                    .withConfig("message.timestamp.type", "LogAppendTime")
-                    .withConfig("segment.ms", Long.toString(Duration.ofHours(1).toMillis()));
-            return requireTwoCopies(admin.createTopic(
-                    replicas.map(wanted::withReplicationFactor).orElse(wanted)));
+                    .withConfig(TIMESTAMPS.key(), TIMESTAMPS.value())
+                    .withConfig(SEGMENT_AGE.key(), SEGMENT_AGE.value());
+            var sized = replicas.map(wanted::withReplicationFactor).orElse(wanted);
+            return admin.createTopic(sized);
         } catch (WeirlogException e) {
             if (e.reason() != ErrorReason.ERROR_REASON_TOPIC_EXISTS) {
                 throw e;
@@ -141,13 +151,33 @@ final class CanaryTopic {
         }
     }
 
-    /// Keeps the topic out of the cluster's warnings about single copies. Only the created topic tells its replicas.
-    private TopicDescription requireTwoCopies(TopicDescription created) {
-        var key = "min.insync.replicas";
-        return created.partitions().getFirst().replicas().size() > 2
-                        && created.configs().contains(new TopicConfig(key, "1", false))
-                ? admin.alterTopic(name, Map.of(key, "2"), Set.of())
-                : created;
+    /// Keeps the canary's own topic out of the cluster's warnings about single copies.
+    ///
+    /// The creation cannot set the config, because the canary's rights do not show the cluster's defaults: it might
+    /// lower a higher one. So each look-up checks it, and completes a creation that was cut off.
+    private TopicDescription requireTwoCopies(TopicDescription topic) {
+        if (!topic.configs().containsAll(OWN_WITH_ONE_COPY)
+                || !topic.partitions().stream().allMatch(CanaryTopic::affordsTwoCopies)) {
+            return topic;
+        }
+        try {
+            var raised = admin.alterTopic(name, Map.of(MIN_IN_SYNC, "2"), Set.of());
+            raiseFailed = false;
+            return raised;
+        } catch (WeirlogException e) {
+            // The checks work without the config, so this failure is no outage.
+            if (!raiseFailed) {
+                log.accept(MIN_IN_SYNC + " of topic " + name + " was not raised to 2: " + e.getMessage());
+            }
+            raiseFailed = true;
+            return topic;
+        }
+    }
+
+    /// A partition that moves lists more replicas than it keeps. One with a single replica in sync would refuse writes.
+    private static boolean affordsTwoCopies(PartitionDescription partition) {
+        return partition.replicas().size() - partition.removingReplicas().size() > 2
+                && partition.inSyncReplicas().size() > 1;
     }
 
     /// Adds a partition for each broker that could be a preferred leader and is none. The cluster places new leaders on

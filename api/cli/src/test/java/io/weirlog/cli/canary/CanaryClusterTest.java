@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.cli.Console;
+import io.weirlog.client.NewTopic;
 import io.weirlog.client.PartitionDescription;
 import io.weirlog.client.PartitionRef;
 import io.weirlog.client.TopicConfig;
@@ -29,6 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(240)
 class CanaryClusterTest {
     private static final String TOPIC = "weirlog-canary";
+    private static final String MIN_IN_SYNC = "min.insync.replicas";
     private static final Duration PATIENT = Duration.ofSeconds(20);
     private static final Duration IMPATIENT = Duration.ofSeconds(5);
 
@@ -111,6 +113,33 @@ class CanaryClusterTest {
             succeed(cluster, "canary --for 1ms -r 2");
             assertEquals(2, partitions(cluster).getFirst().replicas().size());
         }
+    }
+
+    @Test
+    void completesItsOwnTopicAndKeepsTheChoicesOfAnOperator() {
+        try (var cluster = new TestCluster(folder, 3, 1).startAll()) {
+            var admin = cluster.node(1).client().admin();
+            assertEquals("2", minInSyncAfterARun(cluster, TOPIC));
+            // A creation that is cut off leaves the topic in this state.
+            admin.alterTopic(TOPIC, Map.of(), Set.of(MIN_IN_SYNC));
+            assertEquals("2", minInSyncAfterARun(cluster, TOPIC));
+
+            admin.alterTopic(TOPIC, Map.of(MIN_IN_SYNC, "1"), Set.of());
+            assertEquals("1", minInSyncAfterARun(cluster, TOPIC));
+            admin.createTopic(new NewTopic(TOPIC + "-by-hand", 3, 3, Map.of()));
+            assertEquals("1", minInSyncAfterARun(cluster, TOPIC + "-by-hand"));
+            succeed(cluster, "canary --for 1ms -r 2 --topic " + TOPIC + "-pair");
+            assertEquals("1", minInSyncAfterARun(cluster, TOPIC + "-pair"));
+        }
+    }
+
+    private static String minInSyncAfterARun(TestCluster cluster, String topic) {
+        succeed(cluster, "canary --for 1ms --topic " + topic);
+        return cluster.node(1).client().admin().describeTopic(topic).configs().stream()
+                .filter(config -> config.key().equals(MIN_IN_SYNC))
+                .findFirst()
+                .orElseThrow()
+                .value();
     }
 
     @Test
