@@ -3,6 +3,7 @@ package io.weirlog.server.http;
 import io.weirlog.server.ServerProblems;
 import io.weirlog.server.security.Admission;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
@@ -16,6 +17,9 @@ import java.util.function.Function;
 ///
 /// A user gets a permit while more are free than the user holds. So nobody holds more than half of what the others
 /// leave. Anonymous clients of a node that demands logins have a few permits of their own.
+///
+/// One user may take all waiting places while nobody else needs one. When they are full, the user with the most gives
+/// way, as in [HttpConnections]. All clients without a login count as one user there.
 final class RequestPermits {
     static final int REQUESTS_MAX = 32;
     static final int ANONYMOUS_REQUESTS_MAX = 8;
@@ -31,7 +35,7 @@ final class RequestPermits {
     private int taken;
     private int anonymous;
 
-    /// @param turn completes with true for a permit, or with false for a timeout
+    /// @param turn completes with true for a permit, or with false if the wait times out or loses its place
     private record Waiter(Admission admission, CompletableFuture<Boolean> turn) {}
 
     /// @param waitMax how long a request may wait for a permit
@@ -49,14 +53,31 @@ final class RequestPermits {
             count(admission, 1);
             return CompletableFuture.completedFuture(room(admission));
         }
-        if (waitMax.isZero() || waiting.size() == WAITING_MAX) {
+        if (waitMax.isZero() || (waiting.size() == WAITING_MAX && !freePlaceFor(admission))) {
             return CompletableFuture.completedFuture(full(limit.get()));
         }
         var waiter = new Waiter(admission, new CompletableFuture<>());
         waiting.add(waiter);
         return waiter.turn
                 .completeOnTimeout(false, waitMax.toMillis(), TimeUnit.MILLISECONDS)
-                .thenApply(granted -> granted ? room(admission) : timedOut(waiter, limit.get()));
+                .thenApply(granted -> granted ? room(admission) : refused(waiter, limit.get()));
+    }
+
+    /// Refuses the oldest request of the user with the most places, unless the newcomer would then have more.
+    private boolean freePlaceFor(Admission newcomer) {
+        Map<Admission, Integer> places = new HashMap<>();
+        waiting.forEach(waiter -> places.merge(waiter.admission, 1, Integer::sum));
+        int most = Collections.max(places.values());
+        if (places.getOrDefault(newcomer, 0) + 1 >= most) {
+            return false;
+        }
+        var oldest = waiting.stream()
+                .filter(waiter -> places.getOrDefault(waiter.admission, 0) == most)
+                .findFirst()
+                .orElseThrow();
+        waiting.remove(oldest);
+        oldest.turn.complete(false);
+        return true;
     }
 
     private Optional<String> reachedLimit(Admission admission) {
@@ -113,7 +134,7 @@ final class RequestPermits {
         return Optional.empty();
     }
 
-    private synchronized HttpService.Entry timedOut(Waiter waiter, String limit) {
+    private synchronized HttpService.Entry refused(Waiter waiter, String limit) {
         waiting.remove(waiter);
         return full(limit);
     }

@@ -18,7 +18,11 @@ class RequestPermitsTest {
     private static final int SHARE = RequestPermits.REQUESTS_MAX / 2;
 
     private static List<CompletableFuture<HttpService.Entry>> enter(RequestPermits permits, int count) {
-        return Stream.generate(() -> permits.enter(ANN)).limit(count).toList();
+        return enter(permits, ANN, count);
+    }
+
+    private static List<CompletableFuture<HttpService.Entry>> enter(RequestPermits permits, Admission who, int count) {
+        return Stream.generate(() -> permits.enter(who)).limit(count).toList();
     }
 
     private static void leave(CompletableFuture<HttpService.Entry> entry) {
@@ -42,6 +46,39 @@ class RequestPermitsTest {
             leave(entries.get(i));
         }
         enter(permits, SHARE).forEach(RequestPermitsTest::leave);
+    }
+
+    @Test
+    void theUserWithTheMostWaitingRequestsGivesWay() {
+        var permits = new RequestPermits(HttpAnswer::of, Duration.ofHours(1));
+        var anns = enter(permits, SHARE + RequestPermits.WAITING_MAX);
+        int half = RequestPermits.WAITING_MAX / 2;
+        var bob = new Admission.User("bob");
+        var bobs = enter(permits, bob, SHARE / 2 + half);
+        assertFalse(bobs.getLast().isDone());
+        anns.subList(SHARE, SHARE + half).forEach(entry -> assertEquals(429, status(entry)));
+        assertEquals(429, status(permits.enter(ANN)));
+        assertEquals(429, status(permits.enter(bob)));
+
+        bobs.forEach(RequestPermitsTest::leave);
+        anns.subList(0, SHARE).forEach(RequestPermitsTest::leave);
+        anns.subList(SHARE + half, anns.size()).forEach(RequestPermitsTest::leave);
+        enter(permits, SHARE).forEach(RequestPermitsTest::leave);
+    }
+
+    @Test
+    void anonymousClientsGiveWayToAUser() {
+        var permits = new RequestPermits(HttpAnswer::of, Duration.ofHours(1));
+        enter(permits, new Admission.Anonymous(), RequestPermits.ANONYMOUS_REQUESTS_MAX + RequestPermits.WAITING_MAX);
+        enter(permits, 2 * SHARE).forEach(RequestPermitsTest::leave);
+    }
+
+    @Test
+    void withoutLoginsAllPlacesGoToTheFirstRequests() {
+        var permits = new RequestPermits(HttpAnswer::of, Duration.ofHours(1));
+        var entries = enter(permits, new Admission.Open(), RequestPermits.REQUESTS_MAX + RequestPermits.WAITING_MAX);
+        assertEquals(429, status(permits.enter(new Admission.Open())));
+        entries.forEach(RequestPermitsTest::leave);
     }
 
     @Test
