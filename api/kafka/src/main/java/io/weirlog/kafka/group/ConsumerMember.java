@@ -12,12 +12,12 @@ import java.util.TreeSet;
 /// last heartbeat, but the coordinator expects the full state each time.
 ///
 /// It also reports only once that it has given up a partition. The coordinator may have begun a new epoch by then, and
-/// ignores the report. `held` keeps it, so that the next heartbeat repeats it. A member that has missed an answer reports
-/// only once as well, in the epoch that it knows: it never learns of a partition that came and went meanwhile.
+/// ignores the report. `held` keeps it, so that the next heartbeat repeats it. The same holds for a partition
+/// that came and went before the member took it: the member sees no change, and does not report again.
 ///
 /// @param epoch the member epoch of the last answer
 /// @param assigned the assignment in that epoch
-/// @param held an upper bound of the partitions that the member holds: those it reported last, and all assigned since
+/// @param held the partitions that the member may hold: those it reported last, and all assigned since
 /// @param heardEpoch the highest epoch in a heartbeat of the member, or 0 if this broker has had none
 record ConsumerMember(
         MemberMetadata metadata,
@@ -39,17 +39,13 @@ record ConsumerMember(
                 0);
     }
 
-    /// An upper bound of the partitions that the member holds when it sends a heartbeat.
+    /// Returns the partitions that the member may hold when it sends a heartbeat. A report counts, as in Kafka, unless
+    /// a heartbeat of a later epoch has overtaken it.
     ///
     /// @param inEpoch the epoch in the heartbeat
     /// @param reported the partitions in the heartbeat; empty if they have not changed
     NavigableSet<TopicPartition> held(int inEpoch, Optional<NavigableSet<TopicPartition>> reported) {
-        // A heartbeat that a later one has overtaken is outdated.
-        if (reported.isEmpty() || inEpoch < heardEpoch) {
-            return held;
-        }
-        // The member may still add what it was assigned, unless it has missed that answer.
-        return inEpoch < epoch ? reported.get() : union(reported.get(), assigned);
+        return inEpoch < heardEpoch ? held : reported.orElse(held);
     }
 
     static ConsumerMember joined(MemberMetadata metadata, GroupReply.Membership answer) {

@@ -36,8 +36,12 @@ public final class ConsumerMembers {
 
     /// Keeps the newest epoch, since answers to repeated requests may arrive in any order.
     void answered(GroupId group, MemberId member, ConsumerMember now) {
-        members.asMap()
-                .merge(new Key(group, member), now, (known, other) -> known.epoch() > other.epoch() ? known : other);
+        members.asMap().merge(new Key(group, member), now, ConsumerMembers::newer);
+    }
+
+    /// The answer to an overtaken heartbeat may have the newest epoch, but it rests on an outdated report.
+    private static ConsumerMember newer(ConsumerMember known, ConsumerMember other) {
+        return known.epoch() > other.epoch() || known.heardEpoch() > other.heardEpoch() ? known : other;
     }
 
     void left(GroupId group, MemberId member) {

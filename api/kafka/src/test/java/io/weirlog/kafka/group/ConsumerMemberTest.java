@@ -73,7 +73,16 @@ class ConsumerMemberTest {
         var missed = member.after(TERMS, 1, member.held(1, UNCHANGED), assigned(2, 0, 1, 2));
         var more = missed.after(TERMS, 1, missed.held(1, Optional.of(partitions(0))), assigned(2, 0, 1, 2));
         assertEquals(partitions(0, 1, 2), more.held(2, UNCHANGED));
-        assertEquals(partitions(0, 1, 2), more.held(2, Optional.of(partitions(0, 1))));
+        var same = more.after(TERMS, 2, more.held(2, Optional.of(partitions(0, 1))), assigned(2, 0, 1, 2));
+        assertEquals(partitions(0, 1, 2), same.held(2, UNCHANGED));
+    }
+
+    /// librdkafka postpones an assignment while it takes an earlier one, and forgets it if that one returns.
+    @Test
+    void doesNotHoldWhatCameAndWentWhileItWasBusy() {
+        var postponed = member.after(TERMS, 1, member.held(1, UNCHANGED), assigned(2, 0, 1, 2));
+        var same = postponed.after(TERMS, 2, postponed.held(2, Optional.of(partitions(0, 1))), assigned(3, 0, 1));
+        assertEquals(partitions(0, 1), same.held(3, UNCHANGED));
     }
 
     @Test
@@ -88,5 +97,12 @@ class ConsumerMemberTest {
         var more = member.after(TERMS, 1, member.held(1, UNCHANGED), assigned(2, 0, 1, 2));
         var less = more.after(TERMS, 2, more.held(2, UNCHANGED), assigned(3, 0, 1));
         assertEquals(partitions(0, 1, 2), less.held(1, Optional.of(partitions(0, 1))));
+
+        var members = new ConsumerMembers();
+        var group = new GroupId("readers");
+        var id = new MemberId("member");
+        members.answered(group, id, less);
+        members.answered(group, id, member.after(TERMS, 1, partitions(0, 1), assigned(3, 0, 1)));
+        assertEquals(Optional.of(less), members.find(group, id), "its answer came last");
     }
 }
