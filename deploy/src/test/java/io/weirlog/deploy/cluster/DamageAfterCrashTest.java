@@ -119,7 +119,7 @@ class DamageAfterCrashTest {
         cluster.servers.start(nodes.get(1));
         older.line(line -> line.contains("is an older copy"));
         cluster.servers.awaitReady(nodes.getFirst());
-        cluster.startLate(nodes.getLast());
+        cluster.servers.start(nodes.getLast());
         assertHeals();
     }
 

@@ -51,7 +51,6 @@ final class LoadedCluster implements AutoCloseable {
     private final List<SmallDisk> disks = new ArrayList<>();
     private final LockstepLoad load;
     private int groups;
-    private boolean hasLateNode;
 
     /// @param settings more settings of each node, `key=value`
     LoadedCluster(Path folder, String... settings) {
@@ -133,16 +132,7 @@ final class LoadedCluster implements AutoCloseable {
     void awaitHealthy() {
         eventually(
                 client.admin()::checkHealth,
-                problems -> problems.stream()
-                        .allMatch(problem -> problem.kind().endsWith("FLAPPING_REPLICAS")
-                                || (hasLateNode && problem.kind().equals("CUT_RECORDS"))));
-    }
-
-    /// Starts a crashed node after the elections. It cannot know whether its last records were acknowledged, so health
-    /// may report copies of them from now on. The reads still demand every acknowledged record from the partitions.
-    void startLate(int node) throws Exception {
-        hasLateNode = true;
-        servers.start(node);
+                problems -> problems.stream().allMatch(problem -> problem.kind().endsWith("FLAPPING_REPLICAS")));
     }
 
     void crash() throws InterruptedException {
