@@ -74,7 +74,7 @@ final class Deletions {
         }
         for (int id : ids) {
             if (store.versions(true).useOutside(id, keys).isEmpty()) {
-                records.add(new SchemaRecord.Id(id, store.id(id).orElseThrow().fingerprint(), Optional.empty()));
+                records.add(store.successor(store.id(id).orElseThrow(), Optional.empty(), 0));
             }
         }
         var none = Policy.NONE;

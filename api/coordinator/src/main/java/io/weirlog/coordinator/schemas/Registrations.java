@@ -61,7 +61,10 @@ final class Registrations {
         }
         var former = store.id(id);
         if (former.flatMap(SchemaRecord.Id::schema).isEmpty()) {
-            var stored = new SchemaRecord.Id(id, fingerprint, Optional.of(request.schema()));
+            var schema = Optional.of(request.schema());
+            var stored = former.isPresent()
+                    ? store.successor(former.get(), schema, 0)
+                    : new SchemaRecord.Id(id, fingerprint, schema);
             records.add(stored);
             bytes += SchemaStore.bytes(stored) - former.map(SchemaStore::bytes).orElse(0L);
         }

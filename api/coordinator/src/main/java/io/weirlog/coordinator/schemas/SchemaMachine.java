@@ -53,6 +53,11 @@ public final class SchemaMachine {
         store.apply(record);
     }
 
+    /// Sets the time of the next changes, which their generations record.
+    public void setTime(long wallMillis) {
+        store.setTime(wallMillis);
+    }
+
     public SchemaQueries queries() {
         return queries;
     }
@@ -75,9 +80,9 @@ public final class SchemaMachine {
         return new SchemaMerge(store, copy.store, options).plan(bytesMax);
     }
 
-    /// Returns whether the id names a schema, or named one that was permanently deleted.
-    public boolean knows(int id) {
-        return store.id(id).isPresent();
+    /// Returns whether a copy's id is unknown here, or has changed since the permanent deletion that this state has.
+    public boolean lacks(SchemaRecord.Id theirs) {
+        return store.lacks(theirs);
     }
 
     /// Returns an estimate of the state's heap.

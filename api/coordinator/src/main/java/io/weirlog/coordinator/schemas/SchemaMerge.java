@@ -13,12 +13,13 @@ import java.util.stream.Gatherers;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/// Plans to add a copy of a registry to another one. It changes nothing that the registry has, so it may be repeated.
+/// Plans to add a copy of a registry to another one. It changes no version that the registry has, and may be repeated.
 ///
 /// | The registry has | Outcome |
 /// |---|---|
 /// | the id, with another schema | a conflict: the schema is left out, and so are those that reference it |
 /// | the id, permanently deleted | the id stays deleted, unless the options revive it |
+/// | the id, permanently deleted in a lower generation | the id counts as new, because its later changes were lost |
 /// | another history of the subject | the version is *displaced*: soft-deleted (S3), and renumbered if necessary |
 /// | a referenced version, soft-deleted | the version is added as soft-deleted (S4) |
 public final class SchemaMerge {
@@ -80,7 +81,7 @@ public final class SchemaMerge {
             if (record instanceof SchemaRecord.Settings values && isMissing(values.subject())) {
                 settings++;
                 add(List.of(values));
-            } else if (record instanceof SchemaRecord.Id id && own.id(id.id()).isEmpty()) {
+            } else if (record instanceof SchemaRecord.Id id && own.lacks(id)) {
                 referenced(id)
                         .forEach(target -> needed.computeIfAbsent(target.id(), _ -> new HashSet<>())
                                 .add(target.key()));
@@ -111,7 +112,8 @@ public final class SchemaMerge {
                 && own.versionCount(subject) == 0
                 && (options.allSettings()
                         || copy.versions(true).of(subject).stream()
-                                .anyMatch(version -> own.id(version.id()).isEmpty()));
+                                .flatMap(version -> copy.id(version.id()).stream())
+                                .anyMatch(own::lacks));
     }
 
     /// Uses no recursion, because a chain of references can be as long as the registry.
@@ -144,10 +146,10 @@ public final class SchemaMerge {
         if (mine.filter(id -> !id.fingerprint().equals(theirs.fingerprint())).isPresent()) {
             conflicts.add(theirs.id());
         } else if (theirs.schema().isEmpty()) {
-            add(mine.isEmpty() ? List.of(theirs) : List.of());
+            add(merged.lacks(theirs) ? List.of(theirs) : List.of());
         } else if (isInUse
                 ? !options.onlyNewIds() || needed.containsKey(theirs.id())
-                : mine.isEmpty() || options.revives()) {
+                : merged.lacks(theirs) || options.revives()) {
             if (keepsItsMeaning(theirs)) {
                 addVersions(theirs, !isInUse);
             } else {
@@ -189,7 +191,8 @@ public final class SchemaMerge {
         if (!records.isEmpty()) {
             schemas++;
             if (isNew) {
-                records.addFirst(id);
+                var mine = own.id(id.id());
+                records.addFirst(mine.isEmpty() ? id : own.successor(mine.get(), id.schema(), id.generation()));
             }
             records.stream().gather(Gatherers.windowFixed(PART_RECORDS_MAX)).forEach(this::add);
         }

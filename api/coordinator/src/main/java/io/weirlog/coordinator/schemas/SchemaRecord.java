@@ -13,7 +13,18 @@ public sealed interface SchemaRecord {
     /// An id. Its fingerprint stays for ever (S1).
     ///
     /// @param schema empty while no version has the id
-    record Id(int id, ByteString fingerprint, Optional<Definition> schema) implements SchemaRecord {}
+    /// @param generation 0 at first. Each permanent deletion and each return raises it, at least to the wall clock's
+    ///     milliseconds. A mere count could not order the changes of two histories that a loss has parted.
+    record Id(int id, ByteString fingerprint, Optional<Definition> schema, long generation) implements SchemaRecord {
+        public Id(int id, ByteString fingerprint, Optional<Definition> schema) {
+            this(id, fingerprint, schema, 0);
+        }
+
+        /// Returns whether the other record is a permanent deletion of this schema that came before this record.
+        public boolean supersedes(Id other) {
+            return other.schema.isEmpty() && generation > other.generation && fingerprint.equals(other.fingerprint);
+        }
+    }
 
     record Version(VersionKey key, int id, boolean deleted) implements SchemaRecord {}
 

@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// The state that the records make, with its indexes. Only [#apply] changes it.
+/// The state that the records make, with its indexes. Only [#apply] changes it. The time is no part of that state.
 final class SchemaStore {
     // Estimates of the heap that an entry takes with its indexes, without its texts.
     private static final long ID_BYTES = 256;
@@ -39,6 +39,7 @@ final class SchemaStore {
     private long nextReceipt;
     private long bytes;
     private int schemas;
+    private long wallMillis;
 
     private record Referrer(VersionKey target, int id) {}
 
@@ -144,6 +145,20 @@ final class SchemaStore {
 
     Optional<SchemaRecord.Id> id(int id) {
         return Optional.ofNullable(ids.get(id));
+    }
+
+    boolean lacks(SchemaRecord.Id theirs) {
+        return id(theirs.id()).map(theirs::supersedes).orElse(true);
+    }
+
+    void setTime(long wallMillis) {
+        this.wallMillis = wallMillis;
+    }
+
+    /// Returns the record that deletes an id's schema or brings it back. The generation rises even if the clock falls.
+    SchemaRecord.Id successor(SchemaRecord.Id former, Optional<Definition> schema, long generationMin) {
+        long generation = Math.max(former.generation() + 1, Math.max(generationMin, wallMillis));
+        return new SchemaRecord.Id(former.id(), former.fingerprint(), schema, generation);
     }
 
     /// Returns the schema of an id that a version has.

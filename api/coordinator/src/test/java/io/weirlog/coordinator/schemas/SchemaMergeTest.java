@@ -126,9 +126,11 @@ class SchemaMergeTest {
             var left = merge(sparing, copy, new SchemaMerge.Options(false, false, true, 0));
             assertSound(sparing);
             assertTrue(versions(sparing).containsAll(versions(before)));
-            versions(copy)
-                    .forEach(one -> assertTrue(
-                            sparing.knows(one.id()) || left.conflicts().contains(one.id())));
+            for (var record : copy.snapshot()) {
+                if (record instanceof SchemaRecord.Id id && sparing.lacks(id)) {
+                    assertTrue(left.conflicts().contains(id.id()), "seed " + seed);
+                }
+            }
 
             var plan = merge(own, copy, new SchemaMerge.Options(true, true, false, 0));
             assertSound(own);
@@ -178,6 +180,29 @@ class SchemaMergeTest {
         assertEquals(
                 List.of("known", "lib", "user"),
                 own.lists().subjects("", false, "", 0).items());
+        assertEquals(List.of(), own.merge(copy, onlyNew).parts());
+    }
+
+    @Test
+    void aLostReturnNeedsNoRequestAndBringsItsReferenceAndSettings() {
+        var copy = from(1, List.of());
+        add(copy, "known", "shared");
+        add(copy, "lib", "shared");
+        int id = add(copy, "s", "text", new VersionKey("lib", 1));
+        for (var subject : List.of("s", "lib")) {
+            delete(copy, subject, NONE, false);
+            delete(copy, subject, NONE, true);
+        }
+        var own = from(101, copy.snapshot());
+        add(copy, "lib", "shared");
+        assertEquals(id, add(copy, "s", "text", new VersionKey("lib", 1)));
+        copy.replay(new SchemaRecord.Settings("s", new Policy(Optional.of(Policy.Level.FULL), Optional.empty())));
+
+        var onlyNew = new SchemaMerge.Options(false, false, true, 0);
+        merge(own, copy, onlyNew);
+        assertEquals(copy.snapshot(), own.snapshot());
+        delete(own, "s", NONE, false);
+        delete(own, "s", NONE, true);
         assertEquals(List.of(), own.merge(copy, onlyNew).parts());
     }
 

@@ -15,6 +15,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
@@ -24,6 +25,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.zip.CRC32C;
@@ -178,13 +180,14 @@ public record SchemaCopies(ObjectStore store, String backup) {
         return Optional.empty();
     }
 
-    /// Returns the newest state that these objects have. Older series add the ids that their successors have lost.
+    /// Returns the newest state that these objects have. Older series add the ids that their successors have lost,
+    /// and the lost returns of permanently deleted schemas.
     ///
     /// @param bytesMax the limit on the state, of which the heap holds two at a time
     Loaded load(NavigableSet<String> keys, long bytesMax) throws IOException {
         var registry = new SchemaMachine(bytesMax);
         var damage = Optional.<String>empty();
-        var conflicts = new TreeSet<Integer>();
+        var conflicts = new ArrayList<SchemaRecord.Id>();
         boolean hasState = false;
         for (var last : series(keys)) {
             if (hasState && !addsIds(last, registry)) {
@@ -202,12 +205,12 @@ public record SchemaCopies(ObjectStore store, String backup) {
             if (hasState) {
                 var plan = registry.merge(copy, new SchemaMerge.Options(false, false, true, 0));
                 plan.parts().forEach(part -> part.forEach(registry::replay));
-                conflicts.addAll(plan.conflicts());
+                var ids = Set.copyOf(plan.conflicts());
+                copy.snapshot().forEach(idsInto(conflicts, id -> ids.contains(id.id())));
             }
             hasState = registry.bytes() > 0;
         }
-        conflicts.removeIf(registry::knows);
-        return new Loaded(registry, damage, List.copyOf(conflicts));
+        return new Loaded(registry, damage, numbers(conflicts, registry::lacks));
     }
 
     /// Returns whether a series has ids that the registry lacks, and raises the registry's next id to that of the
@@ -218,7 +221,7 @@ public record SchemaCopies(ObjectStore store, String backup) {
         var _ = readUpTo(last, record -> {
             if (record instanceof SchemaRecord.Counter) {
                 registry.replay(record);
-            } else if (record instanceof SchemaRecord.Id id && !registry.knows(id.id())) {
+            } else if (record instanceof SchemaRecord.Id id && registry.lacks(id)) {
                 adds.set(true);
             }
         });
@@ -233,20 +236,19 @@ public record SchemaCopies(ObjectStore store, String backup) {
 
     /// Deletes the series before that of this key. A series stays if it has an id that was unknown at this key, because
     /// archived records may name that id (S6), and a restore to a point in time reads no later object.
-    /// A permanently deleted id counts as known, because no record says whether its text came before the deletion or
-    /// with a later registration that was lost.
+    /// A series also stays if it has a later generation of an id that was permanently deleted at this key. Even a lost
+    /// deletion counts, because it keeps an older series from bringing the schema back.
     public void deleteBefore(String key) throws IOException {
         var keys = keys();
-        var known = new HashSet<Integer>();
-        if (!keys.contains(key) || readUpTo(key, idsInto(known)).isPresent()) {
+        var known = new KnownIds();
+        if (!keys.contains(key) || readUpTo(key, known).isPresent()) {
             return;
         }
-        var lost = new HashSet<Integer>();
+        var lost = new HashSet<SchemaRecord.Id>();
         for (var last :
                 series(keys).stream().filter(one -> number(one) < number(key)).toList()) {
-            var ids = new HashSet<Integer>();
-            var _ = readUpTo(last, idsInto(ids));
-            ids.removeAll(known);
+            var ids = new ArrayList<SchemaRecord.Id>();
+            var _ = readUpTo(last, idsInto(ids, known::lacks));
             if (ids.isEmpty()) {
                 for (var part : partsUpTo(last).reversed()) {
                     store.delete(part);
@@ -254,23 +256,30 @@ public record SchemaCopies(ObjectStore store, String backup) {
             }
             lost.addAll(ids);
         }
+        var present = new KnownIds();
         if (!lost.isEmpty()) {
-            var present = new HashSet<Integer>();
-            var _ = readUpTo(keys.last(), idsInto(present));
-            lost.removeAll(present);
+            var _ = readUpTo(keys.last(), present);
         }
-        if (!lost.isEmpty()) {
+        int count = numbers(lost, present::lacks).size();
+        if (count > 0) {
             LOG.warn(
                     "the registry has lost {} schemas that the archive still has: run `weirlog archive restore __schemas`",
-                    lost.size());
+                    count);
         }
     }
 
-    private static Consumer<SchemaRecord> idsInto(Set<Integer> ids) {
+    /// The collected records have no texts, which could fill the heap.
+    private static Consumer<SchemaRecord> idsInto(List<SchemaRecord.Id> ids, Predicate<SchemaRecord.Id> filter) {
         return record -> {
-            if (record instanceof SchemaRecord.Id id) {
-                ids.add(id.id());
+            if (record instanceof SchemaRecord.Id id && filter.test(id)) {
+                ids.add(new SchemaRecord.Id(id.id(), id.fingerprint(), Optional.empty(), id.generation()));
             }
         };
+    }
+
+    private static List<Integer> numbers(Collection<SchemaRecord.Id> ids, Predicate<SchemaRecord.Id> filter) {
+        var numbers = new TreeSet<Integer>();
+        ids.stream().filter(filter).forEach(id -> numbers.add(id.id()));
+        return List.copyOf(numbers);
     }
 }

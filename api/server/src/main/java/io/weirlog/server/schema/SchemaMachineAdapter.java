@@ -64,6 +64,7 @@ final class SchemaMachineAdapter implements CoordinatorMachine<AskRegistryReques
 
     @Override
     public Decision<AskRegistryResponse> step(CoordinatorEvent<AskRegistryRequest> event) {
+        machine.setTime(event.now().wallMillis());
         var replies = new ArrayList<Decision.Reply<AskRegistryResponse>>();
         if (event instanceof CoordinatorEvent.Requested<AskRegistryRequest>(var _, var number, var request)) {
             try {

@@ -32,10 +32,10 @@ final class SchemaRecordCodec {
         return switch (record) {
             case SchemaRecord.Counter(var next) ->
                 keyed(key.setCounter(true), SchemaCounterRecord.newBuilder().setNextId(next));
-            case SchemaRecord.Id(var id, var fingerprint, var schema) -> {
+            case SchemaRecord.Id(var id, var fingerprint, var schema, var generation) -> {
                 var value = SchemaIdRecord.newBuilder().setFingerprint(fingerprint);
                 schema.map(SchemaMessages::message).ifPresent(value::setSchema);
-                yield keyed(key.setId(id), value);
+                yield keyed(key.setId(id), value.setGeneration(generation));
             }
             case SchemaRecord.Version(var version, var id, var deleted) ->
                 keyed(key(version), SchemaVersionRecord.newBuilder().setId(id).setDeleted(deleted));
@@ -127,7 +127,8 @@ final class SchemaRecordCodec {
         return new SchemaRecord.Id(
                 id,
                 stored.getFingerprint(),
-                stored.hasSchema() ? Optional.of(SchemaMessages.definition(stored.getSchema())) : Optional.empty());
+                stored.hasSchema() ? Optional.of(SchemaMessages.definition(stored.getSchema())) : Optional.empty(),
+                stored.getGeneration());
     }
 
     private static void require(boolean condition, String what) throws MalformedRecordException {

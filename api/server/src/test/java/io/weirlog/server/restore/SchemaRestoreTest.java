@@ -314,6 +314,37 @@ class SchemaRestoreTest extends RivalScene {
     }
 
     @Test
+    void aColdCopyTakesALaterReturnUnlessItHasDeletedTheSchemaSince() throws Exception {
+        try (var old = start("old")) {
+            old.create("orders", 1, RestoreScene.TIERED);
+            register(old, "orders-value", "back");
+            deletePermanently(old, "orders-value");
+            register(old, "gone", "gone");
+            flush(old);
+        }
+        copy("old", "copy");
+        SchemaVersion back;
+        try (var old = start("old")) {
+            deletePermanently(old, "gone");
+            register(old, "gone", "gone");
+            back = register(old, "orders-value", "back");
+            upload(old, back);
+            flush(old);
+        }
+        try (var node = start("copy")) {
+            deletePermanently(node, "gone");
+            assertEquals(1, node.client().backups().resume(true, TIMEOUT).getTakenCount());
+            assertEquals(List.of(back), versions(node));
+            assertEquals(List.of("{\"back\":21}"), decoded(node));
+        }
+    }
+
+    private static void deletePermanently(TestNode node, String subject) {
+        node.client().schemas().delete(subject, NONE, false);
+        node.client().schemas().delete(subject, NONE, true);
+    }
+
+    @Test
     void aRepetitionRevivesNoSubjectThatSharedItsSchema() throws Exception {
         String backup;
         try (var old = start("old")) {

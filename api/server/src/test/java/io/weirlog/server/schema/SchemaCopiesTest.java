@@ -11,6 +11,7 @@ import io.weirlog.coordinator.schemas.Policy;
 import io.weirlog.coordinator.schemas.Predecessors;
 import io.weirlog.coordinator.schemas.SchemaAnswers;
 import io.weirlog.coordinator.schemas.SchemaMachine;
+import io.weirlog.coordinator.schemas.SchemaMerge;
 import io.weirlog.coordinator.schemas.SchemaRecord;
 import io.weirlog.coordinator.schemas.SchemaRequests.Deletion;
 import io.weirlog.coordinator.schemas.SchemaRequests.Registration;
@@ -111,22 +112,143 @@ class SchemaCopiesTest {
         assertEquals(old.queries().schema(lost), mended.registry().queries().schema(lost));
     }
 
-    /// The manual states this limit of S6, and its two remedies.
-    @Test
-    void aLostReturnOfADeletedSchemaLooksLikeItsDeletion() throws IOException {
-        var old = from(1, List.of());
-        int id = add(old, "s", "text");
-        var beforeDeletion = old.snapshot();
-        deletePermanently(old, "s");
-        var afterLoss = from(101, old.snapshot());
-        assertEquals(id, add(old, "s", "text"));
-        assertEquals(beforeDeletion, old.snapshot());
-        var beforeLoss = begin(SchemaRecordCodec.entries(old));
-        var _ = begin(SchemaRecordCodec.entries(afterLoss));
+    /// Returns a registry that has permanently deleted the subject `s`, whose only schema had the id 1.
+    private SchemaMachine afterDeletion() {
+        var machine = from(1, List.of());
+        add(machine, "s", "text");
+        machine.setTime(1_000);
+        deletePermanently(machine, "s");
+        return machine;
+    }
 
-        assertEquals(List.of("s"), subjects(copies.load(copies.keys().headSet(beforeLoss, true), 1 << 20)));
-        assertEquals(List.of(), subjects(saveAndLoad(afterLoss)));
-        assertEquals(id, add(afterLoss, "s", "text"));
+    private static void restore(SchemaMachine machine, SchemaMachine copy, boolean revives) {
+        var plan = machine.merge(copy, new SchemaMerge.Options(revives, true, false, 0));
+        plan.parts().forEach(part -> part.forEach(machine::replay));
+    }
+
+    /// The store has only the registry's present state after a sweep, and no series revives a schema before it.
+    private void assertGone(SchemaMachine machine) throws IOException {
+        var key = begin(SchemaRecordCodec.entries(machine));
+        assertEquals(0, copies.load(copies.keys(), 1 << 20).registry().schemas());
+        copies.deleteBefore(key);
+        assertEquals(Set.of(key), copies.keys());
+    }
+
+    @Test
+    void aLostReturnStaysUntilItIsRestoredAndDeletedAgain() throws IOException {
+        var old = afterDeletion();
+        var afterLoss = from(101, old.snapshot());
+        var beforeReturn = begin(SchemaRecordCodec.entries(old));
+        assertEquals(1, add(old, "s", "text"));
+        copies.put(SchemaCopies.withPart(beforeReturn, 1), SchemaRecordCodec.entries(old));
+
+        var loaded = saveAndLoad(afterLoss);
+        assertEquals(old.snapshot(), loaded.registry().snapshot());
+        assertEquals(List.of(), subjects(copies.load(copies.keys().headSet(beforeReturn, true), 1 << 20)));
+
+        restore(afterLoss, loaded.registry(), false);
+        assertEquals(List.of("s"), subjects(saveAndLoad(afterLoss)));
+        assertEquals(1, copies.keys().size());
+        deletePermanently(afterLoss, "s");
+        assertGone(afterLoss);
+    }
+
+    @Test
+    void aLostImportOrRevivalIsAReturnToo() throws IOException {
+        var imported = afterDeletion();
+        var afterLoss = from(101, imported.snapshot());
+        imported.replay(new SchemaRecord.Settings("s", new Policy(Optional.empty(), Optional.of(Policy.Mode.IMPORT))));
+        var schema = new Definition(Definition.Type.AVRO, "text", List.of());
+        var request = new Registration("s", schema, OptionalInt.of(1), OptionalInt.of(7));
+        var _ = imported.add(request, List.of(), new Predecessors(Policy.Level.NONE, List.of()));
+        var beforeDeletion = from(1, List.of());
+        add(beforeDeletion, "s", "text");
+        var revived = afterDeletion();
+        restore(revived, beforeDeletion, true);
+
+        for (var old : List.of(imported, revived)) {
+            store.objects().clear();
+            assertEquals(List.of("s"), subjects(saveAndLoad(old)));
+            assertEquals(old.snapshot(), saveAndLoad(afterLoss).registry().snapshot());
+        }
+    }
+
+    @Test
+    void aDeletionHoldsEvenIfTheClockFalls() throws IOException {
+        var machine = afterDeletion();
+        add(machine, "s", "text");
+        var _ = saveAndLoad(machine);
+        machine.setTime(5);
+        deletePermanently(machine, "s");
+        assertGone(machine);
+    }
+
+    @Test
+    void aDeletionAfterTheLossOverridesMoreChangesBeforeIt() throws IOException {
+        var old = from(1, List.of());
+        add(old, "s", "text");
+        var afterLoss = from(101, old.snapshot());
+        old.setTime(1_000);
+        deletePermanently(old, "s");
+        add(old, "s", "text");
+        var _ = saveAndLoad(old);
+
+        afterLoss.setTime(2_000);
+        deletePermanently(afterLoss, "s");
+        assertGone(afterLoss);
+    }
+
+    @Test
+    void theLatestChangeCountsIfTwoHistoriesReturnASchema() throws IOException {
+        var first = afterDeletion();
+        var second = from(101, first.snapshot());
+        add(first, "s", "text");
+        deletePermanently(first, "s");
+        var _ = saveAndLoad(first);
+        second.setTime(2_000);
+        add(second, "s", "text");
+        var _ = saveAndLoad(second);
+
+        // A second unclean election brings the first history's log back.
+        assertEquals(List.of("s"), subjects(saveAndLoad(first)));
+        first.setTime(3_000);
+        add(first, "s", "text");
+        deletePermanently(first, "s");
+        assertGone(first);
+    }
+
+    @Test
+    void aLostDeletionHidesItsLostReturnAndARestoreFreesBoth() throws IOException {
+        var old = afterDeletion();
+        var afterLoss = from(101, old.snapshot());
+        add(old, "s", "text");
+        var _ = begin(SchemaRecordCodec.entries(old));
+        deletePermanently(old, "s");
+        var _ = begin(SchemaRecordCodec.entries(old));
+
+        var loaded = saveAndLoad(afterLoss);
+        assertEquals(List.of(), subjects(loaded));
+        restore(afterLoss, loaded.registry(), true);
+        assertGone(afterLoss);
+    }
+
+    @Test
+    void aLostReturnWhoseReferenceWasDeletedIsNamedAndKept() throws IOException {
+        var old = from(1, List.of());
+        add(old, "lib", "first");
+        var reference = new Definition.Reference("name", new VersionKey("lib", 1));
+        int id = add(old, "user", "referrer", reference);
+        deletePermanently(old, "user");
+        var afterLoss = from(101, old.snapshot());
+        add(old, "user", "referrer", reference);
+        var _ = saveAndLoad(old);
+
+        deletePermanently(afterLoss, "lib");
+        var loaded = saveAndLoad(afterLoss);
+        assertEquals(List.of(), subjects(loaded));
+        assertEquals(List.of(id), loaded.leftOut());
+        add(afterLoss, "lib", "first");
+        assertEquals(List.of("lib", "user"), subjects(saveAndLoad(afterLoss)));
     }
 
     @Test
@@ -155,9 +277,10 @@ class SchemaCopiesTest {
         var key = new VersionKey("€".repeat(166), Integer.MAX_VALUE);
         var references = Collections.nCopies(256, new Definition.Reference(key.subject(), key));
         var schema = new Definition(Definition.Type.PROTOBUF, "€".repeat(10_000), references);
+        var fingerprint = ByteString.copyFrom(new byte[32]);
         for (var record : List.of(
-                new SchemaRecord.Id(1, ByteString.copyFrom(new byte[32]), Optional.of(schema)),
-                new SchemaRecord.Id(Integer.MAX_VALUE, ByteString.copyFrom(new byte[32]), Optional.empty()),
+                new SchemaRecord.Id(1, fingerprint, Optional.of(schema), Long.MAX_VALUE),
+                new SchemaRecord.Id(Integer.MAX_VALUE, fingerprint, Optional.empty(), Long.MAX_VALUE),
                 new SchemaRecord.Version(key, 1, true),
                 new SchemaRecord.Settings(
                         key.subject(), new Policy(Optional.of(Policy.Level.FULL), Optional.empty())))) {

@@ -1,0 +1,33 @@
+package io.weirlog.server.schema;
+
+import io.weirlog.coordinator.schemas.SchemaMachine;
+import io.weirlog.coordinator.schemas.SchemaRecord;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/// Collects the ids of a series without their texts, so that a sweep needs no heap for a whole registry.
+final class KnownIds implements Consumer<SchemaRecord> {
+    private final Set<Integer> all = new HashSet<>();
+    private final Map<Integer, SchemaRecord.Id> deleted = new HashMap<>();
+
+    @Override
+    public void accept(SchemaRecord record) {
+        if (record instanceof SchemaRecord.Id id) {
+            all.add(id.id());
+            if (id.schema().isEmpty()) {
+                deleted.put(id.id(), id);
+            } else {
+                deleted.remove(id.id());
+            }
+        }
+    }
+
+    /// As [SchemaMachine#lacks].
+    boolean lacks(SchemaRecord.Id theirs) {
+        var deletion = deleted.get(theirs.id());
+        return deletion == null ? !all.contains(theirs.id()) : theirs.supersedes(deletion);
+    }
+}
