@@ -33,6 +33,9 @@ final class CanaryTopic {
     /// Growth ends here, in case an operator or the balancer keeps moving leaders off a broker.
     private static final int PARTITIONS_PER_BROKER_MAX = 3;
 
+    /// A raise that finds no quorum holds up its look-up, so this many pass before the next attempt.
+    private static final int LOOK_UPS_BETWEEN_RAISES = 150;
+
     private static final String MIN_IN_SYNC = "min.insync.replicas";
     private static final TopicConfig TIMESTAMPS = new TopicConfig("message.timestamp.type", "LogAppendTime", true);
     private static final TopicConfig SEGMENT_AGE = new TopicConfig("segment.ms", "3600000", true);
@@ -47,7 +50,7 @@ final class CanaryTopic {
     private final Consumer<String> log;
     private boolean warned;
     private boolean missing;
-    private boolean raiseFailed;
+    private int lookUpsUntilRaise;
 
     CanaryTopic(Admin admin, CanaryOptions options, Consumer<String> log) {
         this.admin = admin;
@@ -160,23 +163,24 @@ final class CanaryTopic {
                 || !topic.partitions().stream().allMatch(CanaryTopic::affordsTwoCopies)) {
             return topic;
         }
+        if (lookUpsUntilRaise > 0) {
+            lookUpsUntilRaise--;
+            return topic;
+        }
         try {
-            var raised = admin.alterTopic(name, Map.of(MIN_IN_SYNC, "2"), Set.of());
-            raiseFailed = false;
-            return raised;
+            return admin.alterTopic(name, Map.of(MIN_IN_SYNC, "2"), Set.of());
         } catch (WeirlogException e) {
             // The checks work without the config, so this failure is no outage.
-            if (!raiseFailed) {
-                log.accept(MIN_IN_SYNC + " of topic " + name + " was not raised to 2: " + e.getMessage());
-            }
-            raiseFailed = true;
+            log.accept(MIN_IN_SYNC + " of topic " + name + " was not raised to 2: " + e.getMessage());
+            lookUpsUntilRaise = LOOK_UPS_BETWEEN_RAISES;
             return topic;
         }
     }
 
-    /// A partition that moves lists more replicas than it keeps. One with a single replica in sync would refuse writes.
+    /// A moving partition lists more replicas than it may keep. One with a single replica in sync would refuse writes.
     private static boolean affordsTwoCopies(PartitionDescription partition) {
-        return partition.replicas().size() - partition.removingReplicas().size() > 2
+        return partition.addingReplicas().isEmpty()
+                && partition.replicas().size() - partition.removingReplicas().size() > 2
                 && partition.inSyncReplicas().size() > 1;
     }
 
