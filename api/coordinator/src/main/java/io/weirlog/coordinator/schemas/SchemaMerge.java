@@ -191,8 +191,10 @@ public final class SchemaMerge {
         if (!records.isEmpty()) {
             schemas++;
             if (isNew) {
-                var mine = own.id(id.id());
-                records.addFirst(mine.isEmpty() ? id : own.successor(mine.get(), id.schema(), id.generation()));
+                // Only a requested revival is a new change. A copied one must not outrank a deletion in its source.
+                var revived = own.id(id.id()).filter(_ -> !own.lacks(id));
+                records.addFirst(revived.map(mine -> own.successor(mine, id.schema(), id.generation()))
+                        .orElse(id));
             }
             records.stream().gather(Gatherers.windowFixed(PART_RECORDS_MAX)).forEach(this::add);
         }

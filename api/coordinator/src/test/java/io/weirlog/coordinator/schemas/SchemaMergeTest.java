@@ -184,6 +184,24 @@ class SchemaMergeTest {
     }
 
     @Test
+    void aCopiedReturnDoesNotOutrankALaterDeletionInItsSource() {
+        var source = from(1, List.of());
+        var other = from(101, List.of());
+        for (int round = 1; round <= 2; round++) {
+            source.setTime(round * 1_000L);
+            add(source, "s", "text");
+            var returned = from(201, source.snapshot());
+            delete(source, "s", NONE, false);
+            delete(source, "s", NONE, true);
+            other.setTime(9_000);
+            merge(other, round == 1 ? source : returned, WHOLE);
+        }
+        assertEquals(1, other.schemas());
+        merge(source, other, WHOLE);
+        assertEquals(0, source.schemas());
+    }
+
+    @Test
     void aLostReturnNeedsNoRequestAndBringsItsReferenceAndSettings() {
         var copy = from(1, List.of());
         add(copy, "known", "shared");

@@ -15,13 +15,13 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Collection;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -187,7 +187,7 @@ public record SchemaCopies(ObjectStore store, String backup) {
     Loaded load(NavigableSet<String> keys, long bytesMax) throws IOException {
         var registry = new SchemaMachine(bytesMax);
         var damage = Optional.<String>empty();
-        var conflicts = new ArrayList<SchemaRecord.Id>();
+        var conflicts = new TreeMap<Integer, SchemaRecord.Id>();
         boolean hasState = false;
         for (var last : series(keys)) {
             if (hasState && !addsIds(last, registry)) {
@@ -244,17 +244,17 @@ public record SchemaCopies(ObjectStore store, String backup) {
         if (!keys.contains(key) || readUpTo(key, known).isPresent()) {
             return;
         }
-        var lost = new HashSet<SchemaRecord.Id>();
+        var lost = new TreeMap<Integer, SchemaRecord.Id>();
         for (var last :
                 series(keys).stream().filter(one -> number(one) < number(key)).toList()) {
-            var ids = new ArrayList<SchemaRecord.Id>();
+            var ids = new TreeMap<Integer, SchemaRecord.Id>();
             var _ = readUpTo(last, idsInto(ids, known::lacks));
             if (ids.isEmpty()) {
                 for (var part : partsUpTo(last).reversed()) {
                     store.delete(part);
                 }
             }
-            lost.addAll(ids);
+            ids.values().forEach(idsInto(lost, _ -> true));
         }
         var present = new KnownIds();
         if (!lost.isEmpty()) {
@@ -268,18 +268,18 @@ public record SchemaCopies(ObjectStore store, String backup) {
         }
     }
 
-    /// The collected records have no texts, which could fill the heap.
-    private static Consumer<SchemaRecord> idsInto(List<SchemaRecord.Id> ids, Predicate<SchemaRecord.Id> filter) {
+    /// Collects the highest generation of each id, without its text. More could fill the heap.
+    private static Consumer<SchemaRecord> idsInto(
+            Map<Integer, SchemaRecord.Id> ids, Predicate<SchemaRecord.Id> filter) {
         return record -> {
             if (record instanceof SchemaRecord.Id id && filter.test(id)) {
-                ids.add(new SchemaRecord.Id(id.id(), id.fingerprint(), Optional.empty(), id.generation()));
+                var bare = new SchemaRecord.Id(id.id(), id.fingerprint(), Optional.empty(), id.generation());
+                ids.merge(id.id(), bare, (one, other) -> one.generation() > other.generation() ? one : other);
             }
         };
     }
 
-    private static List<Integer> numbers(Collection<SchemaRecord.Id> ids, Predicate<SchemaRecord.Id> filter) {
-        var numbers = new TreeSet<Integer>();
-        ids.stream().filter(filter).forEach(id -> numbers.add(id.id()));
-        return List.copyOf(numbers);
+    private static List<Integer> numbers(Map<Integer, SchemaRecord.Id> ids, Predicate<SchemaRecord.Id> filter) {
+        return ids.values().stream().filter(filter).map(SchemaRecord.Id::id).toList();
     }
 }
