@@ -13,8 +13,8 @@ public sealed interface SchemaRecord {
     /// An id. Its fingerprint stays for ever (S1).
     ///
     /// @param schema empty while no version has the id
-    /// @param generation 0 at first. Each permanent deletion and each return raises it, at least to the wall clock's
-    ///     milliseconds. A mere count could not order the changes of two histories that a loss has parted.
+    /// @param generation 0 at first. Each permanent deletion and each return raises it, at least to the
+    ///     wall clock's milliseconds. A mere count could not order the changes of two histories after a loss.
     record Id(int id, ByteString fingerprint, Optional<Definition> schema, long generation) implements SchemaRecord {
         public Id(int id, ByteString fingerprint, Optional<Definition> schema) {
             this(id, fingerprint, schema, 0);
