@@ -156,8 +156,8 @@ final class CanaryTopic {
 
     /// Keeps the canary's own topic out of the cluster's warnings about single copies.
     ///
-    /// The creation cannot set the config, because the canary's rights do not show the cluster's defaults: it might
-    /// lower a higher one. So each look-up checks it, and completes a creation that was cut off.
+    /// The creation cannot set the config, because the canary's rights do not show the cluster's defaults: it
+    /// might lower a higher one. So each look-up checks it, and completes a creation that was cut off.
     private TopicDescription requireTwoCopies(TopicDescription topic) {
         if (!topic.configs().containsAll(OWN_WITH_ONE_COPY)
                 || !topic.partitions().stream().allMatch(CanaryTopic::affordsTwoCopies)) {

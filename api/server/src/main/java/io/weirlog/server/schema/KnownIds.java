@@ -1,6 +1,5 @@
 package io.weirlog.server.schema;
 
-import io.weirlog.coordinator.schemas.SchemaMachine;
 import io.weirlog.coordinator.schemas.SchemaRecord;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -25,7 +24,7 @@ final class KnownIds implements Consumer<SchemaRecord> {
         }
     }
 
-    /// As [SchemaMachine#lacks].
+    /// Returns whether the id is unknown, or has changed since its permanent deletion here.
     boolean lacks(SchemaRecord.Id theirs) {
         var deletion = deleted.get(theirs.id());
         return deletion == null ? !all.contains(theirs.id()) : theirs.supersedes(deletion);

@@ -236,8 +236,8 @@ public record SchemaCopies(ObjectStore store, String backup) {
 
     /// Deletes the series before that of this key. A series stays if it has an id that was unknown at this key, because
     /// archived records may name that id (S6), and a restore to a point in time reads no later object.
-    /// A series also stays if it has a later generation of an id that was permanently deleted at this key. Even a lost
-    /// deletion counts, because it keeps an older series from bringing the schema back.
+    /// A series also stays if it has a later generation of an id that was permanently deleted at this key.
+    /// Even a lost deletion counts, because it keeps an older series from bringing the schema back.
     public void deleteBefore(String key) throws IOException {
         var keys = keys();
         var known = new KnownIds();
