@@ -11,7 +11,7 @@ RUN mvn -q -B -T2 -Dmaven.test.skip package -pl deploy -am
 RUN SOURCE_DATE_EPOCH=${SOURCE_DATE_EPOCH} deploy/image/rootfs /rootfs
 
 FROM scratch
-ARG VERSION=0.4.0
+ARG VERSION=0.5.0
 ARG REVISION=unknown
 LABEL org.opencontainers.image.title="Weirlog" \
       org.opencontainers.image.description="A partitioned, replicated, persistent log" \
