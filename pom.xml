@@ -34,29 +34,28 @@
     <maven.compiler.release>25</maven.compiler.release>
 
     <!-- The runtime's libraries. -->
-    <!-- The one that grpc-netty asks for. -->
-    <netty.version>4.2.17.Final</netty.version>
+    <netty.version>4.2.21.Final</netty.version>
     <!-- The one that Netty asks for. -->
-    <tcnative.version>2.0.81.Final</tcnative.version>
+    <tcnative.version>2.0.85.Final</tcnative.version>
     <grpc.version>1.85.1</grpc.version>
     <protobuf.version>4.36.2</protobuf.version>
-    <common-protos.version>2.63.1</common-protos.version>
+    <common-protos.version>2.64.1</common-protos.version>
     <ratis.version>3.3.0</ratis.version>
-    <slf4j.version>2.0.17</slf4j.version>
-    <logback.version>1.5.38</logback.version>
+    <slf4j.version>2.0.20</slf4j.version>
+    <logback.version>1.6.8</logback.version>
     <picocli.version>4.7.7</picocli.version>
     <progressbar.version>0.10.1</progressbar.version>
-    <gson.version>2.13.2</gson.version>
+    <gson.version>2.15.0</gson.version>
     <!-- gRPC alone would bring the flavour for Android. -->
-    <guava.version>33.6.0-jre</guava.version>
+    <guava.version>33.8.0-jre</guava.version>
     <!-- What the console's pages are made of. -->
     <preact.version>10.26.4</preact.version>
     <uplot.version>1.6.30</uplot.version>
-    <snakeyaml.version>2.5</snakeyaml.version>
-    <zstd-jni.version>1.5.7-6</zstd-jni.version>
-    <lz4-java.version>1.10.2</lz4-java.version>
-    <snappy-java.version>1.1.10.8</snappy-java.version>
-    <jctools.version>4.0.5</jctools.version>
+    <snakeyaml.version>2.7</snakeyaml.version>
+    <zstd-jni.version>1.6.0-1</zstd-jni.version>
+    <lz4-java.version>1.14.1</lz4-java.version>
+    <snappy-java.version>1.1.10.12</snappy-java.version>
+    <jctools.version>4.0.7</jctools.version>
     <pcollections.version>5.0.0</pcollections.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <micrometer.version>1.17.2</micrometer.version>
@@ -64,12 +63,16 @@
     <prometheus.version>1.7.0</prometheus.version>
     <opentelemetry.version>1.66.0</opentelemetry.version>
     <re2j.version>1.8</re2j.version>
-    <jose4j.version>0.9.6</jose4j.version>
+    <jose4j.version>0.9.7</jose4j.version>
     <aws-sdk.version>2.59.7</aws-sdk.version>
+    <jackson.version>2.22.4</jackson.version>
     <avro.version>1.12.2</avro.version>
     <wire.version>7.2.2</wire.version>
+    <!-- Wire alone would bring an older one than its own library Okio asks for. -->
+    <kotlin.version>2.1.21</kotlin.version>
     <json-schema-validator.version>2.0.8</json-schema-validator.version>
-    <jspecify.version>1.0.0</jspecify.version>
+    <jspecify.version>1.0.1</jspecify.version>
+    <errorprone-annotations.version>2.52.0</errorprone-annotations.version>
 
     <!-- Tests and oracles. -->
     <junit.version>6.1.3</junit.version>
@@ -78,17 +81,13 @@
     <kafka.version>4.4.0</kafka.version>
     <older-kafka.version>3.9.2</older-kafka.version>
     <!-- For programs that bring it along. -->
-    <log4j.version>2.25.4</log4j.version>
+    <log4j.version>2.25.5</log4j.version>
     <helm-java.version>0.0.21</helm-java.version>
     <kubernetes-model.version>7.8.0</kubernetes-model.version>
-    <!-- The one that Kafka is built with. -->
-    <jackson.version>2.21.7</jackson.version>
     <kerby.version>2.1.2</kerby.version>
     <japicmp.version>0.27.0</japicmp.version>
     <!-- The program of docs/spring.md. -->
     <spring-boot.version>4.2.0</spring-boot.version>
-    <!-- The compiler looks for them, since classes of Spring Boot have them. -->
-    <jackson-annotations.version>2.22</jackson-annotations.version>
 
     <!-- The build. The codegen plugin lags the runtime: its newest complete release is pinned by itself. -->
     <protoc-gen-grpc-java.version>1.83.1</protoc-gen-grpc-java.version>
@@ -134,11 +133,7 @@
       <dependency><groupId>io.weirlog</groupId><artifactId>weirlog-cli</artifactId><version>${project.version}</version></dependency>
 
       <dependency><groupId>io.grpc</groupId><artifactId>grpc-bom</artifactId><version>${grpc.version}</version><type>pom</type><scope>import</scope></dependency>
-      <dependency><groupId>io.netty</groupId><artifactId>netty-transport-classes-epoll</artifactId><version>${netty.version}</version></dependency>
-      <dependency><groupId>io.netty</groupId><artifactId>netty-transport-native-epoll</artifactId><version>${netty.version}</version><classifier>linux-x86_64</classifier></dependency>
-      <dependency><groupId>io.netty</groupId><artifactId>netty-transport-native-epoll</artifactId><version>${netty.version}</version><classifier>linux-aarch_64</classifier></dependency>
-      <dependency><groupId>io.netty</groupId><artifactId>netty-handler</artifactId><version>${netty.version}</version></dependency>
-      <dependency><groupId>io.netty</groupId><artifactId>netty-tcnative-classes</artifactId><version>${tcnative.version}</version></dependency>
+      <dependency><groupId>io.netty</groupId><artifactId>netty-bom</artifactId><version>${netty.version}</version><type>pom</type><scope>import</scope></dependency>
       <!-- Each of these would bring the libraries of all other systems. -->
       <dependency>
         <groupId>io.netty</groupId><artifactId>netty-tcnative-boringssl-static</artifactId><version>${tcnative.version}</version><classifier>linux-x86_64</classifier>
@@ -174,8 +169,10 @@
       <dependency><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-model</artifactId><version>${prometheus.version}</version></dependency>
       <dependency><groupId>com.google.re2j</groupId><artifactId>re2j</artifactId><version>${re2j.version}</version></dependency>
       <dependency><groupId>org.bitbucket.b_c</groupId><artifactId>jose4j</artifactId><version>${jose4j.version}</version></dependency>
+      <dependency><groupId>com.fasterxml.jackson</groupId><artifactId>jackson-bom</artifactId><version>${jackson.version}</version><type>pom</type><scope>import</scope></dependency>
+      <dependency><groupId>org.jetbrains.kotlin</groupId><artifactId>kotlin-stdlib</artifactId><version>${kotlin.version}</version></dependency>
       <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId><version>${jspecify.version}</version></dependency>
-      <dependency><groupId>com.google.errorprone</groupId><artifactId>error_prone_annotations</artifactId><version>${errorprone.version}</version></dependency>
+      <dependency><groupId>com.google.errorprone</groupId><artifactId>error_prone_annotations</artifactId><version>${errorprone-annotations.version}</version></dependency>
 
       <dependency><groupId>org.junit</groupId><artifactId>junit-bom</artifactId><version>${junit.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-starter-kafka</artifactId><version>${spring-boot.version}</version></dependency>
@@ -285,10 +282,10 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-enforcer-plugin</artifactId>
         <version>${enforcer-plugin.version}</version>
-        <inherited>false</inherited>
         <executions>
           <execution>
             <id>java-and-maven</id>
+            <inherited>false</inherited>
             <goals><goal>enforce</goal></goals>
             <configuration>
               <rules>
@@ -299,6 +296,12 @@
                 <requireMavenVersion><version>[3.8.7,)</version></requireMavenVersion>
               </rules>
             </configuration>
+          </execution>
+          <!-- Maven takes the nearest version of a library, even if another library was built against a newer one. -->
+          <execution>
+            <id>refuse-downgrades</id>
+            <goals><goal>enforce</goal></goals>
+            <configuration><rules><requireUpperBoundDeps/></rules></configuration>
           </execution>
         </executions>
       </plugin>

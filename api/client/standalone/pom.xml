@@ -19,17 +19,18 @@
     <sources>${project.build.directory}/sources</sources>
     <generated>${project.build.directory}/generated-sources/protobuf</generated>
     <grpc.version>1.85.1</grpc.version>
-    <tcnative.version>2.0.81.Final</tcnative.version>
+    <netty.version>4.2.21.Final</netty.version>
+    <tcnative.version>2.0.85.Final</tcnative.version>
     <protobuf.version>4.36.2</protobuf.version>
-    <common-protos.version>2.63.1</common-protos.version>
-    <slf4j.version>2.0.17</slf4j.version>
+    <common-protos.version>2.64.1</common-protos.version>
+    <slf4j.version>2.0.20</slf4j.version>
     <micrometer.version>1.17.2</micrometer.version>
     <opentelemetry.version>1.66.0</opentelemetry.version>
-    <zstd-jni.version>1.5.7-6</zstd-jni.version>
-    <lz4-java.version>1.10.2</lz4-java.version>
-    <snappy-java.version>1.1.10.8</snappy-java.version>
-    <jspecify.version>1.0.0</jspecify.version>
-    <errorprone.version>2.50.0</errorprone.version>
+    <zstd-jni.version>1.6.0-1</zstd-jni.version>
+    <lz4-java.version>1.14.1</lz4-java.version>
+    <snappy-java.version>1.1.10.12</snappy-java.version>
+    <jspecify.version>1.0.1</jspecify.version>
+    <errorprone-annotations.version>2.52.0</errorprone-annotations.version>
     <protoc-gen-grpc-java.version>1.83.1</protoc-gen-grpc-java.version>
     <protobuf-maven-plugin.version>0.6.1</protobuf-maven-plugin.version>
     <os-maven-plugin.version>1.7.1</os-maven-plugin.version>
@@ -42,6 +43,10 @@
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-netty</artifactId><version>${grpc.version}</version></dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-protobuf</artifactId><version>${grpc.version}</version></dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-stub</artifactId><version>${grpc.version}</version></dependency>
+    <!-- gRPC asks for older versions of these three. A BOM would not reach the programs that use this library. -->
+    <dependency><groupId>io.netty</groupId><artifactId>netty-codec-http2</artifactId><version>${netty.version}</version></dependency>
+    <dependency><groupId>io.netty</groupId><artifactId>netty-handler-proxy</artifactId><version>${netty.version}</version></dependency>
+    <dependency><groupId>io.netty</groupId><artifactId>netty-transport-native-unix-common</artifactId><version>${netty.version}</version></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-tcnative-classes</artifactId><version>${tcnative.version}</version></dependency>
     <!-- Each of these would bring the libraries of all other systems. -->
     <dependency>
@@ -61,7 +66,7 @@
     <dependency><groupId>io.micrometer</groupId><artifactId>micrometer-core</artifactId><version>${micrometer.version}</version><optional>true</optional></dependency>
     <dependency><groupId>io.opentelemetry</groupId><artifactId>opentelemetry-api</artifactId><version>${opentelemetry.version}</version><optional>true</optional></dependency>
     <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId><version>${jspecify.version}</version></dependency>
-    <dependency><groupId>com.google.errorprone</groupId><artifactId>error_prone_annotations</artifactId><version>${errorprone.version}</version></dependency>
+    <dependency><groupId>com.google.errorprone</groupId><artifactId>error_prone_annotations</artifactId><version>${errorprone-annotations.version}</version></dependency>
   </dependencies>
 
   <build>
