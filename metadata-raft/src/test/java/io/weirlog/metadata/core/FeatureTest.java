@@ -47,6 +47,27 @@ class FeatureTest {
                         Feature.ARCHIVE,
                         Feature.DELETED_TOPICS_ARE_REMEMBERED),
                 featuresOf(3));
+        assertEquals(
+                List.of(
+                        Feature.REPLICA_DIRECTORIES,
+                        Feature.RECORDED_RESTORES,
+                        Feature.ARCHIVE_OWNERS,
+                        Feature.DEFERRED_SWITCH_OFF,
+                        Feature.MOVES_NAME_PARTITION_EPOCHS,
+                        Feature.HISTORY,
+                        Feature.QUEUE_CONTROLS,
+                        Feature.REPLICAS_ON_ABSENT_BROKERS,
+                        Feature.MIGRATION_PROOFS,
+                        Feature.KAFKA_GROUPS,
+                        Feature.REQUEST_PERCENTAGE,
+                        Feature.LEADERS_COMPRESS,
+                        Feature.PASSWORD_DETAILS,
+                        Feature.RECOVERY_POINTS,
+                        Feature.ARCHIVE_GAPS,
+                        Feature.ELECTIONS_COMPARE_LOGS,
+                        Feature.SCHEMAS,
+                        Feature.COMMITS_LOCATE_EPOCHS),
+                featuresOf(4));
     }
 
     @Test
