@@ -65,8 +65,11 @@ class MembershipVersionsTest {
         return ((JoinGroupResponse) ask(client, ApiKeys.JOIN_GROUP, version, request)).data();
     }
 
-    private static long committed(Wire client, String group, int version) throws IOException {
+    private static long committed(Wire client, String group, JoinGroupResponseData member, int version)
+            throws IOException {
         var fetch = GroupSamples.fetch(group, version);
+        // Some clients, such as franz-go, name a classic member here too.
+        fetch.groups().forEach(one -> one.setMemberId(member.memberId()).setMemberEpoch(member.generationId()));
         var fetched = (OffsetFetchResponse) ask(client, ApiKeys.OFFSET_FETCH, version, fetch);
         var partitions = fetched.group(group).topics().getFirst().partitions();
         assertEquals(OffsetFetchResponse.INVALID_OFFSET, partitions.get(1).committedOffset());
@@ -108,7 +111,7 @@ class MembershipVersionsTest {
                     ApiKeys.OFFSET_COMMIT,
                     version(ApiKeys.OFFSET_COMMIT, version),
                     GroupSamples.commit(group, member, joined.generationId(), 1_000_000 + version));
-            assertEquals(1_000_000 + version, committed(client, group, version(ApiKeys.OFFSET_FETCH, version)));
+            assertEquals(1_000_000 + version, committed(client, group, joined, version(ApiKeys.OFFSET_FETCH, version)));
             var leaveVersion = version(ApiKeys.LEAVE_GROUP, version);
             ask(client, ApiKeys.LEAVE_GROUP, leaveVersion, GroupSamples.leave(group, member, leaveVersion));
         }

@@ -194,7 +194,7 @@ public final class GroupMachine {
             case GroupRequest.RemoveInstance(var group, var instance) ->
                 Optional.of(membership.removeInstance(group, instance, changes));
             case GroupRequest.CommitOffsets commit -> Optional.of(offsets.commit(commit, changes));
-            case GroupRequest.FetchOffsets fetch -> Optional.of(offsets.fetch(fetch));
+            case GroupRequest.FetchOffsets fetch -> Optional.of(offsets.fetch(fetch, changes.caller()));
             case GroupRequest.EndTransaction end -> Optional.of(transactional.end(end, changes));
             case GroupRequest.Classic(var classicRequest) -> answer(requestNumber, classicRequest, changes);
             case GroupRequest.DescribeGroup(var group) -> Optional.of(descriptions.describe(group, changes.now()));

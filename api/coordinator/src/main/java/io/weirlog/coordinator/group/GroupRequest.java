@@ -91,7 +91,8 @@ public sealed interface GroupRequest {
     /// Ends a transaction in all groups of one partition of `__offsets`: its offsets are committed, or dropped.
     record EndTransaction(long producerId, int transaction, boolean commits) implements GroupRequest {}
 
-    /// @param by if present, only a coordinator that knows the member in that epoch answers
+    /// @param by if present, only a coordinator that knows the member in that epoch answers. It is ignored if a
+    ///     Kafka client asks about a classic or missing group
     /// @param partitions the partitions to fetch, or empty for all that have an offset
     /// @param stable whether to refuse as long as a transaction may change one of them
     record FetchOffsets(

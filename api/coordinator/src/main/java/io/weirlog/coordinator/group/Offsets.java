@@ -293,8 +293,19 @@ final class Offsets {
                                         .orElse(current.epoch()));
     }
 
-    GroupReply fetch(GroupRequest.FetchOffsets fetch) {
-        var refused = fetch.by().flatMap(ref -> heartbeats.stranger(fetch.group(), ref));
+    /// Kafka ignores the member that a fetch names, unless the group's coordinator assigns or last did.
+    private boolean validatesReaders(GroupId id, Caller caller) {
+        return !caller.isKafka()
+                || store.group(id)
+                        .filter(group ->
+                                !group.members().isEmpty() || group.meta().isKafkaConsumer())
+                        .isPresent();
+    }
+
+    GroupReply fetch(GroupRequest.FetchOffsets fetch, Caller caller) {
+        var refused = fetch.by()
+                .filter(_ -> validatesReaders(fetch.group(), caller))
+                .flatMap(ref -> heartbeats.stranger(fetch.group(), ref));
         if (refused.isPresent()) {
             return refused.get();
         }

@@ -73,6 +73,10 @@ final class GroupBench {
         return new Topics(index, topics, false);
     }
 
+    static GroupRequest fromKafka(GroupRequest request) {
+        return new GroupRequest.From(new Caller("", true, true, true), request);
+    }
+
     static MemberId member(String name) {
         return new MemberId(name);
     }

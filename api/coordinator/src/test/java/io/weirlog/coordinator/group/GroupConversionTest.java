@@ -220,4 +220,25 @@ class GroupConversionTest {
         bench.ask(new GroupRequest.EndTransaction(7, 1, true));
         assertEquals(Map.of(0, 5L, 3, 5L), bench.committed());
     }
+
+    private static GroupRequest fetchAs(String member, int epoch) {
+        var by = Optional.of(new GroupRequest.MemberRef(new MemberId(member), epoch));
+        return GroupBench.fromKafka(new GroupRequest.FetchOffsets(GROUP, by, Optional.empty(), false));
+    }
+
+    @Test
+    void onlyAConsumerGroupValidatesTheKafkaMemberThatFetchesOffsets() {
+        bench.ask(GroupReply.Offsets.class, fetchAs("stranger", 7));
+        bench.assertRefused(GroupError.UNKNOWN_MEMBER, fetchAs("grpc", 7).bare());
+        begin(holding(), assignment(0, 1, 2, 3));
+        bench.ask(GroupReply.Offsets.class, fetchAs("old", 1));
+        bench.ask(GroupReply.Offsets.class, fetchAs("stranger", 7));
+
+        bench.ask(GroupReply.Membership.class, NEW);
+        bench.ask(GroupReply.Offsets.class, fetchAs("old", 1));
+        bench.assertRefused(GroupError.STALE_MEMBER_EPOCH, fetchAs("new", 70));
+        bench.assertRefused(GroupError.UNKNOWN_MEMBER, fetchAs("stranger", 7));
+        classic.leave("old", "new");
+        bench.assertRefused(GroupError.UNKNOWN_MEMBER, fetchAs("new", 2));
+    }
 }

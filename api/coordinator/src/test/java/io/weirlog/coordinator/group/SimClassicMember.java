@@ -255,10 +255,26 @@ final class SimClassicMember implements SimProcess {
                     sim.classicOracle().synced(ref(), synced.assignment());
                     assignment = Optional.of(synced.assignment());
                     stage = Stage.STABLE;
+                    fetchOffsets();
                 }
                 case GroupReply.Refused refused -> refused(refused);
                 default -> throw new IllegalStateException("answered with " + reply);
             }
+        }
+
+        /// The member names itself, as franz-go does. That must not get it refused.
+        private void fetchOffsets() {
+            var by = Optional.of(new GroupRequest.MemberRef(id.orElseThrow(), generation));
+            sim.call(
+                    broker,
+                    GroupBench.fromKafka(new GroupRequest.FetchOffsets(GroupSim.GROUP, by, Optional.empty(), false)),
+                    (reply, _) -> {
+                        if (reply instanceof GroupReply.Refused refused
+                                && refused.reason() != GroupError.COORDINATOR_LOADING) {
+                            throw new GroupOracle.Violation(by + " gets no offsets: " + refused);
+                        }
+                    },
+                    () -> {});
         }
 
         void beat() {
