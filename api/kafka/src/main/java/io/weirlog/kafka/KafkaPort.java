@@ -2,6 +2,7 @@ package io.weirlog.kafka;
 
 import com.google.common.collect.MapMaker;
 import io.weirlog.kafka.network.KafkaListener;
+import io.weirlog.kafka.records.FetchSessions;
 import io.weirlog.kafka.share.ShareGroups;
 import io.weirlog.server.ListenerNames;
 import io.weirlog.server.listener.ClientListener;
@@ -13,8 +14,11 @@ import java.util.Map;
 
 /// Lets a broker serve clients that speak Kafka's protocol.
 public final class KafkaPort implements ClientPort {
-    /// The ports of one broker share their groups. An entry lasts as long as a listener uses it.
+    /// The ports of one broker share their groups and sessions. An entry lasts as long as a listener uses it.
     private final Map<ServedBroker.Entries, ShareGroups> shareGroups =
+            new MapMaker().weakKeys().weakValues().makeMap();
+
+    private final Map<ServedBroker.Entries, FetchSessions> fetchSessions =
             new MapMaker().weakKeys().weakValues().makeMap();
 
     @Override
@@ -25,7 +29,9 @@ public final class KafkaPort implements ClientPort {
     @Override
     public ClientListener open(InetSocketAddress address, ServedBroker broker) throws IOException {
         var shares = shareGroups.computeIfAbsent(broker.entries(), _ -> new ShareGroups(broker));
-        var handlers = ServedApis.of(broker, broker.authorizer(), shares);
+        var sessions =
+                fetchSessions.computeIfAbsent(broker.entries(), entries -> new FetchSessions(entries.partitions()));
+        var handlers = ServedApis.of(broker, broker.authorizer(), shares, sessions);
         return new KafkaListener(
                 broker.dependencies().network().bootstrap(),
                 address,

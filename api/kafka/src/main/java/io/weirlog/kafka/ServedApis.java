@@ -43,6 +43,7 @@ import io.weirlog.kafka.network.HandlerRegistry;
 import io.weirlog.kafka.network.SaslAuthenticateHandler;
 import io.weirlog.kafka.network.SaslHandshakeHandler;
 import io.weirlog.kafka.records.FetchHandler;
+import io.weirlog.kafka.records.FetchSessions;
 import io.weirlog.kafka.records.ListOffsetsHandler;
 import io.weirlog.kafka.records.OffsetForLeaderEpochHandler;
 import io.weirlog.kafka.records.ProduceHandler;
@@ -71,14 +72,14 @@ import java.util.List;
 final class ServedApis {
     private ServedApis() {}
 
-    static HandlerRegistry of(ServedBroker broker, Authorizer authorizer, ShareGroups shares) {
+    static HandlerRegistry of(ServedBroker broker, Authorizer authorizer, ShareGroups shares, FetchSessions sessions) {
         var groupConfigs = new GroupConfigs(shares);
         var consumers = new ConsumerMembers();
         List<ApiHandler<?, ?>> handlers = List.of(
                 new SaslHandshakeHandler(),
                 new SaslAuthenticateHandler(),
                 new ProduceHandler(broker),
-                new FetchHandler(broker),
+                new FetchHandler(broker, sessions),
                 new ListOffsetsHandler(broker),
                 new OffsetForLeaderEpochHandler(broker),
                 new FindCoordinatorHandler(broker),

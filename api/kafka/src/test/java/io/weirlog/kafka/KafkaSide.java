@@ -5,6 +5,7 @@ import io.weirlog.kafka.api.ApiHandler;
 import io.weirlog.kafka.api.ClusterView;
 import io.weirlog.kafka.network.HandlerRegistry;
 import io.weirlog.kafka.network.KafkaListener;
+import io.weirlog.kafka.records.FetchSessions;
 import io.weirlog.kafka.share.ShareGroups;
 import io.weirlog.server.config.AuthMode;
 import io.weirlog.server.fixture.TestNode;
@@ -53,7 +54,13 @@ public final class KafkaSide implements ClientPort {
                         served.dependencies().network().bootstrap(),
                         address,
                         KafkaListener.Dependencies.of(
-                                served, ServedApis.of(served, guard.get(), new ShareGroups(served)), AuthMode.ON),
+                                served,
+                                ServedApis.of(
+                                        served,
+                                        guard.get(),
+                                        new ShareGroups(served),
+                                        new FetchSessions(served.entries().partitions())),
+                                AuthMode.ON),
                         KafkaListener.Limits.of(served),
                         served.tls())
                 : (KafkaListener) real.open(address, served);

@@ -12,6 +12,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.kafka.ShareWire.Delivery;
+import io.weirlog.server.config.ConfigKeys;
 import io.weirlog.server.fixture.Shared;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.v1.ExplainRequest;
@@ -194,6 +195,27 @@ class ShareFetchTest {
         var answer = (ShareFetchResponseData) member.wire.read(waiting).data();
         assertEquals(1, answer.responses().size());
         assertEquals(List.of(), ShareWire.deliveries(answer));
+    }
+
+    @Test
+    @Tag("long")
+    void aSessionBeyondItsMemoryIsRefusedWithTheLimit(@TempDir Path folder) throws Exception {
+        try (var node = KafkaSetup.in(folder)
+                .with(ConfigKeys.COORDINATOR_MEMORY_BYTES, "16777216")
+                .start()) {
+            node.create(topic, 1);
+            try (var greedy = new ShareWire(node, topic, topic)) {
+                var request = greedy.next(1).setMaxWaitMs(0);
+                var partitions = request.topics().iterator().next().partitions();
+                for (int number = 1; number < 16_000; number++) {
+                    partitions.add(new ShareFetchRequestData.FetchPartition().setPartitionIndex(number));
+                }
+                var answer = greedy.ask(request);
+                assertEquals(Errors.SHARE_SESSION_LIMIT_REACHED.code(), answer.errorCode());
+                var message = String.valueOf(answer.errorMessage());
+                assertTrue(message.endsWith("coordinator.memory.bytes is 1572864"), message);
+            }
+        }
     }
 
     @Test

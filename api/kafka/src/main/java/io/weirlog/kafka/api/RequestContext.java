@@ -13,7 +13,7 @@ import java.util.concurrent.Executor;
 /// @param client the principal, address and client id
 /// @param frame the request's bytes; a handler that needs them beyond its response retains the frame
 /// @param hurry completes when a waiting handler should respond with what it has: another request waits behind this
-///     one, the connection has closed, or the node is stopping
+///     one ([FetchPacing#hurries]), the connection has closed, or the node is stopping
 /// @param end completes only in the latter two cases: for handlers that have no partial response
 public record RequestContext(
         short version,
@@ -27,7 +27,11 @@ public record RequestContext(
     /// @param thread the connection's own: responding there saves a thread switch, but nothing may block
     /// @param closed completes when the connection has ended
     public record Connection(
-            Executor thread, LoginSession login, Authorizer authorizer, CompletableFuture<Closed> closed) {}
+            Executor thread,
+            LoginSession login,
+            Authorizer authorizer,
+            CompletableFuture<Closed> closed,
+            FetchPacing pacing) {}
 
     /// Why a connection has ended.
     public enum Closed {

@@ -5,6 +5,7 @@ import io.weirlog.common.Futures;
 import io.weirlog.kafka.api.ApiHandler;
 import io.weirlog.kafka.api.ApiHandler.Pipelining;
 import io.weirlog.kafka.api.BoundedReader;
+import io.weirlog.kafka.api.FetchPacing;
 import io.weirlog.kafka.api.Frame;
 import io.weirlog.kafka.api.Reply;
 import io.weirlog.kafka.api.RequestContext;
@@ -65,7 +66,8 @@ final class Exchange {
             boolean tls,
             Executor thread,
             Throttle throttle,
-            CompletableFuture<RequestContext.Closed> closed) {}
+            CompletableFuture<RequestContext.Closed> closed,
+            FetchPacing pacing) {}
 
     /// The connection's next step for a request.
     sealed interface Result {
@@ -137,14 +139,15 @@ final class Exchange {
                 frame,
                 version,
                 client,
-                new Connection(encoding.thread(), session, apis.authorizer(), encoding.closed()));
+                new Connection(encoding.thread(), session, apis.authorizer(), encoding.closed(), encoding.pacing()));
         return new Exchange(apis, api, header, bytes, false, context, encoding);
     }
 
     private static Exchange bare(Frame frame, HandlerRegistry apis, LoginSession session, Encoding encoding) {
         var api = apis.find(ApiKeys.SASL_AUTHENTICATE.id)
                 .orElseThrow(() -> new InvalidRequestException("this port serves no logins"));
-        var connection = new Connection(encoding.thread(), session, apis.authorizer(), encoding.closed());
+        var connection =
+                new Connection(encoding.thread(), session, apis.authorizer(), encoding.closed(), encoding.pacing());
         var context = context(frame, (short) 0, session.client(), connection);
         return new Exchange(apis, api, new RequestHeaderData(), frame.buffer(), true, context, encoding);
     }

@@ -9,6 +9,7 @@ import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.netty.util.ReferenceCountUtil;
 import io.weirlog.kafka.api.ApiHandler.Pipelining;
+import io.weirlog.kafka.api.FetchPacing;
 import io.weirlog.kafka.auth.LoginSession;
 import io.weirlog.kafka.network.Exchange.Result;
 import io.weirlog.log.DamagedLogException;
@@ -48,6 +49,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
     private final LoginSession session;
     private final ConnectedClients.Connection connected;
     private final RequestIntake intake;
+    private final FetchPacing pacing;
 
     private final InFlightRequests inFlight = new InFlightRequests();
     private boolean proceeding;
@@ -71,6 +73,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
         this.clock = port.timing().clock();
         this.session = session;
         this.connected = connected;
+        this.pacing = encoding.pacing();
         this.intake = new RequestIntake(port, session, connected, frames, encoding, new RequestIntake.Connection() {
             @Override
             public void proceed(ChannelHandlerContext context) {
@@ -120,7 +123,8 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
         } finally {
             proceeding = false;
         }
-        if (intake.peek() != null) {
+        var queued = intake.peek();
+        if (queued != null && pacing.hurries(queued.key())) {
             inFlight.hurry();
         }
         context.channel().config().setAutoRead(intake.wantsBytes() && !takesNothing());
@@ -141,8 +145,9 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
     }
 
     private boolean mayBegin(ChannelHandlerContext context, Exchange exchange) {
-        if (exchange.pipelining() == Pipelining.PIPELINED && port.hasNoRoomForAppends(session.client())) {
-            intake.awaitRoom(context);
+        if ((exchange.pipelining() == Pipelining.PIPELINED && port.hasNoRoomForAppends(session.client()))
+                || (inFlight.isFree() && !pacing.mayBegin(exchange.key(), clock.nanoTime()))) {
+            intake.retrySoon(context);
             return false;
         }
         return inFlight.mayBegin(exchange);
@@ -150,6 +155,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
 
     private void begin(ChannelHandlerContext context, Exchange exchange) {
         var entry = inFlight.begin(exchange);
+        pacing.begun(exchange.key(), clock.nanoTime());
         port.meters().received(exchange.context());
         if (drains) {
             exchange.context().stop();

@@ -9,6 +9,7 @@ import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.handler.stream.ChunkedWriteHandler;
 import io.netty.util.concurrent.GlobalEventExecutor;
 import io.weirlog.common.SafeText;
+import io.weirlog.kafka.api.FetchPacing;
 import io.weirlog.kafka.api.RequestContext;
 import io.weirlog.kafka.auth.LoginPolicy;
 import io.weirlog.kafka.auth.LoginSession;
@@ -217,7 +218,12 @@ public final class KafkaListener implements ClientListener {
                             connected,
                             frames,
                             new Exchange.Encoding(
-                                    channel.alloc(), encrypted, channel.eventLoop(), limits.throttle(), closed)));
+                                    channel.alloc(),
+                                    encrypted,
+                                    channel.eventLoop(),
+                                    limits.throttle(),
+                                    closed,
+                                    new FetchPacing())));
         }
     }
 

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 final class RequestIntake {
     /// The interval for polling for free memory. The allocator gives no notification, and one per finished append would
     /// wake all waiting connections while the broker is overloaded.
-    private static final long ROOM_RETRY_MILLIS = 10;
+    private static final long RETRY_MILLIS = 10;
 
     private final KafkaListener port;
     private final ReplicationClock clock;
@@ -31,7 +31,7 @@ final class RequestIntake {
     private final QuotaGate gate;
 
     private @Nullable Exchange next;
-    private boolean lacksRoom;
+    private boolean awaitsRetry;
 
     interface Connection {
         /// Resumes request processing after a wait.
@@ -77,7 +77,7 @@ final class RequestIntake {
     }
 
     boolean wantsBytes() {
-        return next == null && !lacksRoom && !holdsBack();
+        return next == null && !awaitsRetry && !holdsBack();
     }
 
     /// Returns whether a quota suspends reading. A request that has reserved memory is still read and served, so that
@@ -102,7 +102,7 @@ final class RequestIntake {
                 return read(context);
             }
             case FrameReader.Next.Incomplete() -> {}
-            case FrameReader.Next.NoRoom() -> awaitRoom(context);
+            case FrameReader.Next.NoRoom() -> retrySoon(context);
             case FrameReader.Next.Invalid(var what) -> connection.end(context, what);
         }
         return next;
@@ -132,19 +132,19 @@ final class RequestIntake {
         }
     }
 
-    /// Reads nothing for a moment, because memory is short.
-    void awaitRoom(ChannelHandlerContext context) {
-        if (lacksRoom) {
+    /// Reads nothing for a moment, because memory is short or a fetch has come too early.
+    void retrySoon(ChannelHandlerContext context) {
+        if (awaitsRetry) {
             return;
         }
-        lacksRoom = true;
+        awaitsRetry = true;
         var _ = context.executor()
                 .schedule(
                         () -> {
-                            lacksRoom = false;
+                            awaitsRetry = false;
                             connection.proceed(context);
                         },
-                        ROOM_RETRY_MILLIS,
+                        RETRY_MILLIS,
                         TimeUnit.MILLISECONDS);
     }
 

@@ -3,7 +3,6 @@ package io.weirlog.kafka.records;
 import io.weirlog.kafka.api.BrokerHandler;
 import io.weirlog.kafka.api.Reply;
 import io.weirlog.kafka.api.RequestContext;
-import io.weirlog.kafka.auth.LoginSession;
 import io.weirlog.kafka.network.RequestQuota;
 import io.weirlog.log.LogSlice;
 import io.weirlog.metadata.access.Operation;
@@ -26,8 +25,6 @@ import org.apache.kafka.common.requests.FetchResponse;
 /// Reads partitions, and waits for records if there are too few. Each read checks the rights ([PendingFetch]), because
 /// a request in a session does not name all its topics.
 public final class FetchHandler extends BrokerHandler<FetchRequestData, FetchResponseData> {
-    /// The sessions may take the heap divided by this number.
-    private static final int SESSIONS_HEAP_DIVISOR = 16;
     /// The longest wait for the read quota. Some clients time out a fetch ten seconds after its maximum wait.
     private static final long TURN_SECONDS_MAX = 5;
 
@@ -37,7 +34,7 @@ public final class FetchHandler extends BrokerHandler<FetchRequestData, FetchRes
     private final FetchSessions sessions;
     private final int bytesMax;
 
-    public FetchHandler(ServedBroker broker) {
+    public FetchHandler(ServedBroker broker, FetchSessions sessions) {
         super(broker, ApiKeys.FETCH, 4, 18, (data, _) -> FetchResponse.of(data));
         declares(Operation.READ, ResourceType.TOPIC);
         var entries = broker.entries();
@@ -50,9 +47,7 @@ public final class FetchHandler extends BrokerHandler<FetchRequestData, FetchRes
                 broker.dependencies().executor(),
                 broker.dependencies().timers(),
                 oneDisk);
-        this.sessions = new FetchSessions(
-                Runtime.getRuntime().maxMemory() / SESSIONS_HEAP_DIVISOR,
-                (more, wake) -> more.watch(entries.partitions(), wake));
+        this.sessions = sessions;
         this.throttle = broker.throttle();
         this.bytesMax = broker.config().limits().maxFetchBytes();
     }
@@ -82,19 +77,19 @@ public final class FetchHandler extends BrokerHandler<FetchRequestData, FetchRes
         if (!FetchRequest.isConsumer(FetchRequest.replicaId(request))) {
             throw Errors.INVALID_REQUEST.exception("replicas of this cluster do not follow over this port");
         }
-        var owner = new FetchSessions.Owner(
-                context.connection().closed(), context.client().principalName());
-        return switch (sessions.begin(owner, request, context.version(), System.nanoTime())) {
+        int waitMillisMin = context.connection().pacing().waitMillisMin();
+        if (waitMillisMin > 0 && (request.minBytes() <= 0 || request.maxWaitMs() < waitMillisMin)) {
+            request.setMinBytes(1).setMaxWaitMs(waitMillisMin);
+        }
+        return switch (sessions.begin(context.client().principalName(), request, context.version())) {
             case FetchSessions.Begun.Refused(var error) ->
                 Reply.now(new FetchResponseData().setErrorCode(error.code()));
-            case FetchSessions.Begun.With(var scope) ->
-                fetch(request, scope, context, new ReadTurns(throttle, context.client()))
-                        .thenApply(reply -> {
-                            if (reply instanceof Reply.Body(FetchResponseData answer, var _)) {
-                                scope.sending(answer);
-                            }
-                            return afterWaiting(reply, context.connection().login());
-                        });
+            // The first stage catches a read that throws, which would otherwise leave the session running.
+            case FetchSessions.Begun.With(var scope, var end) ->
+                CompletableFuture.completedFuture(scope)
+                        .thenCompose(_ -> fetch(request, scope, context, new ReadTurns(throttle, context.client())))
+                        .thenApply(reply -> finish(reply, scope, context.connection()))
+                        .whenComplete((_, _) -> end.run());
         };
     }
 
@@ -133,13 +128,17 @@ public final class FetchHandler extends BrokerHandler<FetchRequestData, FetchRes
 
     /// A fetch may wait for a minute, and its login may end meanwhile. An answer without records is still sent, so that
     /// the client can log in again over the same connection.
-    private static Reply afterWaiting(Reply reply, LoginSession login) {
-        var lapse = login.lapse();
-        if (lapse.isPresent()
-                && reply instanceof Reply.Body(FetchResponseData answer, var slices)
-                && RequestQuota.recordBytes(answer) > 0) {
-            slices.forEach(LogSlice::close);
-            return new Reply.Disconnect(lapse.get());
+    private static Reply finish(Reply reply, FetchScope scope, RequestContext.Connection connection) {
+        if (reply instanceof Reply.Body(FetchResponseData answer, var slices)) {
+            if (RequestQuota.recordBytes(answer) > 0) {
+                var lapse = connection.login().lapse();
+                if (lapse.isPresent()) {
+                    slices.forEach(LogSlice::close);
+                    return new Reply.Disconnect(lapse.get());
+                }
+                connection.pacing().delivered();
+            }
+            scope.sending(answer);
         }
         return reply;
     }

@@ -33,7 +33,7 @@ final class FetchSession implements FetchScope {
     /// All partitions become due this often, because a new log start, a nearer replica or a lost right wakes nobody.
     static final long REFRESH_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-    /// The estimated heap of a partition with its watch, apart from its topic's name.
+    /// The estimated heap of a partition with its watch, apart from its topic's name. An empty session takes as much.
     static final int ENTRY_BYTES = 512;
 
     private final int id;
@@ -41,7 +41,7 @@ final class FetchSession implements FetchScope {
     private final Map<Key, Entry> entries = new LinkedHashMap<>();
     private final SequencedSet<Entry> due = new LinkedHashSet<>();
     private int nextEpoch = FetchMetadata.INITIAL_EPOCH;
-    private long sizeBytes;
+    private long sizeBytes = ENTRY_BYTES;
     private long refreshedNanos;
     private byte isolationLevel;
     private boolean woken;

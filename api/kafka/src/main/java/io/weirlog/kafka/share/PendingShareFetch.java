@@ -209,6 +209,9 @@ final class PendingShareFetch {
             found.errors().forEach(answer::add);
             found.batches().forEach(answer::add);
             settle(found.undelivered());
+            if (answer.recordBytes() > 0) {
+                context.connection().pacing().delivered();
+            }
             broker.throttle().adjust(context.client(), QuotaKey.BYTES_READ_PER_SECOND, answer.recordBytes() - 1);
         } catch (RuntimeException | Error e) {
             found.close();

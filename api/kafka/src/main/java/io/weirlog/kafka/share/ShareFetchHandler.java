@@ -68,8 +68,12 @@ public final class ShareFetchHandler extends BrokerHandler<ShareFetchRequestData
         try {
             session = session(request, context);
         } catch (ShareSessionLimitReachedException e) {
+            // Kafka's own error response would omit the message, which names the limit.
+            var refusal = new ShareFetchResponseData()
+                    .setErrorCode(Errors.SHARE_SESSION_LIMIT_REACHED.code())
+                    .setErrorMessage(e.getMessage());
             return PendingShareFetch.pause(context, Math.clamp(request.maxWaitMs(), 0, WAIT_MILLIS_MAX))
-                    .thenCompose(_ -> CompletableFuture.failedFuture(e));
+                    .thenApply(_ -> Reply.of(refusal));
         }
         return groups.renewal(session.group(), request.isRenewAck())
                 .thenCompose(renewal -> serve(request, context, session, renewal));
@@ -167,11 +171,13 @@ public final class ShareFetchHandler extends BrokerHandler<ShareFetchRequestData
             RequestContext context,
             ShareSessions.Session session,
             Set<TopicPartition> readable) {
-        int waitMillisMax = WAIT_MILLIS_MAX;
+        var pacing = context.connection().pacing();
+        int waitMillis = Math.clamp(request.maxWaitMs(), pacing.waitMillisMin(), WAIT_MILLIS_MAX);
         if (readable.size() < session.partitions().size()) {
-            waitMillisMax = ERROR_WAIT_MILLIS;
+            waitMillis = Math.min(waitMillis, ERROR_WAIT_MILLIS);
         } else if (request.shareAcquireMode() == RECORD_LIMIT && mayBeReadyElsewhere(session.group(), readable)) {
-            waitMillisMax = PASSING_WAIT_MILLIS;
+            waitMillis = PASSING_WAIT_MILLIS;
+            pacing.active();
         }
         long bytesMax = Math.min(
                 Math.min(request.maxBytes(), broker.config().limits().maxFetchBytes()),
@@ -179,7 +185,7 @@ public final class ShareFetchHandler extends BrokerHandler<ShareFetchRequestData
         return new QueueRequest.Wish(
                 request.maxRecords(),
                 Math.clamp(bytesMax, 1, LEASED_BYTES_MAX),
-                Math.clamp(request.maxWaitMs(), 0, waitMillisMax),
+                waitMillis,
                 OptionalLong.empty(),
                 Optional.of(readable),
                 request.shareAcquireMode() == BATCH_OPTIMIZED);

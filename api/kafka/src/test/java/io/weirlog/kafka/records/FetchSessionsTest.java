@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
 import org.apache.kafka.common.message.FetchRequestData.FetchTopic;
@@ -30,20 +31,21 @@ import org.junit.jupiter.api.Test;
 
 class FetchSessionsTest {
     private static final int VERSION = 12;
+    private static final String ANN = "ann";
+    private static final String BOB = "bob";
 
     private final Map<Runnable, Integer> watches = new HashMap<>();
 
-    /// The room is that of eight partitions.
-    private final FetchSessions sessions = new FetchSessions(8 * (FetchSession.ENTRY_BYTES + 2), (more, wake) -> {
-        watches.put(wake, more.id().partition());
-        return () -> watches.remove(wake);
-    });
-    private final FetchSessions.Owner ann = connection("ann");
     private long nowNanos;
 
-    private static FetchSessions.Owner connection(String user) {
-        return new FetchSessions.Owner(new CompletableFuture<Void>(), user);
-    }
+    /// One user's room is that of a session with four partitions.
+    private final FetchSessions sessions = new FetchSessions(
+            10 * (FetchSession.ENTRY_BYTES + 2),
+            (more, wake) -> {
+                watches.put(wake, more.id().partition());
+                return () -> watches.remove(wake);
+            },
+            () -> nowNanos);
 
     private static FetchRequestData request(int id, int epoch, int... partitions) {
         var topic = new FetchTopic().setTopic("t");
@@ -53,17 +55,23 @@ class FetchSessionsTest {
         return new FetchRequestData().setSessionId(id).setSessionEpoch(epoch).setTopics(List.of(topic));
     }
 
-    private FetchScope begin(FetchSessions.Owner owner, FetchRequestData request) {
-        return assertInstanceOf(FetchSessions.Begun.With.class, sessions.begin(owner, request, VERSION, nowNanos))
-                .scope();
+    private FetchSessions.Begun.With running(String owner, FetchRequestData request) {
+        return assertInstanceOf(FetchSessions.Begun.With.class, sessions.begin(owner, request, VERSION));
     }
 
-    private int open(FetchSessions.Owner owner, int... partitions) {
+    /// Leaves the session ready for its next fetch.
+    private FetchScope begin(String owner, FetchRequestData request) {
+        var begun = running(owner, request);
+        begun.end().run();
+        return begun.scope();
+    }
+
+    private int open(String owner, int... partitions) {
         return answer(begin(owner, request(0, 0, partitions)), Set.of()).sessionId();
     }
 
-    private void assertRefused(Errors error, FetchSessions.Owner owner, FetchRequestData request, int version) {
-        assertEquals(new FetchSessions.Begun.Refused(error), sessions.begin(owner, request, version, nowNanos));
+    private void assertRefused(Errors error, String owner, FetchRequestData request, int version) {
+        assertEquals(new FetchSessions.Begun.Refused(error), sessions.begin(owner, request, version));
     }
 
     private static List<Integer> due(FetchScope scope) {
@@ -92,9 +100,9 @@ class FetchSessionsTest {
 
     @Test
     void readsOnlyChangedPartitionsUntilTheRefresh() {
-        int id = open(ann, 0, 1, 2);
-        assertEquals(List.of(), answer(begin(ann, request(id, 1)), Set.of()).responses());
-        var scope = begin(ann, request(id, 2, 2));
+        int id = open(ANN, 0, 1, 2);
+        assertEquals(List.of(), answer(begin(ANN, request(id, 1)), Set.of()).responses());
+        var scope = begin(ANN, request(id, 2, 2));
         assertEquals(List.of(2), due(scope));
 
         // The records arrive between the read and the wait.
@@ -107,50 +115,94 @@ class FetchSessionsTest {
         assertEquals(List.of(2, 1), due(scope));
 
         nowNanos += FetchSession.REFRESH_NANOS;
-        assertEquals(List.of(2, 1, 0), due(begin(ann, request(id, 3))));
+        assertEquals(List.of(2, 1, 0), due(begin(ANN, request(id, 3))));
     }
 
     @Test
     void aPartitionWithRecordsGoesLast() {
-        int id = answer(begin(ann, request(0, 0, 0, 1, 2)), Set.of(0)).sessionId();
-        assertEquals(List.of(1, 2, 0), due(begin(ann, request(id, 1, 0))));
+        int id = answer(begin(ANN, request(0, 0, 0, 1, 2)), Set.of(0)).sessionId();
+        assertEquals(List.of(1, 2, 0), due(begin(ANN, request(id, 1, 0))));
     }
 
     @Test
     void onlyItsOwnerContinuesOrClosesASession() {
-        int id = open(ann, 0);
-        for (var other : List.of(connection("ann"), new FetchSessions.Owner(ann.closed(), "bob"))) {
-            assertRefused(Errors.FETCH_SESSION_ID_NOT_FOUND, other, request(id, 1), VERSION);
-            begin(other, request(id, -1));
-        }
-        assertRefused(Errors.INVALID_FETCH_SESSION_EPOCH, ann, request(id, 2), VERSION);
-        assertRefused(Errors.FETCH_SESSION_TOPIC_ID_ERROR, ann, request(id, 1), 13);
-        assertEquals(List.of(0), due(begin(ann, request(id, 1))));
-        begin(ann, request(id, -1));
-        assertRefused(Errors.FETCH_SESSION_ID_NOT_FOUND, ann, request(id, 2), VERSION);
+        int id = open(ANN, 0);
+        assertRefused(Errors.FETCH_SESSION_ID_NOT_FOUND, BOB, request(id, 1), VERSION);
+        begin(BOB, request(id, -1));
+        assertRefused(Errors.INVALID_FETCH_SESSION_EPOCH, ANN, request(id, 2), VERSION);
+        assertRefused(Errors.FETCH_SESSION_TOPIC_ID_ERROR, ANN, request(id, 1), 13);
+        assertEquals(List.of(0), due(begin(ANN, request(id, 1))));
+        begin(ANN, request(id, -1));
+        assertRefused(Errors.FETCH_SESSION_ID_NOT_FOUND, ANN, request(id, 2), VERSION);
     }
 
     @Test
     void aUserLeavesRoomForOthers() {
-        int id = open(ann, 0, 1, 2, 3);
-        assertEquals(0, open(connection("ann"), 0));
-        assertNotEquals(0, open(connection("bob"), 0, 1));
-        assertEquals(4, due(begin(ann, request(id, 1, 0))).size());
-        assertRefused(Errors.FETCH_SESSION_ID_NOT_FOUND, ann, request(id, 2, 4), VERSION);
-        assertNotEquals(0, open(ann, 0, 1, 2));
+        int id = open(ANN, 0, 1, 2, 3);
+        assertEquals(0, open(ANN, 0));
+        assertNotEquals(0, open(BOB, 0));
+        assertEquals(4, due(begin(ANN, request(id, 1, 0))).size());
+        assertRefused(Errors.FETCH_SESSION_ID_NOT_FOUND, ANN, request(id, 2, 4), VERSION);
+        assertNotEquals(0, open(ANN, 0, 1, 2));
     }
 
     @Test
-    void forgottenPartitionsAndClosedConnectionsLeaveNothing() {
-        int id = open(ann, 0, 1, 2, 3);
-        answer(begin(ann, request(id, 1)), Set.of());
+    void forgottenPartitionsAndExpiredSessionsLeaveNothing() {
+        int id = open(ANN, 0, 1, 2, 3);
+        answer(begin(ANN, request(id, 1)), Set.of());
         var forgotten = new ForgottenTopic().setTopic("t").setPartitions(List.of(0, 9));
-        begin(ann, request(id, 2).setForgottenTopicsData(List.of(forgotten)));
+        begin(ANN, request(id, 2).setForgottenTopicsData(List.of(forgotten)));
         assertEquals(Set.of(1, 2, 3), Set.copyOf(watches.values()));
 
-        ann.closed().complete(null);
+        nowNanos += FetchSessions.EXPIRY_NANOS;
+        assertNotEquals(0, open(BOB, 0, 1, 2, 3));
         assertEquals(Map.of(), watches);
-        assertEquals(0, open(ann, 0));
-        assertNotEquals(0, open(connection("ann"), 0, 1, 2, 3));
+        assertRefused(Errors.FETCH_SESSION_ID_NOT_FOUND, ANN, request(id, 3), VERSION);
+    }
+
+    @Test
+    void aUserEvictsOnlyItsOwnLeastRecentlyUsedSession() {
+        int foreign = open(BOB, 0);
+        int used = open(ANN, 0);
+        int unused = open(ANN, 0);
+        begin(ANN, request(used, 1));
+        assertEquals(0, open(ANN, 0));
+
+        nowNanos += FetchSessions.EVICTABLE_NANOS;
+        assertEquals(0, open(ANN, 0, 1, 2, 3, 4));
+        assertNotEquals(0, open(ANN, 0));
+        assertRefused(Errors.FETCH_SESSION_ID_NOT_FOUND, ANN, request(unused, 1), VERSION);
+        begin(ANN, request(used, 2));
+        begin(BOB, request(foreign, 1));
+    }
+
+    @Test
+    void sessionsWithoutPartitionsAreBoundedToo() {
+        assertEquals(5, IntStream.range(0, 100).filter(_ -> open(ANN) != 0).count());
+    }
+
+    @Test
+    void aNewSessionReplacesTheOneThatItsRequestNames() {
+        int id = 0;
+        for (int i = 0; i < 100; i++) {
+            id = answer(begin(ANN, request(id, 0, 0, 1, 2, 3)), Set.of()).sessionId();
+            assertNotEquals(0, id);
+        }
+    }
+
+    @Test
+    void aRunningFetchKeepsItsSessionAndMemory() {
+        int id = open(ANN, 0, 1, 2, 3);
+        var fetch = running(ANN, request(id, 1));
+        nowNanos += FetchSessions.EXPIRY_NANOS;
+        assertRefused(Errors.INVALID_FETCH_SESSION_EPOCH, ANN, request(id, 2), VERSION);
+        begin(ANN, request(id, -1));
+        assertEquals(0, open(ANN, 0));
+        assertEquals(1, answer(fetch.scope(), Set.of(0)).responses().size());
+
+        fetch.end().run();
+        assertEquals(Map.of(), watches);
+        assertRefused(Errors.FETCH_SESSION_ID_NOT_FOUND, ANN, request(id, 2), VERSION);
+        assertNotEquals(0, open(ANN, 0, 1, 2, 3));
     }
 }
