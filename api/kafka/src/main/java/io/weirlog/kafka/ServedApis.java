@@ -64,6 +64,7 @@ import io.weirlog.kafka.transaction.EndTxnHandler;
 import io.weirlog.kafka.transaction.InitProducerIdHandler;
 import io.weirlog.kafka.transaction.ListTransactionsHandler;
 import io.weirlog.kafka.transaction.TxnOffsetCommitHandler;
+import io.weirlog.kafka.transaction.WriteTxnMarkersHandler;
 import io.weirlog.server.listener.ServedBroker;
 import io.weirlog.server.security.Authorizer;
 import java.util.List;
@@ -107,6 +108,7 @@ final class ServedApis {
                 new AddOffsetsToTxnHandler(broker),
                 new TxnOffsetCommitHandler(broker, shares.consumers()),
                 new EndTxnHandler(broker),
+                new WriteTxnMarkersHandler(broker),
                 new ListTransactionsHandler(broker),
                 new DescribeTransactionsHandler(broker),
                 new DescribeProducersHandler(broker),

@@ -19,6 +19,9 @@ import org.apache.kafka.common.message.ListTransactionsRequestData;
 import org.apache.kafka.common.message.TxnOffsetCommitRequestData;
 import org.apache.kafka.common.message.TxnOffsetCommitRequestData.TxnOffsetCommitRequestPartition;
 import org.apache.kafka.common.message.TxnOffsetCommitRequestData.TxnOffsetCommitRequestTopic;
+import org.apache.kafka.common.message.WriteTxnMarkersRequestData;
+import org.apache.kafka.common.message.WriteTxnMarkersRequestData.WritableTxnMarker;
+import org.apache.kafka.common.message.WriteTxnMarkersRequestData.WritableTxnMarkerTopic;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
@@ -75,6 +78,14 @@ final class TransactionSamples {
                 .setGroupId(group);
     }
 
+    /// Returns an abort marker for partition 0.
+    static WriteTxnMarkersRequestData abort(String topic, long producerId) {
+        var partitions = new WritableTxnMarkerTopic().setName(topic).setPartitionIndexes(List.of(0));
+        return new WriteTxnMarkersRequestData()
+                .setMarkers(List.of(
+                        new WritableTxnMarker().setProducerId(producerId).setTopics(List.of(partitions))));
+    }
+
     /// Empty if the API is not about transactions.
     static Optional<ApiMessage> request(ApiKeys key) {
         return Optional.ofNullable(
@@ -107,6 +118,7 @@ final class TransactionSamples {
                                 .setProducerId(producer.producerId())
                                 .setProducerEpoch(producer.producerEpoch())
                                 .setCommitted(true);
+                    case WRITE_TXN_MARKERS -> abort(Samples.TOPIC, Long.MAX_VALUE);
                     case DESCRIBE_PRODUCERS ->
                         new DescribeProducersRequestData()
                                 .setTopics(new DescribeProducersRequestData.TopicRequestCollection(
