@@ -7,6 +7,7 @@ import org.apache.kafka.common.message.OffsetFetchRequestData;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ShareAcknowledgeRequestData;
 import org.apache.kafka.common.message.ShareFetchRequestData;
+import org.apache.kafka.common.message.TxnOffsetCommitRequestData;
 import org.apache.kafka.common.protocol.ApiMessage;
 
 /// Gives requests the id of their topic beside its name. Each version sends the one that it has.
@@ -18,6 +19,7 @@ final class TopicIds {
             case ProduceRequestData produce -> produce.topicData().forEach(topic -> topic.setTopicId(id));
             case FetchRequestData fetch -> fetch.topics().forEach(topic -> topic.setTopicId(id));
             case OffsetCommitRequestData commit -> commit.topics().forEach(topic -> topic.setTopicId(id));
+            case TxnOffsetCommitRequestData commit -> commit.topics().forEach(topic -> topic.setTopicId(id));
             case OffsetFetchRequestData fetch ->
                 fetch.groups().forEach(group -> group.topics().forEach(topic -> topic.setTopicId(id)));
             case ShareFetchRequestData fetch -> fetch.topics().forEach(topic -> topic.setTopicId(id));

@@ -20,11 +20,13 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.ProducerFencedException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.message.EndTxnRequestData;
 import org.apache.kafka.common.message.ListTransactionsRequestData;
 import org.apache.kafka.common.message.ListTransactionsResponseData;
+import org.apache.kafka.common.message.TxnOffsetCommitRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.EndTxnResponse;
@@ -109,6 +111,42 @@ class TransactionTest {
             producer.abortTransaction();
             assertEquals(Map.of(read, new OffsetAndMetadata(3)), consumer.committed(Set.of(read)));
         }
+    }
+
+    @Test
+    void offsetsAreCommittedByTopicId() throws IOException {
+        var name = SHARED.name("by-id");
+        node.create(name, 1);
+        try (var client = Wire.to(node);
+                var member = KafkaClients.consumer(node, Map.of("group.id", name, "group.protocol", "consumer"))) {
+            node.append(name, 0, "a");
+            member.subscribe(List.of(name));
+            KafkaClients.poll(member, 1);
+            var producer = TransactionSamples.begin(client, name);
+            int epoch = member.groupMetadata().generationId();
+            var commit = ((TxnOffsetCommitRequestData) Samples.request(ApiKeys.TXN_OFFSET_COMMIT, 6))
+                    .setTransactionalId(name)
+                    .setProducerId(producer.producerId())
+                    .setProducerEpoch(producer.producerEpoch())
+                    .setGroupId(name)
+                    .setMemberId(member.groupMetadata().memberId())
+                    .setGenerationIdOrMemberEpoch(epoch);
+            commit.topics().getFirst().setName(name);
+            assertCommit(Errors.UNKNOWN_TOPIC_ID, client, 6, TopicIds.with(Uuid.randomUuid(), commit));
+            assertCommit(Errors.NONE, client, 6, TopicIds.with(KafkaSide.topicId(node, name), commit));
+            commit.setGenerationIdOrMemberEpoch(epoch + 100);
+            assertCommit(Errors.STALE_MEMBER_EPOCH, client, 6, commit);
+            assertCommit(Errors.ILLEGAL_GENERATION, client, 5, commit);
+        }
+    }
+
+    private static void assertCommit(Errors expected, Wire client, int version, TxnOffsetCommitRequestData commit)
+            throws IOException {
+        assertEquals(
+                Set.of(expected),
+                client.ask(ApiKeys.TXN_OFFSET_COMMIT, version, commit)
+                        .errorCounts()
+                        .keySet());
     }
 
     @Test

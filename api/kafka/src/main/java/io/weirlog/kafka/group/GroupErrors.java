@@ -56,7 +56,7 @@ public final class GroupErrors {
     /// Maps a failure for the members of KIP-848 consumer groups.
     ///
     /// @param oldEpoch replaces the error about the generation, which they do not know
-    static ApiException of(Throwable failure, Errors oldEpoch) {
+    public static ApiException of(Throwable failure, Errors oldEpoch) {
         var error = of(failure);
         return error instanceof IllegalGenerationException ? oldEpoch.exception(error.getMessage()) : error;
     }

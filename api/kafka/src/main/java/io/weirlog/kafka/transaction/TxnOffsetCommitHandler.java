@@ -8,6 +8,7 @@ import io.weirlog.coordinator.group.GroupReply;
 import io.weirlog.coordinator.group.GroupRequest;
 import io.weirlog.kafka.api.Reply;
 import io.weirlog.kafka.api.RequestContext;
+import io.weirlog.kafka.api.RequestedTopic;
 import io.weirlog.kafka.group.GroupCalls;
 import io.weirlog.kafka.group.GroupErrors;
 import io.weirlog.kafka.group.GroupHandler;
@@ -23,6 +24,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.UnknownMemberIdException;
 import org.apache.kafka.common.message.TxnOffsetCommitRequestData;
 import org.apache.kafka.common.message.TxnOffsetCommitRequestData.TxnOffsetCommitRequestPartition;
@@ -41,27 +43,48 @@ public final class TxnOffsetCommitHandler
     private static final int JOINS_SINCE = 5;
     /// The first version whose clients understand `TRANSACTION_ABORTABLE`.
     private static final int ABORTABLE_SINCE = 4;
+    /// From this version on the request has topic ids, and clients understand `STALE_MEMBER_EPOCH` (KIP-1319).
+    private static final int TOPIC_IDS_SINCE = 6;
 
     private final ConsumerGroups consumerGroups;
 
     public TxnOffsetCommitHandler(ServedBroker broker, ConsumerGroups consumerGroups) {
-        super(broker, ApiKeys.TXN_OFFSET_COMMIT, 0, 5, (data, _) -> new TxnOffsetCommitResponse(data));
+        super(broker, ApiKeys.TXN_OFFSET_COMMIT, 0, 6, (data, _) -> new TxnOffsetCommitResponse(data));
         this.consumerGroups = consumerGroups;
         requires(Operation.WRITE, ResourceType.TRANSACTIONAL_ID, TxnOffsetCommitRequestData::transactionalId);
         requires(Operation.READ, ResourceType.GROUP, TxnOffsetCommitRequestData::groupId);
-        requiresForEach(
-                Operation.READ,
-                ResourceType.TOPIC,
-                TxnOffsetCommitRequestData::topics,
-                TxnOffsetCommitRequestTopic::name,
-                TxnOffsetCommitResponseData::topics,
-                (topic, error) -> new TxnOffsetCommitResponseTopic()
-                        .setName(topic.name())
-                        .setPartitions(topic.partitions().stream()
-                                .map(partition -> new TxnOffsetCommitResponsePartition()
-                                        .setPartitionIndex(partition.partitionIndex())
-                                        .setErrorCode(error))
-                                .toList()));
+        declares(Operation.READ, ResourceType.TOPIC);
+    }
+
+    @Override
+    protected CompletableFuture<Reply> authorize(TxnOffsetCommitRequestData request, RequestContext context) {
+        return partitions
+                .onceKnown(topicIds(request))
+                .thenCompose(_ -> filterItems(
+                        request,
+                        TxnOffsetCommitRequestData::topics,
+                        topic -> partitions.errorFor(
+                                context.authorizer(), Operation.READ, topic.topicId(), topic.name()),
+                        TxnOffsetCommitResponseData::topics,
+                        TxnOffsetCommitHandler::denied,
+                        allowed -> handle(allowed, context)));
+    }
+
+    private static List<Uuid> topicIds(TxnOffsetCommitRequestData request) {
+        return request.topics().stream()
+                .map(TxnOffsetCommitRequestTopic::topicId)
+                .toList();
+    }
+
+    private static TxnOffsetCommitResponseTopic denied(TxnOffsetCommitRequestTopic topic, short error) {
+        return new TxnOffsetCommitResponseTopic()
+                .setTopicId(topic.topicId())
+                .setName(topic.name())
+                .setPartitions(topic.partitions().stream()
+                        .map(partition -> new TxnOffsetCommitResponsePartition()
+                                .setPartitionIndex(partition.partitionIndex())
+                                .setErrorCode(error))
+                        .toList());
     }
 
     @Override
@@ -70,19 +93,22 @@ public final class TxnOffsetCommitHandler
                 .flatMap(topic ->
                         topic.partitions().stream().map(one -> partitionRef(topic.name(), one.partitionIndex())))
                 .toList();
-        var answer = topics.onceKnown(names).thenCompose(_ -> commitKnown(request, context));
+        var known = context.version() >= TOPIC_IDS_SINCE
+                ? partitions.onceKnown(topicIds(request))
+                : topics.onceKnown(names);
+        var answer = known.thenCompose(_ -> commitKnown(request, context));
         return request.memberId().isEmpty()
                 ? auditedCommit(answer, context, request.groupId(), () -> summary(request))
                 : answer;
     }
 
-    private static Message summary(TxnOffsetCommitRequestData request) {
+    private Message summary(TxnOffsetCommitRequestData request) {
         var summary = CommitOffsetsRequest.newBuilder().setGroupId(request.groupId());
         summary.getTransactionBuilder().setTransactionalId(request.transactionalId());
         for (var topic : request.topics()) {
             for (var partition : topic.partitions()) {
                 summary.addOffsetsBuilder()
-                        .setTopic(topic.name())
+                        .setTopic(partitions.name(topic.topicId(), topic.name()).orElse(""))
                         .setPartition(partition.partitionIndex())
                         .setNextOffset(partition.committedOffset());
             }
@@ -96,17 +122,18 @@ public final class TxnOffsetCommitHandler
         List<GroupRequest.OffsetCommit> offsets = new ArrayList<>();
         List<TxnOffsetCommitResponsePartition> responses = new ArrayList<>();
         for (var topic : request.topics()) {
-            var entry = new TxnOffsetCommitResponseTopic().setName(topic.name());
+            var named = partitions.topic(topic.topicId(), topic.name());
+            var entry = new TxnOffsetCommitResponseTopic().setName(topic.name()).setTopicId(topic.topicId());
             answer.topics().add(entry);
             for (var wanted : topic.partitions()) {
                 var response = new TxnOffsetCommitResponsePartition().setPartitionIndex(wanted.partitionIndex());
                 entry.partitions().add(response);
-                var offset = offset(topic.name(), wanted);
+                var offset = offset(named, wanted);
                 if (offset.isPresent()) {
                     offsets.add(offset.get());
                     responses.add(response);
                 } else {
-                    response.setErrorCode(Errors.UNKNOWN_TOPIC_OR_PARTITION.code());
+                    response.setErrorCode(named.unknown().code());
                 }
             }
         }
@@ -127,7 +154,8 @@ public final class TxnOffsetCommitHandler
                                 groups.from(context).checking(consumerGroups),
                                 request,
                                 offsets,
-                                new GroupRequest.Transaction(request.producerId(), number));
+                                new GroupRequest.Transaction(request.producerId(), number),
+                                version >= TOPIC_IDS_SINCE ? Errors.STALE_MEMBER_EPOCH : Errors.ILLEGAL_GENERATION);
                     case Confirmation.NotOpen() ->
                         throw (version >= ABORTABLE_SINCE
                                         ? Errors.TRANSACTION_ABORTABLE
@@ -148,10 +176,10 @@ public final class TxnOffsetCommitHandler
                 });
     }
 
-    private Optional<GroupRequest.OffsetCommit> offset(String topic, TxnOffsetCommitRequestPartition wanted) {
+    private static Optional<GroupRequest.OffsetCommit> offset(
+            RequestedTopic topic, TxnOffsetCommitRequestPartition wanted) {
         var epoch = wanted.committedLeaderEpoch();
-        return partitions
-                .find(topic, wanted.partitionIndex())
+        return topic.partition(wanted.partitionIndex())
                 .map(id -> new GroupRequest.OffsetCommit(
                         id,
                         wanted.committedOffset(),
@@ -164,7 +192,8 @@ public final class TxnOffsetCommitHandler
             GroupCalls groups,
             TxnOffsetCommitRequestData request,
             List<GroupRequest.OffsetCommit> offsets,
-            GroupRequest.Transaction transaction) {
+            GroupRequest.Transaction transaction,
+            Errors staleEpoch) {
         var group = new GroupId(request.groupId());
         var member = new MemberId(request.memberId());
         var epoch = request.generationIdOrMemberEpoch();
@@ -174,11 +203,14 @@ public final class TxnOffsetCommitHandler
                     var error = GroupErrors.of(failure);
                     return epoch >= 0 && error instanceof UnknownMemberIdException
                             ? groups.ask(new GroupRequest.CommitOffsets(
-                                    group,
-                                    Optional.of(new GroupRequest.MemberRef(member, epoch)),
-                                    offsets,
-                                    Optional.empty(),
-                                    Optional.of(transaction)))
+                                            group,
+                                            Optional.of(new GroupRequest.MemberRef(member, epoch)),
+                                            offsets,
+                                            Optional.empty(),
+                                            Optional.of(transaction)))
+                                    .exceptionally(refusal -> {
+                                        throw GroupErrors.of(refusal, staleEpoch);
+                                    })
                             : CompletableFuture.failedFuture(error);
                 });
     }
