@@ -17,7 +17,7 @@ final class ProducerLookups {
             new ConcurrentHashMap<>();
 
     /// Any thread may call this. The result completes on the owner's thread or before this method returns. It is empty
-    /// unless this broker leads the partition.
+    /// unless the replica is open.
     CompletableFuture<Optional<List<ProducerTable.Entry>>> ask(PartitionHost host) {
         var mine = new CompletableFuture<Optional<List<ProducerTable.Entry>>>();
         var first = underWay.putIfAbsent(host, mine);
@@ -36,8 +36,8 @@ final class ProducerLookups {
     private void run(PartitionHost host, CompletableFuture<Optional<List<ProducerTable.Entry>>> answer) {
         underWay.remove(host);
         answer.complete(
-                host.view() instanceof PartitionView.Leading leading
-                        ? Optional.of(leading.log().producers())
+                host.view() instanceof PartitionView.Open open
+                        ? Optional.of(open.log().producers())
                         : Optional.empty());
     }
 }

@@ -328,7 +328,7 @@ public final class ReplicaManager implements AutoCloseable {
                 : CompletableFuture.completedFuture(new DeletionResult.NotLeader());
     }
 
-    /// Returns the partition's producer state, by producer id; empty unless this broker leads it. Completes on the
+    /// Returns the replica's producer state, by producer id; empty unless its log is open. Completes on the
     /// owner thread, or before this returns.
     public CompletableFuture<Optional<List<ProducerTable.Entry>>> producers(TopicPartition id) {
         return hosted.find(id)

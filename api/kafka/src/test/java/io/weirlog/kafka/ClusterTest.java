@@ -1,6 +1,7 @@
 package io.weirlog.kafka;
 
 import static io.weirlog.testing.Await.await;
+import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.weirlog.client.NewTopic;
@@ -14,6 +15,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.message.DescribeProducersRequestData;
+import org.apache.kafka.common.message.DescribeProducersRequestData.TopicRequest;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataRequestData.MetadataRequestTopic;
@@ -91,11 +94,12 @@ class ClusterTest {
             var endpoint = Objects.requireNonNull(answer.data().nodeEndpoints().find(places.leaderId));
             assertEquals(KafkaSide.of(places.leader).port(), endpoint.port());
             assertEquals(1, answer.data().nodeEndpoints().size());
-            var fetched = Samples.fetched(client, TOPIC);
+            var beyond = Samples.fetch(TOPIC, 7);
+            var fetched = Samples.fetched(client, 12, beyond);
             assertEquals(Errors.NOT_LEADER_OR_FOLLOWER.code(), fetched.errorCode());
             assertEquals(places.leaderId, fetched.currentLeader().leaderId());
             var version = ApiKeys.FETCH.latestVersion();
-            var byId = TopicIds.with(KafkaSide.topicId(places.other, TOPIC), Samples.fetch(TOPIC, 0));
+            var byId = TopicIds.with(KafkaSide.topicId(places.other, TOPIC), beyond);
             var endpoints = ((FetchResponse) client.ask(ApiKeys.FETCH, version, byId))
                     .data()
                     .nodeEndpoints();
@@ -103,6 +107,29 @@ class ClusterTest {
             var told = Objects.requireNonNull(endpoints.find(places.leaderId));
             assertEquals(KafkaSide.of(places.leader).port(), told.port());
             assertEquals("rack-" + places.leaderId, told.rack());
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void aFollowerServesReadersWithoutARackAndDescribesItsProducers() throws IOException {
+        var places = places(0);
+        KafkaClients.write(places.leader, TOPIC, 1, 0, 1);
+        try (var leader = Wire.to(places.leader);
+                var follower = Wire.to(places.other)) {
+            var fetch = Samples.fetch(TOPIC, 0).setMinBytes(1).setMaxWaitMs(15_000);
+            assertEquals(
+                    Errors.NOT_LEADER_OR_FOLLOWER.code(),
+                    Samples.fetched(follower, 10, fetch).errorCode());
+            var describe = new DescribeProducersRequestData();
+            describe.topics().add(new TopicRequest().setName(TOPIC).setPartitionIndexes(List.of(0)));
+            assertAll(
+                    () -> assertEquals(List.of("0"), Samples.values((Records)
+                            Samples.fetched(follower, 11, fetch).records())),
+                    () -> assertEquals(
+                            leader.ask(ApiKeys.DESCRIBE_PRODUCERS, 0, describe).data(),
+                            follower.ask(ApiKeys.DESCRIBE_PRODUCERS, 0, describe)
+                                    .data()));
         }
     }
 

@@ -48,6 +48,8 @@ final class PartitionFetcher {
 
     private static final byte READ_COMMITTED = 1;
     private static final long UNKNOWN_OFFSET = -1;
+    /// From this version on, any client may read from a follower (KIP-392).
+    private static final int FOLLOWERS_SINCE = 11;
     /// From this version on, a client at the wrong broker learns the leader.
     private static final int LEADERS_SINCE = 12;
     /// From this version on, the client also learns the leader's address (KIP-951).
@@ -141,9 +143,9 @@ final class PartitionFetcher {
                 : reading.thenApply(translation);
     }
 
-    /// Readers with a rack may read from followers, and so may tools that compare replicas.
+    /// Tools that compare replicas may read from followers in all versions.
     private boolean mayReadFollower() {
-        return !request.rackId().isEmpty() || FetchRequest.replicaId(request) == FetchRequest.DEBUGGING_CONSUMER_ID;
+        return version >= FOLLOWERS_SINCE || FetchRequest.replicaId(request) == FetchRequest.DEBUGGING_CONSUMER_ID;
     }
 
     /// Returns a follower in the client's rack; empty for an out-of-range offset, which a follower would redirect back.
