@@ -11,6 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// Splits and prints the fields of CSV (RFC 4180). An unquoted empty field is null, and `""` is empty.
@@ -23,6 +24,17 @@ final class CsvSyntax {
 
     private static final String FORMULA_STARTS = "=+-@\t\r\n";
     private static final byte ESCAPE = '\'';
+
+    /// A spreadsheet that expects another separator than the comma ignores the quotes around all fields but the first.
+    /// It begins a cell after each separator and line break within them.
+    private static final String INNER_CELL = "(?<=[\r\n" + SEPARATORS.replace(",", "") + "])";
+
+    /// The escape within a field is typographic, because files of version 0.4.0 have plain apostrophes there as data.
+    private static final String INNER_ESCAPE = new String("’".getBytes(StandardCharsets.UTF_8), ISO_8859_1);
+
+    private static final String FORMULA_AHEAD = "(?=[ \"" + INNER_ESCAPE + "]*+[-=+@])";
+    private static final Pattern INNER_FORMULA = Pattern.compile(INNER_CELL + FORMULA_AHEAD);
+    private static final Pattern ESCAPED_INNER_FORMULA = Pattern.compile(INNER_CELL + INNER_ESCAPE + FORMULA_AHEAD);
 
     /// @param offset where the field begins in its row
     @SuppressWarnings("ArrayRecordComponent") // Fields are never compared.
@@ -60,9 +72,10 @@ final class CsvSyntax {
         return new String(bytes, ISO_8859_1).isBlank();
     }
 
-    /// Returns whether a spreadsheet may take a field for a formula.
+    /// Returns whether a spreadsheet may take a field, or a part of it, for a formula.
     static boolean isFormula(byte[] bytes) {
-        return isFormula(bytes, ' ');
+        return isFormula(bytes, ' ')
+                || INNER_FORMULA.matcher(new String(bytes, ISO_8859_1)).find();
     }
 
     private static boolean isFormula(byte[] bytes, int skipped) {
@@ -73,9 +86,9 @@ final class CsvSyntax {
         return at < bytes.length && FORMULA_STARTS.indexOf(bytes[at]) >= 0;
     }
 
-    /// Puts an apostrophe before a formula. A field that already looks escaped gets another, so that this is
-    /// reversible.
-    static byte[] escaped(byte[] bytes) {
+    /// Puts an apostrophe before each formula. One that already looks escaped gets another, so this is reversible.
+    static byte[] escaped(byte[] field) {
+        var bytes = replaced(field, INNER_FORMULA, INNER_ESCAPE);
         if (!isFormula(bytes, ESCAPE)) {
             return bytes;
         }
@@ -85,8 +98,15 @@ final class CsvSyntax {
         return escaped;
     }
 
-    static byte[] unescaped(byte[] bytes) {
+    static byte[] unescaped(byte[] field) {
+        var bytes = replaced(field, ESCAPED_INNER_FORMULA, "");
         return isFormula(bytes, ESCAPE) && bytes[0] == ESCAPE ? Arrays.copyOfRange(bytes, 1, bytes.length) : bytes;
+    }
+
+    private static byte[] replaced(byte[] bytes, Pattern pattern, String replacement) {
+        return pattern.matcher(new String(bytes, ISO_8859_1))
+                .replaceAll(replacement)
+                .getBytes(ISO_8859_1);
     }
 
     /// Splits a row, which may end in a carriage return.

@@ -2,6 +2,7 @@ package io.weirlog.cli.record;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.gson.JsonParser;
@@ -230,6 +231,22 @@ class RoundTripTest {
         assertCopy(
                 produced("hex", file, "--format hex --key-separator \\t --null -"),
                 record -> record.clearHeaders().clearTimestamp());
+    }
+
+    @Test
+    void noFormulaPassesASpreadsheetWithAnotherSeparator() {
+        var rows = "key,value\nk,a;=1+1;b\nk,a\t +1|@b\nk,\"a\r\n-1\"\nk,\"a;\"\"=1\"\nk,a;’=1\nk,\"[1,-2];'=1\"\n";
+        var consume = "consume " + produced("cells", rows.getBytes(UTF_8), "--format csv") + " -n 6 --print key,value";
+        var file = run(new byte[0], consume + " --format spreadsheet").out;
+        var text = new String(file, UTF_8);
+        for (var cell : text.split("[;\t|\r\n]", -1)) {
+            assertFalse(cell.matches("[ \"]*[-=+@].*"), cell);
+        }
+        assertTrue(text.endsWith("k,\"[1,-2];'=1\"\n"), "harmless fields are as in the files of 0.4.0");
+        var copy = produced("cells-again", file, "--format spreadsheet");
+        var exact = run(new byte[0], "consume " + copy + " -n 6 --print key,value --format csv");
+        assertEquals(rows, new String(exact.out, UTF_8));
+        assertTrue(exact.err.contains("offset 0") && exact.err.contains("formula"), exact.err);
     }
 
     @Test
