@@ -45,9 +45,14 @@ final class DecodingView implements RecordView {
 
     @Override
     public ShownRecord of(ConsumedRecord stored) {
+        return of(stored, SchemaFrame.ofKey(stored), SchemaFrame.ofValue(stored));
+    }
+
+    /// Decodes only the given frames of the record.
+    ShownRecord of(ConsumedRecord stored, Optional<SchemaFrame> keyFrame, Optional<SchemaFrame> valueFrame) {
         long begunNanos = System.nanoTime();
-        var key = SchemaFrame.ofKey(stored).map(this::decoded);
-        var value = SchemaFrame.ofValue(stored).map(this::decoded);
+        var key = keyFrame.map(this::decoded);
+        var value = valueFrame.map(this::decoded);
         nanos += System.nanoTime() - begunNanos;
         var shown = masks.of(stored).toBuilder();
         if (key.filter(Decoded::masked).isPresent()) {
@@ -101,6 +106,11 @@ final class DecodingView implements RecordView {
             memory.accept(bytes - chargedBytes);
             chargedBytes = bytes;
         }
+    }
+
+    @Override
+    public boolean decodes() {
+        return true;
     }
 
     @Override

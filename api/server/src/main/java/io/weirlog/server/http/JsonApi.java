@@ -87,6 +87,10 @@ public final class JsonApi {
         return call.carriedBy(channel);
     }
 
+    private RecordViews views(HttpCall call, HttpMemory.Account memory) {
+        return new RecordViews(servicesFor(call), masks, schemas, memory);
+    }
+
     private HttpAnswer routed(HttpCall call, HttpMemory.Account memory) throws HttpRefusal {
         var path = call.path().substring(PREFIX.length());
         if (path.isEmpty()) {
@@ -121,7 +125,7 @@ public final class JsonApi {
         }
         only(call, "POST");
         query(call, Set.of());
-        var calls = new QueueCalls(servicesFor(call), masks, memory, Query.decoded(path[1]));
+        var calls = new QueueCalls(servicesFor(call), views(call, memory), memory, Query.decoded(path[1]));
         return switch (path[2]) {
             case "put" -> calls.put(RequestBody.withRecords(call, memory));
             case "take" -> calls.take(RequestBody.json(call, memory));
@@ -151,7 +155,7 @@ public final class JsonApi {
         if (records == HttpConfig.Records.NONE) {
             throw HttpRefusal.of(404, RECORDS_OFF);
         }
-        var calls = new JsonCalls(servicesFor(call), masks, schemas, memory);
+        var calls = new JsonCalls(servicesFor(call), views(call, memory), memory);
         if (path.length == 1) {
             only(call, "GET");
             return calls.topics(query(call, JsonCalls.LIST_PARAMETERS));

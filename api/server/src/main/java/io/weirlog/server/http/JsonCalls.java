@@ -5,7 +5,6 @@ import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import io.grpc.Channel;
 import io.grpc.stub.AbstractBlockingStub;
-import io.weirlog.server.schema.SchemaCache;
 import io.weirlog.server.text.JsonRecordWriter;
 import io.weirlog.v1.AdminServiceGrpc;
 import io.weirlog.v1.AppendResult;
@@ -45,32 +44,20 @@ final class JsonCalls {
 
     private final Channel channel;
     private final Channel reading;
-    private final Masks masks;
-    private final SchemaCache schemas;
+    private final RecordViews views;
     private final HttpMemory.Account memory;
     private final SearchCalls searches;
 
-    JsonCalls(Channel channel, Masks masks, SchemaCache schemas, HttpMemory.Account memory) {
+    JsonCalls(Channel channel, RecordViews views, HttpMemory.Account memory) {
         this.channel = channel;
         this.reading = ChargedResponses.of(channel, memory);
         this.memory = memory;
-        this.masks = masks;
-        this.schemas = schemas;
+        this.views = views;
         this.searches = new SearchCalls(this::consumer, this::admin, memory);
     }
 
     HttpAnswer search(String topic, Query query) throws HttpRefusal {
-        return searches.search(topic, query, view(query));
-    }
-
-    private RecordView view(Query query) throws HttpRefusal {
-        return switch (query.text("decode").orElse("none")) {
-            case "none" -> RecordView.undecoded(masks);
-            // A call through `reading` would give back the memory of the fetch whose records are being decoded.
-            case "json" ->
-                new DecodingView(new SchemaLookups(ChargedResponses.of(channel, memory), schemas), masks, memory::take);
-            default -> throw HttpRefusal.of("'decode' must be none or json");
-        };
+        return searches.search(topic, query, views.ofTopic(topic, query));
     }
 
     private static <S extends AbstractBlockingStub<S>> S within(S stub, Duration wait) {
@@ -113,7 +100,7 @@ final class JsonCalls {
         var wait = query.text("wait");
         var waitMax = wait.isPresent() ? JsonFields.duration("wait", wait.get(), WAIT_MAX) : Duration.ZERO;
         var form = form(query.text("encoding"));
-        var view = view(query);
+        var view = views.ofTopic(topic, query);
         var isolation = isolation(query);
         var request = FetchRequest.newBuilder()
                 .setIsolation(isolation)
@@ -131,11 +118,12 @@ final class JsonCalls {
         }
         var records = fetched.getRecords().getRecordsList();
         var wanted = records.subList(0, Math.min(records.size(), recordsMax));
-        var shown = view instanceof DecodingView ? decoded(wanted, view) : Lists.transform(wanted, view::of);
+        var shown = view.decodes() ? decoded(wanted, view) : Lists.transform(wanted, view::of);
         long next =
                 shown.size() < records.size() ? records.get(shown.size() - 1).getOffset() + 1 : fetched.getNextOffset();
-        return AnswerBody.withArray(
-                memory, RecordsJson.frame(fetched, next), "records", shown, (out, one) -> one.write(out, form));
+        var frame = RecordsJson.frame(fetched, next);
+        view.annotate(frame);
+        return AnswerBody.withArray(memory, frame, "records", shown, (out, one) -> one.write(out, form));
     }
 
     /// Returns at least the first record, and stops at the limits of a search.

@@ -72,6 +72,22 @@ record Masks(Set<String> fields) {
                 .orElse(bytes);
     }
 
+    /// Returns whether the bytes are an object or an array in valid JSON, whose fields are masked without a schema.
+    static boolean isJson(ByteString bytes) {
+        var json = bytes.substring(hasSchema(bytes) ? SCHEMA_BYTES : 0);
+        if (json.isEmpty() || (json.byteAt(0) != '{' && json.byteAt(0) != '[') || !json.isValidUtf8()) {
+            return false;
+        }
+        var reader = new JsonReader(new StringReader(json.toStringUtf8()));
+        reader.setStrictness(Strictness.STRICT);
+        try {
+            reader.skipValue();
+            return reader.peek() == JsonToken.END_DOCUMENT;
+        } catch (IOException _) {
+            return false;
+        }
+    }
+
     private static boolean hasSchema(ByteString bytes) {
         return bytes.size() > SCHEMA_BYTES
                 && bytes.byteAt(0) == 0

@@ -7,6 +7,7 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
 import com.google.protobuf.ByteString;
 import io.grpc.Channel;
+import io.grpc.StatusRuntimeException;
 import io.weirlog.server.ProtoTimes;
 import io.weirlog.server.ServerProblems;
 import io.weirlog.server.Uuids;
@@ -52,13 +53,13 @@ final class QueueCalls {
             RecordsJson.ordered("receipt", "outcome", "duration", "reason");
 
     private final QueueServiceGrpc.QueueServiceBlockingStub service;
-    private final Masks masks;
+    private final RecordViews views;
     private final HttpMemory.Account memory;
     private final String queue;
 
-    QueueCalls(Channel channel, Masks masks, HttpMemory.Account memory, String queue) {
+    QueueCalls(Channel channel, RecordViews views, HttpMemory.Account memory, String queue) {
         this.service = QueueServiceGrpc.newBlockingStub(channel).withDeadlineAfter(CALL_SECONDS_MAX, TimeUnit.SECONDS);
-        this.masks = masks;
+        this.views = views;
         this.memory = memory;
         this.queue = queue;
     }
@@ -126,11 +127,11 @@ final class QueueCalls {
         }
         try {
             return taken(response, form);
-        } catch (HttpMemory.Exhausted full) {
-            if (hasJobs) {
+        } catch (HttpMemory.Exhausted | StatusRuntimeException e) {
+            if (hasJobs && !request.hasRequestId()) {
                 release(response.getJobsList());
             }
-            throw full;
+            throw e;
         }
     }
 
@@ -141,8 +142,15 @@ final class QueueCalls {
         json.add("jobs", new JsonArray());
         json.addProperty("lease_ms", ProtoTimes.millis(response.getLease()));
         json.add("refused", refused(response.getRefusedList()));
-        return AnswerBody.withArray(memory, json, "jobs", response.getJobsList(), (out, job) -> {
-            RecordsJson.write(out, masks.of(job.getRecord()), form);
+        var view = views.raw();
+        var jobs = response.getJobsList().stream()
+                .map(job -> job.toBuilder()
+                        .setRecord(view.of(job.getRecord()).record())
+                        .build())
+                .toList();
+        view.annotate(json);
+        return AnswerBody.withArray(memory, json, "jobs", jobs, (out, job) -> {
+            RecordsJson.write(out, job.getRecord(), form);
             out.name("topic").value(job.getTopic());
             out.name("partition").value(job.getPartition());
             out.name("attempt").value(job.getAttempt());

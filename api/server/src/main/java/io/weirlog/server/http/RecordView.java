@@ -2,11 +2,15 @@ package io.weirlog.server.http;
 
 import com.google.gson.JsonObject;
 import io.weirlog.v1.ConsumedRecord;
-import java.util.Optional;
 
 /// Turns stored records into those that one request may show and search.
 interface RecordView {
     ShownRecord of(ConsumedRecord stored);
+
+    /// Returns whether a small record may take much time or memory.
+    default boolean decodes() {
+        return false;
+    }
 
     /// Returns the time that decoding has taken so far, with the lookups of schemas.
     default long decodingNanos() {
@@ -15,8 +19,4 @@ interface RecordView {
 
     /// Adds notes about all records so far to an answer.
     default void annotate(JsonObject frame) {}
-
-    static RecordView undecoded(Masks masks) {
-        return stored -> new ShownRecord(masks.of(stored), Optional.empty(), Optional.empty());
-    }
 }

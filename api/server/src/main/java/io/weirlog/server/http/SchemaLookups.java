@@ -14,11 +14,14 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
 
-/// Finds the schemas for one request's records. It asks `SchemaService` once for each, so the client's rights apply.
+/// Finds the schemas for one request's records.
 ///
 /// Any bytes may look like an id. After [#REFUSALS_MAX] refusals or one outage, the request therefore uses only the
 /// schemas that this broker has cached.
@@ -32,7 +35,7 @@ final class SchemaLookups {
             ErrorReason.ERROR_REASON_NOT_ALLOWED,
             ErrorReason.ERROR_REASON_UNSUPPORTED);
 
-    private final Channel services;
+    private final Function<GetSchemaRequest, Future<Integer>> ids;
     private final SchemaCache cache;
 
     /// The parsed schemas stay in the cache, whose size is bounded.
@@ -42,6 +45,8 @@ final class SchemaLookups {
     /// The answer for schemas that are not cached, once the request asks for no more.
     private Optional<Missing> closed = Optional.empty();
 
+    private boolean hasOutage;
+
     sealed interface Lookup {}
 
     record Found(int id, ParsedSchema schema) implements Lookup {}
@@ -49,10 +54,26 @@ final class SchemaLookups {
     /// @param mayPass whether another request may find the schema
     record Missing(String reason, boolean mayPass) implements Lookup {}
 
-    /// @param services a channel that carries the client's identity
-    SchemaLookups(Channel services, SchemaCache cache) {
-        this.services = services;
+    private SchemaLookups(Function<GetSchemaRequest, Future<Integer>> ids, SchemaCache cache) {
+        this.ids = ids;
         this.cache = cache;
+    }
+
+    /// Asks `SchemaService` once for each schema, so the client's rights apply.
+    ///
+    /// @param services a channel that carries the client's identity
+    static SchemaLookups ofClient(Channel services, SchemaCache cache) {
+        return new SchemaLookups(wanted -> CompletableFuture.completedFuture(ask(services, wanted)), cache);
+    }
+
+    /// Checks no rights, so the client must not see what is decoded.
+    static SchemaLookups ofBroker(SchemaCache cache) {
+        return new SchemaLookups(cache::id, cache);
+    }
+
+    /// Returns why a lookup has failed that may succeed later.
+    Optional<String> outageReason() {
+        return closed.filter(_ -> hasOutage).map(Missing::reason);
     }
 
     boolean hasRegistry() {
@@ -69,7 +90,11 @@ final class SchemaLookups {
             return closed.get();
         }
         try {
-            int id = allowed.computeIfAbsent(wanted, this::ask);
+            var id = allowed.get(wanted);
+            if (id == null) {
+                id = ids.apply(wanted).get(WAIT_SECONDS_MAX, TimeUnit.SECONDS);
+                allowed.put(wanted, id);
+            }
             return new Found(id, cache.parsed(id).get(WAIT_SECONDS_MAX, TimeUnit.SECONDS));
         } catch (StatusRuntimeException e) {
             if (e.getCause() instanceof HttpMemory.Exhausted full) {
@@ -89,7 +114,7 @@ final class SchemaLookups {
         }
     }
 
-    private int ask(GetSchemaRequest wanted) {
+    private static int ask(Channel services, GetSchemaRequest wanted) {
         return SchemaServiceGrpc.newBlockingStub(services)
                 .withDeadlineAfter(WAIT_SECONDS_MAX, TimeUnit.SECONDS)
                 .getSchema(wanted)
@@ -109,6 +134,7 @@ final class SchemaLookups {
     private Missing refuse(GetSchemaRequest wanted, Missing missing) {
         refused.put(wanted, missing);
         if (missing.mayPass) {
+            hasOutage = true;
             closed = Optional.of(missing);
         } else if (closed.isEmpty() && refused.size() >= REFUSALS_MAX) {
             closed = Optional.of(cache.isOn() ? tooMany() : missing);

@@ -11,6 +11,10 @@ import java.util.OptionalInt;
 ///
 /// @param key empty unless the request decodes and the key names a schema
 record ShownRecord(ConsumedRecord record, Optional<Decoded> key, Optional<Decoded> value) {
+    ShownRecord(ConsumedRecord record) {
+        this(record, Optional.empty(), Optional.empty());
+    }
+
     /// The outcome of decoding a key or a value.
     ///
     /// @param schemaId empty if a GUID names the schema and its lookup failed

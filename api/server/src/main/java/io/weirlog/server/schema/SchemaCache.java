@@ -106,6 +106,14 @@ public final class SchemaCache {
         });
     }
 
+    /// Returns the id of the schema that a request names. Only a GUID needs the coordinator.
+    public CompletableFuture<Integer> id(GetSchemaRequest wanted) {
+        return wanted.hasId()
+                ? CompletableFuture.completedFuture(wanted.getId())
+                : fetch(wanted.toBuilder(), SchemaCalls.SEARCH_MILLIS)
+                        .thenApply(known -> known.schema().getId());
+    }
+
     /// Always asks the coordinator.
     CompletableFuture<Known> fetch(GetSchemaRequest.Builder request, long waitMillisMax) {
         return calls.ask(call -> call.setGet(request.setIncludeDependencies(true)), waitMillisMax)

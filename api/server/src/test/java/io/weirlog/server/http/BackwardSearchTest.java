@@ -94,7 +94,7 @@ class BackwardSearchTest {
                     _ -> ConsumerServiceGrpc.newBlockingStub(channel),
                     "topic",
                     Isolation.ISOLATION_READ_COMMITTED,
-                    RecordView.undecoded(new Masks(Set.of())),
+                    ShownRecord::new,
                     new RecordFilter(Optional.empty(), Optional.empty(), Optional.empty()),
                     _ -> {}));
             for (int partition : starts.keySet()) {

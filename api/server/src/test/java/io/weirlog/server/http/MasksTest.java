@@ -1,13 +1,21 @@
 package io.weirlog.server.http;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import io.grpc.protobuf.ProtoMethodDescriptorSupplier;
+import io.weirlog.server.grpc.Rpc;
+import io.weirlog.server.grpc.RpcTable;
 import io.weirlog.v1.ConsumedRecord;
 import io.weirlog.v1.Header;
+import java.util.HashSet;
 import java.util.Set;
+import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -105,6 +113,31 @@ class MasksTest {
         assertEquals("•••", shown.getHeaders(0).getValue().toStringUtf8());
         assertEquals(record.getHeaders(1), shown.getHeaders(1));
         assertEquals(record.getHeaders(2), shown.getHeaders(2));
+    }
+
+    /// These calls have no masks, so a new field of bytes in their answers needs a decision.
+    @Test
+    void noCallThatIsOfferedByNameReturnsRecords() {
+        var fields = new TreeSet<String>();
+        for (var row : RpcTable.table()) {
+            if (row.http() != Rpc.Http.NEVER) {
+                var method = assertInstanceOf(
+                        ProtoMethodDescriptorSupplier.class, row.descriptor().getSchemaDescriptor());
+                addFieldsOfBytes(method.getMethodDescriptor().getOutputType(), new HashSet<>(), fields);
+            }
+        }
+        fields.removeIf(name -> name.endsWith("_id"));
+        assertEquals(Set.of("RefusedReceipt.receipt"), fields);
+    }
+
+    private static void addFieldsOfBytes(Descriptor message, Set<Descriptor> seen, Set<String> fields) {
+        for (var field : message.getFields()) {
+            if (field.getType() == FieldDescriptor.Type.BYTES) {
+                fields.add(message.getName() + "." + field.getName());
+            } else if (field.getType() == FieldDescriptor.Type.MESSAGE && seen.add(field.getMessageType())) {
+                addFieldsOfBytes(field.getMessageType(), seen, fields);
+            }
+        }
     }
 
     @Test

@@ -13,6 +13,7 @@ import com.google.protobuf.ByteString;
 import io.weirlog.client.NewTopic;
 import io.weirlog.server.config.ConfigKeys;
 import io.weirlog.server.fixture.NodeSetup;
+import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.v1.AclOperation;
 import io.weirlog.v1.AclResourceType;
@@ -37,7 +38,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Reads and searches with `decode=json`, at a node that has logins and masks the field `iban`.
+/// Reads, searches and takes records with schemas, at a node that has logins and masks the field `iban`.
 @Timeout(180)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("slow")
@@ -89,6 +90,11 @@ class DecodedRecordsTest {
         return Map.of("value", framed(id, hex));
     }
 
+    private static Map<String, ?> withGuid(SchemaVersion schema, String hex) {
+        var guid = bytes("01" + schema.getGuid().replace("-", ""));
+        return Map.of("value", bytes(hex), "headers", List.of(Map.of("key", "__value_schema_id", "value", guid)));
+    }
+
     private void write(String topic, List<? extends Map<String, ?>> records) throws Exception {
         running.client().admin().createTopic(new NewTopic(topic, 1, 1, Map.of()));
         var answer =
@@ -130,14 +136,12 @@ class DecodedRecordsTest {
         int proto = register("p", SchemaType.SCHEMA_TYPE_PROTOBUF, "syntax = 'proto3'; message P { string name = 1; }")
                 .getId();
         int json = register("j", SchemaType.SCHEMA_TYPE_JSON, "{}").getId();
-        var guid = Map.of(
-                "key", "__value_schema_id", "value", bytes("01" + avro.getGuid().replace("-", "")));
         write(
                 "formats",
                 List.of(
                         Map.of("key", framed(json, "20223722"), "value", framed(avro.getId(), LONG_AND_TEXT)),
                         value(proto, "00" + "0a08" + "4f27" + "5c7530303237"),
-                        Map.of("value", bytes("020278"), "headers", List.of(guid)),
+                        withGuid(avro, "020278"),
                         Map.of("key", bytes("0000000000000007"), "value", "plain")));
 
         var all = search("formats", "", ADMIN);
@@ -182,6 +186,70 @@ class DecodedRecordsTest {
         assertFalse((all + " " + read).contains("AT61"));
         assertEquals(List.of(), search("masked", "value=AT61", ADMIN));
         assertEquals(List.of(), search("masked", "key=AT61", ADMIN));
+    }
+
+    private JsonObject post(String path, String body) throws Exception {
+        var answer = node.http("/v1/" + path, ADMIN, body.replace('\'', '"'));
+        assertEquals(200, answer.statusCode(), answer::body);
+        return JsonParser.parseString(answer.body()).getAsJsonObject();
+    }
+
+    private static List<String> values(JsonObject answer, String array) {
+        return answer.getAsJsonArray(array).asList().stream()
+                .map(one -> one.getAsJsonObject().get("value").getAsString())
+                .toList();
+    }
+
+    private void createQueue(String topic) throws Exception {
+        post("QueueService/CreateQueue", "{'queue':'%s','topics':[{'topic':'%s'}]}".formatted(topic, topic));
+    }
+
+    @Test
+    void masksHoldWithoutDecoding() throws Exception {
+        var secret = avro("account", "iban");
+        var open = avro("address", "city");
+        var json = "\0\0\1\0\0{\"iban\":\"AT61\",\"n\":1}";
+        write(
+                "raw",
+                List.of(
+                        Map.of("key", framed(secret.getId(), "02044154"), "value", framed(secret.getId(), "02044154")),
+                        withGuid(secret, "02044154"),
+                        value(1 << 16, "02044154"),
+                        value(open.getId(), "020278"),
+                        withGuid(open, "020278"),
+                        Map.of("value", json)));
+        var expected = List.of(
+                MASK, MASK, MASK, "\0\0\0\0" + (char) open.getId() + "\2\2x", "\2\2x", json.replace("AT61", MASK));
+        node.allow(Callers.rule("cy", AclOperation.ACL_OPERATION_READ, AclResourceType.ACL_RESOURCE_TYPE_TOPIC, "raw"));
+        var withoutSchemas = "Bearer " + node.token("cy");
+        createQueue("raw");
+
+        // A take has no limit of time, and fills the cache of schemas for the pages below.
+        var taken = post("queues/raw/take", "{'max_jobs':10}");
+        assertEquals(expected, values(taken, "jobs"));
+        assertTrue(taken.has("decode_error"), taken::toString);
+        for (var route : List.of("records?partition=0", "search", "search?from=earliest&decode=none")) {
+            var answer = get("raw/" + route, withoutSchemas);
+            assertEquals(expected, values(answer, "records"), route);
+            assertEquals(MASK, records(answer).getFirst().get("key").getAsString());
+            assertTrue(answer.has("decode_error") && !answer.toString().contains("city"), answer::toString);
+        }
+        assertEquals(List.of(), records(get("raw/search?value=AT", ADMIN)));
+        assertEquals(List.of(), records(post("topics/raw/search", "{'key':'AT'}")));
+    }
+
+    @Test
+    void aDelayedJobIsHiddenWhileItWaits() throws Exception {
+        write("later", List.of(Map.of("value", "first")));
+        createQueue("later");
+        post("queues/later/put", "{'delay':'1h','records':[{'value':'{\\'iban\\':\\'AT61\\'}'}]}");
+        for (var decode : List.of("none", "json")) {
+            var search = "__delayed/search?from=earliest&decode=" + decode;
+            assertEquals(List.of(), records(get(search + "&value=AT61", ADMIN)));
+            var partition = records(get(search, ADMIN)).getFirst().get("partition");
+            var read = get("__delayed/records?partition=" + partition + "&decode=" + decode, ADMIN);
+            assertEquals(MASK, values(read, "records").getFirst());
+        }
     }
 
     @Test
@@ -239,7 +307,44 @@ class DecodedRecordsTest {
             var decoded = off.http("/v1/topics/t/search?decode=json", ADMIN, "").body();
             assertTrue(decoded.contains(MASK) && decoded.contains("schemas.port"), decoded);
             var plain = off.http("/v1/topics/t/search", ADMIN, "").body();
-            assertTrue(plain.contains("\\u0004AT"), plain);
+            assertTrue(plain.contains(MASK) && !plain.contains("\\u0004AT"), plain);
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void anOutageOfTheRegistryRefusesRecordsAndCostsNoAttempt(@TempDir Path folder) throws Exception {
+        try (var cluster = new TestCluster(
+                        folder, 3, 1, home -> NodeSetup.in(home).withSchemas())
+                .with(1, ConfigKeys.ROLES, "controller")
+                .with(ConfigKeys.HTTP_PORT, "0")
+                .with(ConfigKeys.HTTP_RECORDS_ENABLE, "true")
+                .with(ConfigKeys.HTTP_RECORDS_MASK, "iban")) {
+            cluster.start(1, 2);
+            var schema = SchemaDefinition.newBuilder().setText("\"string\"").build();
+            int id = cluster.node(2)
+                    .client()
+                    .schemas()
+                    .register("t-value", schema)
+                    .getId();
+            cluster.stop(2);
+            cluster.start(3);
+            cluster.node(3).client().admin().createTopic(new NewTopic("t", 1, 1, Map.of()));
+            var other = new Callers(cluster.node(3));
+            other.http(
+                    "/v1/topics/t/records", ADMIN, new Gson().toJson(Map.of("records", List.of(value(id, "044154")))));
+            var created = other.http("/v1/QueueService/CreateQueue", ADMIN, "{\"queue\":\"t\"}");
+            assertEquals(200, created.statusCode(), created::body);
+
+            for (var refused : List.of(
+                    other.http("/v1/topics/t/search", ADMIN, ""), other.http("/v1/queues/t/take", ADMIN, "{}"))) {
+                assertEquals(503, refused.statusCode(), refused::body);
+                assertTrue(refused.body().contains("http.records.mask"), refused::body);
+            }
+            cluster.start(2);
+            cluster.node(3).client().schemas().get(id);
+            var taken = other.http("/v1/queues/t/take", ADMIN, "{}").body();
+            assertTrue(taken.contains("\\u0004AT") && taken.contains("\"attempt\":1"), taken);
         }
     }
 

@@ -1,0 +1,35 @@
+package io.weirlog.server.http;
+
+import io.grpc.Channel;
+import io.weirlog.server.InternalTopics;
+import io.weirlog.server.schema.SchemaCache;
+
+/// Chooses the view for one request. Every route that returns records gets it here, so no parameter avoids the masks.
+///
+/// @param services a channel that carries the client's identity
+record RecordViews(Channel services, Masks masks, SchemaCache schemas, HttpMemory.Account memory) {
+    RecordView ofTopic(String topic, Query query) throws HttpRefusal {
+        var view = switch (query.text("decode").orElse("none")) {
+            case "none" -> raw();
+            case "json" -> decoded();
+            default -> throw HttpRefusal.of("'decode' must be none or json");
+        };
+        // The values of this topic enclose the records of other topics.
+        return topic.equals(InternalTopics.DELAYED) && !masks.fields().isEmpty()
+                ? stored -> new ShownRecord(
+                        stored.toBuilder().setValue(Masks.MASK_BYTES).build())
+                : view;
+    }
+
+    RecordView raw() {
+        return masks.fields().isEmpty() || !schemas.hasRegistry()
+                ? stored -> new ShownRecord(masks.of(stored))
+                : new RawView(schemas, masks, memory::take);
+    }
+
+    /// Lookups have their own charge. A shared one would give back the memory of the fetch that is being decoded.
+    private RecordView decoded() {
+        var lookups = SchemaLookups.ofClient(ChargedResponses.of(services, memory), schemas);
+        return new DecodingView(lookups, masks, memory::take);
+    }
+}
