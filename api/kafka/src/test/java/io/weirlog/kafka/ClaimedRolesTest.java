@@ -111,7 +111,8 @@ class ClaimedRolesTest {
     void overGrpc() {
         assertEquals("orders", describeOverGrpc(ALLOWED));
         assertTrue(describeOverGrpc(DENIED).contains("'sso:ann' has no right"));
-        assertTrue(describeOverGrpc("shop").contains("is not a list"));
+        assertEquals("orders", describeOverGrpc("shop"));
+        assertTrue(describeOverGrpc(7).contains("is not a list"));
     }
 
     private HttpResponse<String> describeOverHttp(Object groups) throws Exception {
@@ -145,7 +146,7 @@ class ClaimedRolesTest {
     void atTheKafkaPort() throws Exception {
         var denied = assertThrows(ExecutionException.class, () -> createAtKafkaPort(DENIED));
         assertInstanceOf(TopicAuthorizationException.class, denied.getCause());
-        var refused = assertThrows(ExecutionException.class, () -> createAtKafkaPort("shop"));
+        var refused = assertThrows(ExecutionException.class, () -> createAtKafkaPort("shop,interns"));
         assertInstanceOf(SaslAuthenticationException.class, refused.getCause());
         createAtKafkaPort(ALLOWED);
         assertEquals(0, OpenIdLoginTest.send(node, token(ALLOWED)));

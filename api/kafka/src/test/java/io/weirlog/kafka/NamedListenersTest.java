@@ -1,6 +1,7 @@
 package io.weirlog.kafka;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -184,19 +185,43 @@ class NamedListenersTest {
                 var log = LogLines.collect()) {
             node.create("a", 1);
             node.create("b", 1);
-            var showing = encrypted(Map.of(
-                    "ssl.keystore.type",
-                    "PEM",
-                    "ssl.keystore.certificate.chain",
-                    own.certificatePem(),
-                    "ssl.keystore.key",
-                    own.keyPem()));
-            showing.put("security.protocol", "SSL");
+            var showing = showing(own);
             assertWrites("a", at(first, Map.of()));
             assertWrites("b", at(second, showing));
             try (var _ = Admin.create(at(third, showing))) {
                 Await.await(() -> !log.containing("its listener requires SASL").isEmpty());
             }
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void aListenersRulesKeepItsAuthorityFromNamingASuperUser() throws Exception {
+        var own = authority.node("node", List.of("127.0.0.1"), valid);
+        var partner = DevelopmentCa.create("Partner CA", valid);
+        var setup = KafkaSetup.enforcing(folder).with(ConfigKeys.AUTH_SUPER_USERS, "CN=root");
+        for (var name : List.of("trusted", "partner")) {
+            setup = with(
+                    setup,
+                    name + ".tls.mode=on",
+                    name + ".tls.client.auth=required",
+                    name + ".tls.certificate=" + Files.writeString(folder.resolve("own.crt"), own.certificatePem()),
+                    name + ".tls.key=" + Files.writeString(folder.resolve("own.key"), own.keyPem()),
+                    name + ".tls.ca=" + Files.writeString(folder.resolve("partner.crt"), partner.certificatePem()));
+        }
+        var rules = "partner.certificate.rules=RULE:^CN=(.*)$/partner-$1/";
+        try (var node = with(setup, "trusted.port=" + first, "partner.port=" + second, rules)
+                .start()) {
+            node.create("partner-root", 1);
+            node.create("payroll", 1);
+            var rule = AccessRule.allow("partner-root", AccessOperation.WRITE, ResourceType.TOPIC, "partner-root");
+            node.client().admin().access().alterRules(List.of(), List.of(rule), false);
+            var root = showing(partner.client("root", valid));
+            assertActsAs("partner-root", "payroll", at(second, root));
+            assertWrites("payroll", at(first, root));
+            var notices = node.client().admin().health().notices().toString();
+            assertTrue(notices.contains("kafka.listeners.trusted.certificate.rules"), notices);
+            assertFalse(notices.contains("partner"), notices);
         }
     }
 
@@ -328,6 +353,14 @@ class NamedListenersTest {
         all.put("security.protocol", "SASL_SSL");
         all.put("ssl.truststore.type", "PEM");
         all.put("ssl.truststore.certificates", authority.certificatePem());
+        return all;
+    }
+
+    private Map<String, Object> showing(DevelopmentCa.Issued certificate) {
+        var all = encrypted(Map.of("ssl.keystore.type", "PEM"));
+        all.put("ssl.keystore.certificate.chain", certificate.certificatePem());
+        all.put("ssl.keystore.key", certificate.keyPem());
+        all.put("security.protocol", "SSL");
         return all;
     }
 

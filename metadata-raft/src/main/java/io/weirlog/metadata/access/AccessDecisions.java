@@ -21,11 +21,28 @@ public final class AccessDecisions {
     private final Map<String, RuleTable.PrincipalRules> ofRoles;
     private final Roles roles;
 
+    /// Created lazily. Racing threads compute equal lists.
+    private volatile @Nullable List<String> deniedRoles;
+
     AccessDecisions(
             Map<String, RuleTable.PrincipalRules> ofUsers, Map<String, RuleTable.PrincipalRules> ofRoles, Roles roles) {
         this.ofUsers = new HashMap<>(ofUsers);
         this.ofRoles = new HashMap<>(ofRoles);
         this.roles = roles;
+    }
+
+    /// Returns the roles that a rule denies something, sorted.
+    public List<String> deniedRoles() {
+        var found = deniedRoles;
+        if (found == null) {
+            found = ofRoles.entrySet().stream()
+                    .filter(role -> role.getValue().hasDenial())
+                    .map(Map.Entry::getKey)
+                    .sorted()
+                    .toList();
+            deniedRoles = found;
+        }
+        return found;
     }
 
     /// @param claimedRoles the roles that the login's token claims; unknown names have no effect

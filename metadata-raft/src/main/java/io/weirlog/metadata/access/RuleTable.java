@@ -33,6 +33,10 @@ final class RuleTable {
             this.rules = rules;
         }
 
+        boolean hasDenial() {
+            return !rules.stream().allMatch(AccessRule::allow);
+        }
+
         RuleIndex index() {
             var made = index;
             if (made == null) {

@@ -189,7 +189,7 @@ public final class LoginSession {
             return; // The access metadata is unchanged, which is the usual case.
         }
         if (login.proof().login().missesRoles(access)) {
-            throw new InvalidRequestException("the cluster has roles now, and those in its token cannot be read");
+            throw new InvalidRequestException("roles matter now that cannot be read from its token");
         }
         var basis = login.proof().basis();
         if (!basis.apply(access).equals(basis.apply(login.access()))) {

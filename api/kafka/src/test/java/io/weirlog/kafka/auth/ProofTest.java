@@ -20,6 +20,7 @@ import io.weirlog.server.request.ClientIdentity.Principal;
 import io.weirlog.server.request.LoginMethod;
 import io.weirlog.server.security.Authenticator.Login;
 import io.weirlog.server.security.BrokerAuthenticator;
+import io.weirlog.server.security.UnreadRoles;
 import java.time.Clock;
 import java.util.List;
 import java.util.Map;
@@ -65,7 +66,7 @@ class ProofTest {
     void theFirstRoleEndsALoginWhoseRolesCouldNotBeRead() {
         var access = new AtomicReference<>(AccessImage.EMPTY);
         var config = new NodeConfig.Auth(
-                AuthMode.ON, Set.of(), Optional.empty(), List.of(), List.of(), Optional.empty(), false);
+                AuthMode.ON, Set.of(), Optional.empty(), List.of(), Map.of(), List.of(), Optional.empty(), false);
         var logins = new BrokerAuthenticator(config, access::get, Clock.systemUTC(), Optional.empty());
         var session = new LoginSession(
                 new LoginSession.Dependencies(
@@ -73,7 +74,10 @@ class ProofTest {
                 false,
                 ClientIdentity.at("kafka", Optional.empty()));
         session.begin(SaslMechanism.OAUTHBEARER, false);
-        var login = new Login(new Principal.User("ann", LoginMethod.OPENID), Optional.empty(), true);
+        var login = new Login(
+                new Principal.User("ann", LoginMethod.OPENID),
+                Optional.empty(),
+                Optional.of(UnreadRoles.ofAnyName("unreadable")));
         session.proved(session.inFlight().orElseThrow(), Proof.byToken(login, "a.signed.token"));
         access.set(access.get().evolve(password("bob", 1)));
         assertEquals(Optional.empty(), session.lapse());

@@ -17,6 +17,7 @@ final class AuthSettings {
                 optional(settings, ConfigKeys.AUTH_SUPER_USERS).orElse(Set.of()),
                 optional(settings, ConfigKeys.AUTH_ADMIN_TOKEN_FILE),
                 value(settings, ConfigKeys.AUTH_CERTIFICATE_RULES),
+                ListenerSettings.certificateRules(settings),
                 OidcSettings.of(settings),
                 optional(settings, ConfigKeys.AUTH_TRAIL_FILE),
                 value(settings, ConfigKeys.AUTH_TOPIC_CONFIGS_STRICT));

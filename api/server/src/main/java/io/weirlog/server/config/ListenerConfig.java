@@ -2,6 +2,7 @@ package io.weirlog.server.config;
 
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.stream.Collectors;
@@ -36,7 +37,15 @@ public record ListenerConfig(
 
     /// Returns the node's Kafka listeners, beginning with the one at `kafka.port`.
     public static List<ListenerConfig> of(NodeConfig config) {
-        return ListenerSettings.of(
-                config.settings().stream().collect(Collectors.toMap(ConfigResult.Setting::key, one -> one)));
+        return ListenerSettings.of(settings(config));
+    }
+
+    /// Returns the endpoints at which another authority than the node's names users by the node's rules.
+    public static List<String> withUnrestrictedAuthority(NodeConfig config) {
+        return ListenerSettings.withUnrestrictedAuthority(settings(config));
+    }
+
+    private static Map<String, ConfigResult.Setting> settings(NodeConfig config) {
+        return config.settings().stream().collect(Collectors.toMap(ConfigResult.Setting::key, one -> one));
     }
 }

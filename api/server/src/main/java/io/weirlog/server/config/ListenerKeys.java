@@ -51,6 +51,9 @@ public final class ListenerKeys {
                     "a list of DEFAULT and RULE:...", text -> List.of(text.split("\\s*,\\s*(?=RULE:|DEFAULT)", -1))),
             "The rules that map principals to users.");
 
+    static final ConfigKey<List<CertificateRule>> CERTIFICATE_RULES =
+            key("certificate.rules", ConfigTypes.certificateRules(), "The rules that map certificates to users.");
+
     /// The node's keys that a listener can override.
     static final List<ConfigKey<?>> TLS = List.of(
             ConfigKeys.TLS_CERTIFICATE,
@@ -71,7 +74,8 @@ public final class ListenerKeys {
                             MECHANISMS,
                             PRINCIPAL,
                             KEYTAB,
-                            RULES))
+                            RULES,
+                            CERTIFICATE_RULES))
             .toList();
 
     private ListenerKeys() {}
@@ -124,7 +128,7 @@ public final class ListenerKeys {
 
     static boolean isHidden(String name) {
         var parts = NAMED.matcher(name);
-        return parts.matches() && parts.group(2).matches("tls\\.key|user|kerberos\\..*");
+        return parts.matches() && parts.group(2).matches("tls\\.key|user|certificate\\.rules|kerberos\\..*");
     }
 
     static String unknown(String name) {

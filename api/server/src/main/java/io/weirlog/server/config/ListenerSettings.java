@@ -54,6 +54,25 @@ final class ListenerSettings {
         return ports;
     }
 
+    /// Returns the rules of the listeners that have their own, by endpoint.
+    static Map<String, List<CertificateRule>> certificateRules(Map<String, Setting> settings) {
+        var rules = new LinkedHashMap<String, List<CertificateRule>>();
+        for (var one : open(settings)) {
+            one.own(ListenerKeys.CERTIFICATE_RULES).ifPresent(own -> rules.put(ListenerKeys.endpoint(one.name), own));
+        }
+        return rules;
+    }
+
+    static List<String> withUnrestrictedAuthority(Map<String, Setting> settings) {
+        var ofNode = NodeConfigLoader.optional(settings, ConfigKeys.TLS_CA);
+        return open(settings).stream()
+                .filter(ListenerSettings::logsInByCertificate)
+                .filter(one -> !one.inherited(ConfigKeys.TLS_CA).equals(ofNode))
+                .filter(one -> one.own(ListenerKeys.CERTIFICATE_RULES).isEmpty())
+                .map(one -> ListenerKeys.endpoint(one.name))
+                .toList();
+    }
+
     static List<ConfigProblem> problems(Map<String, Setting> settings) {
         var problems = new ArrayList<ConfigProblem>();
         all(settings)
@@ -109,6 +128,12 @@ final class ListenerSettings {
         if (mechanisms.filter(List::isEmpty).isPresent() && !asksForCertificates()) {
             problems.add(
                     problem(ListenerKeys.MECHANISMS, "'none' needs TLS with tls.client.auth, or nobody could log in"));
+        }
+        if (own(ListenerKeys.CERTIFICATE_RULES).isPresent() && !logsInByCertificate()) {
+            problems.add(problem(
+                    ListenerKeys.CERTIFICATE_RULES,
+                    "has no effect, because no certificate logs in here: see the listener's tls.client.auth,"
+                            + " mechanisms and user"));
         }
         boolean kerberos = mechanisms.orElse(List.of()).contains(ListenerKeys.GSSAPI);
         for (var key : List.of(ListenerKeys.PRINCIPAL, ListenerKeys.KEYTAB)) {
@@ -176,6 +201,12 @@ final class ListenerSettings {
         return tlsMode() != TlsMode.OFF
                 && (ofNode(ConfigKeys.TLS_MODE) == TlsMode.OFF
                         || ListenerKeys.TLS.stream().anyMatch(key -> own(key).isPresent()));
+    }
+
+    private boolean logsInByCertificate() {
+        return asksForCertificates()
+                && own(ListenerKeys.USER).isEmpty()
+                && own(ListenerKeys.MECHANISMS).orElse(List.of()).isEmpty();
     }
 
     private boolean asksForCertificates() {

@@ -169,6 +169,7 @@ public record NodeConfig(
     /// @param superUsers who may do everything
     /// @param adminTokenFile contains the token of the additional super user "admin"
     /// @param certificateRules map a certificate to a user; the first match wins
+    /// @param listenerRules replace `certificateRules` at some Kafka listeners, by endpoint
     /// @param oidc the providers whose tokens are accepted besides Weirlog's own
     /// @param auditLogFile where changes and refusals are recorded; absent: the node's log
     /// @param strictTopicConfigs whether a topic's configs need a rule that allows DESCRIBE_CONFIGS
@@ -177,6 +178,7 @@ public record NodeConfig(
             Set<String> superUsers,
             Optional<Path> adminTokenFile,
             List<CertificateRule> certificateRules,
+            Map<String, List<CertificateRule>> listenerRules,
             List<OidcConfig> oidc,
             Optional<Path> auditLogFile,
             boolean strictTopicConfigs) {
@@ -184,6 +186,7 @@ public record NodeConfig(
         public Auth {
             superUsers = Set.copyOf(superUsers);
             certificateRules = List.copyOf(certificateRules);
+            listenerRules = Map.copyOf(listenerRules);
             oidc = List.copyOf(oidc);
         }
     }

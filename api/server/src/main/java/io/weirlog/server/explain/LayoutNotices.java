@@ -7,13 +7,18 @@ import io.weirlog.metadata.image.Endpoint;
 import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.server.InternalTopics;
 import io.weirlog.server.config.AdvertisedHosts;
+import io.weirlog.server.config.ListenerKeys;
 import io.weirlog.server.security.OpenListener;
+import io.weirlog.server.status.NodeReport;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// Reports defaults that make a replicated cluster less safe than it looks. They may be intended, so they are notices.
 public final class LayoutNotices {
@@ -45,17 +50,30 @@ public final class LayoutNotices {
         return notices;
     }
 
-    /// Names the Kafka listeners without logins of all brokers.
+    /// Names the Kafka listeners of all brokers that have no logins, or let another authority name any user.
     public static List<String> ofListeners(Snapshot snapshot) {
-        var brokers = new LinkedHashMap<OpenListener, List<BrokerId>>();
+        return Stream.concat(
+                        merged(snapshot, NodeReport::openListeners, OpenListener::notice),
+                        merged(snapshot, NodeReport::unrestrictedListeners, LayoutNotices::unrestricted))
+                .toList();
+    }
+
+    private static String unrestricted(String listener, String brokers) {
+        return "the listener " + listener + " of " + brokers + " has its own tls.ca, which can name the same users as"
+                + " the cluster's authority, super users included: set "
+                + ListenerKeys.ofEndpoint(listener, "certificate.rules");
+    }
+
+    /// Returns one notice for each listener, which names all brokers that report it.
+    private static <T> Stream<String> merged(
+            Snapshot snapshot, Function<NodeReport, List<T>> listeners, BiFunction<T, String, String> notice) {
+        var brokers = new LinkedHashMap<T, List<BrokerId>>();
         new TreeMap<>(snapshot.nodes()).forEach((node, report) -> {
-            for (var open : report.openListeners()) {
-                brokers.computeIfAbsent(open, _ -> new ArrayList<>()).add(node);
+            for (var listener : listeners.apply(report)) {
+                brokers.computeIfAbsent(listener, _ -> new ArrayList<>()).add(node);
             }
         });
-        return brokers.entrySet().stream()
-                .map(one -> one.getKey().notice(FindingTexts.brokers(one.getValue())))
-                .toList();
+        return brokers.entrySet().stream().map(one -> notice.apply(one.getKey(), FindingTexts.brokers(one.getValue())));
     }
 
     /// Racks do not help a cluster on one machine.

@@ -13,15 +13,15 @@ import java.util.Optional;
 /// before a cluster requires it.
 public interface Authenticator {
     /// @param expiresAt after which the client has to log in again; empty: the login lasts as long as its connection
-    /// @param rolesUnread whether its token was accepted although its claim of roles could not be read
-    record Login(Principal.User user, Optional<Instant> expiresAt, boolean rolesUnread) {
+    /// @param unreadRoles present if its token may not have revealed all roles of the user
+    record Login(Principal.User user, Optional<Instant> expiresAt, Optional<UnreadRoles> unreadRoles) {
         public Login(Principal.User user, Optional<Instant> expiresAt) {
-            this(user, expiresAt, false);
+            this(user, expiresAt, Optional.empty());
         }
 
         /// Returns whether the login must end because a role that it could not claim may deny it something.
         public boolean missesRoles(AccessImage access) {
-            return rolesUnread && !access.roles().names().isEmpty();
+            return unreadRoles.filter(unread -> unread.matterIn().test(access)).isPresent();
         }
     }
 
@@ -62,7 +62,8 @@ public interface Authenticator {
     /// Validates the name of a user whom Weirlog has not authenticated by its own passwords or tokens.
     default void checkName(String user) throws LoginRefused {}
 
-    /// Maps the client's certificate to a user by `auth.certificate.rules`. Returns other clients unchanged.
+    /// Maps the client's certificate to a user by the rules of its listener, or else the node's.
+    /// Returns other clients unchanged.
     ///
     /// @throws LoginRefused if no rule fits the certificate
     ClientIdentity recognize(ClientIdentity client) throws LoginRefused;

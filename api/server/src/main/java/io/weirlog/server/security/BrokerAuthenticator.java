@@ -4,6 +4,7 @@ import io.weirlog.metadata.access.AccessImage;
 import io.weirlog.metadata.access.AccessToken;
 import io.weirlog.metadata.access.ScramMechanism;
 import io.weirlog.metadata.access.SecretBytes;
+import io.weirlog.server.config.ListenerKeys;
 import io.weirlog.server.config.NodeConfig;
 import io.weirlog.server.request.ClientIdentity;
 import io.weirlog.server.request.ClientIdentity.Principal;
@@ -46,8 +47,7 @@ public final class BrokerAuthenticator implements Authenticator {
         this.known = new KnownPasswords(access);
         this.plain = new PlainPasswords(known);
         this.sessions = new SessionTokens(access, clock);
-        this.issued = new JwtAuthenticator(
-                config.oidc(), () -> !access.get().roles().names().isEmpty(), clock);
+        this.issued = new JwtAuthenticator(config.oidc(), access, clock);
     }
 
     /// Returns one error for both a wrong password and an unknown user, so that it does not reveal which users exist.
@@ -162,15 +162,22 @@ public final class BrokerAuthenticator implements Authenticator {
         return switch (client.principal()) {
             case Principal.Anonymous _, Principal.User _ -> client;
             case Principal.Certificate(var subject) -> {
-                var user = config.certificateRules().stream()
+                var rules = config.listenerRules().getOrDefault(client.listener(), config.certificateRules());
+                var user = rules.stream()
                         .flatMap(rule -> rule.apply(subject).stream())
                         .filter(name -> !name.isEmpty())
                         .findFirst()
-                        .orElseThrow(() -> new LoginRefused(
-                                "the certificate of " + subject + " maps to no user (auth.certificate.rules)"));
+                        .orElseThrow(() -> new LoginRefused("the certificate of " + subject + " maps to no user ("
+                                + rulesKey(client.listener()) + ")"));
                 checkName(user);
                 yield client.provedToBe(new Principal.User(user, LoginMethod.CERTIFICATE));
             }
         };
+    }
+
+    private String rulesKey(String listener) {
+        return config.listenerRules().containsKey(listener)
+                ? ListenerKeys.ofEndpoint(listener, "certificate.rules")
+                : "auth.certificate.rules";
     }
 }

@@ -1,5 +1,6 @@
 package io.weirlog.server.security;
 
+import io.weirlog.metadata.access.AccessImage;
 import io.weirlog.server.config.OidcConfig;
 import io.weirlog.server.request.ClientIdentity.Principal;
 import java.util.HashSet;
@@ -7,17 +8,26 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /// Reads the user and the roles from the claims of one issuer's tokens. It never drops a role, because a rule may deny
-/// that role something: a claim is read completely, or the login is refused.
+/// that role something: a claim is read completely, or the login is refused wherever the rest could matter.
 final class ClaimedNames {
     private static final int NAME_CHARS_MAX = 1_000;
     private static final String DISTRIBUTED_CLAIMS = "_claim_names";
+    /// The implicit flow of Microsoft Entra ID sends this claim in place of six or more groups.
+    private static final String HAS_GROUPS = "hasgroups";
+
+    private static final Pattern LIST_SYNTAX = Pattern.compile("[\\s,;|\\[\\]\"']+");
 
     private final OidcConfig config;
     private final List<String> userPrefixes;
     private final List<String> rolePrefixes;
+
+    record Roles(Set<String> names, Optional<UnreadRoles> unread) {
+        private static final Roles NONE = new Roles(Set.of(), Optional.empty());
+    }
 
     /// @param all the issuers of this node
     ClaimedNames(OidcConfig config, List<OidcConfig> all) {
@@ -38,21 +48,64 @@ final class ClaimedNames {
         return prefixed(claim, name, userPrefixes);
     }
 
-    Set<String> roles(Map<String, Object> claims) throws LoginRefused {
+    Roles roles(Map<String, Object> claims) throws LoginRefused {
         if (config.roles().isEmpty()) {
-            return Set.of();
+            return Roles.NONE;
         }
         var claim = config.roles().get();
-        var value = at(claims, claim.path());
-        if (value.isEmpty()) {
-            if (isDistributed(claims, claim.path())) {
-                throw badRoles(claim, "was left out by the provider, perhaps because it is too long");
+        try {
+            return switch (at(claims, claim.path()).orElse("")) {
+                case String text when text.isEmpty() -> absent(claims, claim);
+                case String text -> single(claim, text);
+                case List<?> names -> new Roles(listed(claim, names), Optional.empty());
+                default -> throw badRoles(claim, "is not a list or a name");
+            };
+        } catch (LoginRefused refused) {
+            if (!claim.implied()) {
+                throw refused;
             }
-            return Set.of();
+            // Version 0.2.0 had no roles, and accepted this token with the same configuration.
+            return new Roles(Set.of(), Optional.of(UnreadRoles.ofAnyName(String.valueOf(refused.getMessage()))));
         }
-        if (!(value.get() instanceof List<?> names)) {
-            throw badRoles(claim, "is not a list");
+    }
+
+    private Roles absent(Map<String, Object> claims, OidcConfig.Claim claim) throws LoginRefused {
+        if (isDistributed(claims, claim.path())) {
+            throw badRoles(claim, "was left out by the provider, perhaps because it is too long");
         }
+        if (!claim.path().equals("groups") || !Boolean.parseBoolean(String.valueOf(claims.get(HAS_GROUPS)))) {
+            return Roles.NONE;
+        }
+        var unread = new UnreadRoles(
+                problem(claim, "was replaced with '" + HAS_GROUPS + "' by the provider, and a rule denies a role"),
+                access -> deniedNames(claim, access).findAny().isPresent());
+        return new Roles(Set.of(), Optional.of(unread));
+    }
+
+    /// AD FS and IdentityServer send a user's only group as a string. Other providers join all groups into one.
+    private Roles single(OidcConfig.Claim claim, String text) throws LoginRefused {
+        var names = listed(claim, List.of(text));
+        var words = words(text);
+        var unread = new UnreadRoles(
+                problem(claim, "is one string that may list several roles: let the provider send a list"),
+                access -> !access.roles().exists(claim.prefix() + text)
+                        && deniedNames(claim, access).map(ClaimedNames::words).anyMatch(words::contains));
+        return new Roles(names, LIST_SYNTAX.matcher(text).find() ? Optional.of(unread) : Optional.empty());
+    }
+
+    private static String words(String text) {
+        return LIST_SYNTAX.matcher(" " + text + " ").replaceAll(" ");
+    }
+
+    /// Returns this issuer's roles that a rule denies something, without their prefix.
+    private Stream<String> deniedNames(OidcConfig.Claim claim, AccessImage access) {
+        return access.decisions().deniedRoles().stream()
+                .filter(role -> role.startsWith(claim.prefix()))
+                .filter(role -> foreignPrefix(claim, role, rolePrefixes).isEmpty())
+                .map(role -> role.substring(claim.prefix().length()));
+    }
+
+    private Set<String> listed(OidcConfig.Claim claim, List<?> names) throws LoginRefused {
         if (names.size() > Principal.User.CLAIMED_ROLES_MAX) {
             throw badRoles(claim, "has " + names.size() + " entries, more than " + Principal.User.CLAIMED_ROLES_MAX);
         }
@@ -74,8 +127,11 @@ final class ClaimedNames {
     }
 
     private LoginRefused badRoles(OidcConfig.Claim claim, String problem) {
-        return new LoginRefused(
-                "the token's claim '" + claim.path() + "' " + problem + " (" + config.keyPrefix() + "roles.claim)");
+        return new LoginRefused(problem(claim, problem));
+    }
+
+    private String problem(OidcConfig.Claim claim, String problem) {
+        return "the token's claim '" + claim.path() + "' " + problem + " (" + config.keyPrefix() + "roles.claim)";
     }
 
     private static boolean isName(String prefix, String name) {
@@ -84,16 +140,21 @@ final class ClaimedNames {
                 && name.chars().noneMatch(Character::isISOControl);
     }
 
-    /// A name belongs to the issuers with the longest prefix that it begins with.
     private static String prefixed(OidcConfig.Claim claim, String name, List<String> prefixes) throws LoginRefused {
         var full = claim.prefix() + name;
-        for (var prefix : prefixes) {
-            if (prefix.length() > claim.prefix().length() && full.startsWith(prefix)) {
-                throw new LoginRefused("the token's claim '" + claim.path() + "' has a name that begins with '" + prefix
-                        + "', which is the prefix of another issuer");
-            }
+        var foreign = foreignPrefix(claim, full, prefixes);
+        if (foreign.isPresent()) {
+            throw new LoginRefused("the token's claim '" + claim.path() + "' has a name that begins with '"
+                    + foreign.get() + "', which is the prefix of another issuer");
         }
         return full;
+    }
+
+    /// A name belongs to the issuers with the longest prefix that it begins with.
+    private static Optional<String> foreignPrefix(OidcConfig.Claim claim, String fullName, List<String> prefixes) {
+        return prefixes.stream()
+                .filter(prefix -> prefix.length() > claim.prefix().length() && fullName.startsWith(prefix))
+                .findFirst();
     }
 
     /// A claim's own name may contain dots, as `kubernetes.io` and URLs do. So each dot may or may not part two names.

@@ -1,5 +1,6 @@
 package io.weirlog.server.security;
 
+import io.weirlog.metadata.access.AccessImage;
 import io.weirlog.server.config.OidcConfig;
 import io.weirlog.server.request.ClientIdentity.Principal;
 import io.weirlog.server.request.LoginMethod;
@@ -11,8 +12,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jose4j.json.JsonUtil;
 import org.jose4j.jwa.AlgorithmConstraints.ConstraintType;
@@ -42,23 +42,21 @@ final class JwtAuthenticator {
             ErrorCodes.AUDIENCE_INVALID, "it is for another audience (%saudience)");
 
     private final Map<String, Issuer> issuers;
-    private final BooleanSupplier hasRoles;
+    private final Supplier<AccessImage> access;
     private final Clock clock;
     private final LruCache<String, Verified> verified = new LruCache<>(REMEMBERED_MAX);
     private final LoginLimiter work = new LoginLimiter("signed token");
 
     private record Issuer(OidcConfig config, IssuerKeys keys, ClaimedNames names) {}
 
-    /// @param rolesRefusal why the implied claim of roles could not be read
-    private record Verified(Login login, Instant at, Optional<LoginRefused> rolesRefusal) {}
+    private record Verified(Login login, Instant at) {}
 
-    /// @param hasRoles whether the cluster has any role now
-    JwtAuthenticator(List<OidcConfig> configs, BooleanSupplier hasRoles, Clock clock) {
+    JwtAuthenticator(List<OidcConfig> configs, Supplier<AccessImage> access, Clock clock) {
         this.issuers = configs.stream()
                 .collect(Collectors.toUnmodifiableMap(
                         OidcConfig::issuer,
                         config -> new Issuer(config, IssuerKeys.of(config, clock), new ClaimedNames(config, configs))));
-        this.hasRoles = hasRoles;
+        this.access = access;
         this.clock = clock;
     }
 
@@ -89,10 +87,9 @@ final class JwtAuthenticator {
         return admitted(checked);
     }
 
-    /// Accepts a token with unreadable roles while the cluster has no roles, because version 0.2.0 accepted it too.
     private Login admitted(Verified token) throws LoginRefused {
-        if (token.rolesRefusal().isPresent() && hasRoles.getAsBoolean()) {
-            throw token.rolesRefusal().get();
+        if (token.login().missesRoles(access.get())) {
+            throw new LoginRefused(token.login().unreadRoles().orElseThrow().refusal());
         }
         return token.login();
     }
@@ -117,24 +114,10 @@ final class JwtAuthenticator {
         var config = issuer.config();
         var claims = claims(config, token, key, now);
         var user = issuer.names().user(claims.getClaimsMap());
-        var roles = Set.<String>of();
-        var rolesRefusal = Optional.<LoginRefused>empty();
-        try {
-            roles = issuer.names().roles(claims.getClaimsMap());
-        } catch (LoginRefused refused) {
-            if (config.roles().filter(OidcConfig.Claim::implied).isEmpty()) {
-                throw refused;
-            }
-            rolesRefusal = Optional.of(refused);
-        }
+        var roles = issuer.names().roles(claims.getClaimsMap());
+        var principal = new Principal.User(user, LoginMethod.OPENID, roles.names(), Optional.empty());
         var expires = Optional.of(expiry(claims).plus(config.clockSkew()));
-        return new Verified(
-                new Login(
-                        new Principal.User(user, LoginMethod.OPENID, roles, Optional.empty()),
-                        expires,
-                        rolesRefusal.isPresent()),
-                now,
-                rolesRefusal);
+        return new Verified(new Login(principal, expires, roles.unread()), now);
     }
 
     private static Instant expiry(JwtClaims claims) throws LoginRefused {

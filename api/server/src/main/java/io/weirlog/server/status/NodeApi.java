@@ -6,6 +6,7 @@ import io.weirlog.internal.v1.DescribeNodeResponse;
 import io.weirlog.internal.v1.ListenerUser;
 import io.weirlog.internal.v1.NodeServiceGrpc;
 import io.weirlog.server.BuildInfo;
+import io.weirlog.server.config.ListenerConfig;
 import io.weirlog.server.config.NodeConfig;
 import io.weirlog.server.peer.NodeIdentity;
 import io.weirlog.server.request.ServiceBuilder;
@@ -20,6 +21,7 @@ public final class NodeApi {
     private final NodeTls tls;
     private final NodeConfig.Network network;
     private final List<ListenerUser> listenerUsers;
+    private final List<String> unrestrictedListeners;
     private final String consoleUrl;
 
     /// @param consoleUrl empty without a console
@@ -34,6 +36,7 @@ public final class NodeApi {
                         .setSuperUser(open.isSuperUser())
                         .build())
                 .toList();
+        this.unrestrictedListeners = ListenerConfig.withUnrestrictedAuthority(config);
         this.identity = identity;
     }
 
@@ -58,6 +61,7 @@ public final class NodeApi {
                         network.httpPort().isPresent() && !network.http().tls())
                 .setPlaintextListener(tls.hasPlaintextListener())
                 .addAllListenerUsers(listenerUsers)
+                .addAllUnrestrictedListeners(unrestrictedListeners)
                 .putAllPlaintextConnections(tls.plaintextConnections())
                 .build();
     }

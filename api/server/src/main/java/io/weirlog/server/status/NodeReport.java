@@ -14,6 +14,7 @@ import java.util.Optional;
 /// @param authMode the value of `auth.mode`; empty for versions before 0.4.0
 /// @param plaintextHttp whether `http.port` is open without `http.tls`
 /// @param plaintextListener whether a Kafka listener switches off the TLS of its node
+/// @param unrestrictedListeners the Kafka listeners with their own authority for logins, but no rules for its names
 public record NodeReport(
         String version,
         Optional<TlsMode> tlsMode,
@@ -22,14 +23,16 @@ public record NodeReport(
         String authMode,
         boolean plaintextHttp,
         boolean plaintextListener,
-        List<OpenListener> openListeners) {
+        List<OpenListener> openListeners,
+        List<String> unrestrictedListeners) {
     public NodeReport {
         plaintextConnections = Map.copyOf(plaintextConnections);
         openListeners = List.copyOf(openListeners);
+        unrestrictedListeners = List.copyOf(unrestrictedListeners);
     }
 
     /// Returns the report of a node that names only its version.
     public static NodeReport ofVersion(String version) {
-        return new NodeReport(version, Optional.empty(), Map.of(), "", "", false, false, List.of());
+        return new NodeReport(version, Optional.empty(), Map.of(), "", "", false, false, List.of(), List.of());
     }
 }

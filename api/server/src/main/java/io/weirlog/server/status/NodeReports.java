@@ -125,6 +125,7 @@ public final class NodeReports {
                 answer.getPlaintextListener(),
                 answer.getListenerUsersList().stream()
                         .map(one -> new OpenListener(one.getListener(), one.getUser(), one.getSuperUser()))
-                        .toList());
+                        .toList(),
+                answer.getUnrestrictedListenersList());
     }
 }

@@ -30,6 +30,7 @@ class KeyAdviceTest {
             kafka.port=1 ~defualt.tls.mode=on | defualt.port: is missing
             kafka.port=1 ~default.tls.mode=on | tls.certificate: is missing
             kafka.port=1 ~default.tls.client.auth=required | has no effect
+            kafka.port=1 ~default.certificate.rules=DEFAULT | no certificate logs in
             kafka.port=1 ~default.mechanisms=GSSAPI | kerberos.keytab: is missing
             kafka.port=1 ~default.mechanisms=none | nobody could log in
             kafka.port=1 ~default.mechanisms=PLAIN ~default.user=ann | excludes

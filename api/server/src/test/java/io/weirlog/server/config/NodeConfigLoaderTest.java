@@ -495,6 +495,7 @@ class NodeConfigLoaderTest {
                 Set.of(),
                 Optional.empty(),
                 CertificateRule.parseAll("DEFAULT"),
+                Map.of(),
                 List.of(),
                 Optional.empty(),
                 false);

@@ -46,7 +46,7 @@ class ProductionChecksTest {
     private final TopicArchiveStatus.Builder archive =
             TopicArchiveStatus.newBuilder().setTopic("orders").setVerifiedPartitions(1);
     private NodeReport node =
-            new NodeReport("0.4.0", Optional.of(TlsMode.ON), Map.of(), "", "on", false, false, List.of());
+            new NodeReport("0.4.0", Optional.of(TlsMode.ON), Map.of(), "", "on", false, false, List.of(), List.of());
     private List<String> racks = List.of("a", "b", "c");
     private List<Integer> voters = List.of(1, 2, 3);
     private List<Integer> offsetsReplicas = List.of(1, 2, 3);
@@ -60,19 +60,20 @@ class ProductionChecksTest {
 
     @Test
     void olderNodesAreUnknown() {
-        node = new NodeReport("0.3.0", Optional.of(TlsMode.ON), Map.of(), "", "", false, false, List.of());
+        node = new NodeReport("0.3.0", Optional.of(TlsMode.ON), Map.of(), "", "", false, false, List.of(), List.of());
         assertEquals(Map.of(UNKNOWN, "logins tls heap open-files backup"), unmet());
     }
 
     @Test
     void transitionalModesFail() {
-        node = new NodeReport("0.4.0", Optional.of(TlsMode.PREFER), Map.of(), "", "observe", false, false, List.of());
+        node = new NodeReport(
+                "0.4.0", Optional.of(TlsMode.PREFER), Map.of(), "", "observe", false, false, List.of(), List.of());
         assertEquals(Map.of(FAIL, "logins tls"), unmet());
     }
 
     @Test
     void aListenerWithoutTlsFails() {
-        node = new NodeReport("0.4.0", Optional.of(TlsMode.ON), Map.of(), "", "on", false, true, List.of());
+        node = new NodeReport("0.4.0", Optional.of(TlsMode.ON), Map.of(), "", "on", false, true, List.of(), List.of());
         assertEquals(Map.of(FAIL, "tls"), unmet());
     }
 
@@ -80,14 +81,14 @@ class ProductionChecksTest {
     void aListenerWithoutLoginsFailsOnlyForASuperUser() {
         for (boolean isSuperUser : List.of(false, true)) {
             var open = List.of(new OpenListener("kafka", "inside", isSuperUser));
-            node = new NodeReport("0.4.0", Optional.of(TlsMode.ON), Map.of(), "", "on", false, false, open);
+            node = new NodeReport("0.4.0", Optional.of(TlsMode.ON), Map.of(), "", "on", false, false, open, List.of());
             assertEquals(isSuperUser ? Map.of(FAIL, "logins") : Map.of(), unmet());
         }
     }
 
     @Test
     void plainHttpFails() {
-        node = new NodeReport("0.4.0", Optional.of(TlsMode.ON), Map.of(), "", "on", true, false, List.of());
+        node = new NodeReport("0.4.0", Optional.of(TlsMode.ON), Map.of(), "", "on", true, false, List.of(), List.of());
         assertEquals(Map.of(FAIL, "tls"), unmet());
     }
 

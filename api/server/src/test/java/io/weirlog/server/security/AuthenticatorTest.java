@@ -56,6 +56,7 @@ class AuthenticatorTest {
                 Set.of(),
                 Optional.empty(),
                 CertificateRule.parseAll(certificateRules),
+                Map.of(),
                 List.of(),
                 Optional.empty(),
                 false);

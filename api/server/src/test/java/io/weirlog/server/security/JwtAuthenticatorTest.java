@@ -6,7 +6,14 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.weirlog.metadata.access.AccessEvent;
 import io.weirlog.metadata.access.AccessImage;
+import io.weirlog.metadata.access.AccessRule;
+import io.weirlog.metadata.access.HostPattern;
+import io.weirlog.metadata.access.Operation;
+import io.weirlog.metadata.access.PrincipalType;
+import io.weirlog.metadata.access.ResourcePattern;
+import io.weirlog.metadata.access.ResourceType;
 import io.weirlog.metadata.access.SecretBytes;
 import io.weirlog.server.config.ConfigResult;
 import io.weirlog.server.config.NodeConfig;
@@ -43,7 +50,7 @@ class JwtAuthenticatorTest {
 
     private final SigningKey podKey = SigningKey.named("first");
     private SigningKey key = SigningKey.named("first");
-    private boolean hasRoles = true;
+    private AccessImage access = AccessImage.EMPTY.evolve(new AccessEvent.RoleCreated("any"));
     private JwtAuthenticator authenticator;
 
     private Path keys() {
@@ -62,7 +69,7 @@ class JwtAuthenticatorTest {
     }
 
     private JwtAuthenticator authenticator(String... more) {
-        return new JwtAuthenticator(config(more).oidc(), () -> hasRoles, new SetClock());
+        return new JwtAuthenticator(config(more).oidc(), () -> access, new SetClock());
     }
 
     @BeforeEach
@@ -210,7 +217,7 @@ class JwtAuthenticatorTest {
 
     @Test
     void noRoleIsEverDropped() throws Exception {
-        refused("'groups' is not a list (auth.oidc.roles.claim)", with("groups", "ops"));
+        refused("'groups' is not a list or a name (auth.oidc.roles.claim)", with("groups", Map.of("ops", true)));
         for (var entry : List.of(7, "", "a\nb", List.of("a"), "x".repeat(1_001))) {
             refused("an entry that is not a name", with("groups", List.of("ops", entry)));
         }
@@ -225,17 +232,54 @@ class JwtAuthenticatorTest {
 
     @Test
     void aConfigurationOfTheLastReleaseAcceptsAnyGroupsUntilThereIsARole() throws Exception {
-        hasRoles = false;
-        var token = with("groups", "ops");
+        access = AccessImage.EMPTY;
+        var token = with("groups", Map.of("ops", true));
         assertEquals("ann", user(token).name());
-        assertTrue(authenticator.check(token, token).rolesUnread());
+        assertTrue(authenticator.check(token, token).unreadRoles().isPresent());
         var readable = with("groups", List.of("ops"));
-        assertFalse(authenticator.check(readable, readable).rolesUnread());
-        hasRoles = true;
+        assertFalse(authenticator.check(readable, readable).unreadRoles().isPresent());
+        addRole("ops", true);
         refused("is not a list", token);
-        hasRoles = false;
+        access = AccessImage.EMPTY;
         authenticator = authenticator("oidc.roles.claim=groups");
         refused("is not a list", token);
+    }
+
+    private void addRole(String role, boolean allow) {
+        var topic = ResourcePattern.literal(ResourceType.TOPIC, "orders");
+        var rule = new AccessRule(topic, PrincipalType.ROLE, role, HostPattern.ANY, Operation.READ, allow);
+        access = access.evolve(new AccessEvent.RoleCreated(role))
+                .evolve(new AccessEvent.RulesChanged(List.of(), List.of(rule)));
+    }
+
+    @Test
+    void aStringIsOneRoleUnlessItMayListADeniedOne() throws Exception {
+        addRole("interns", false);
+        addRole("former interns", true);
+        for (var name : List.of("ops", "interns", "former interns", "no-interns", "CN=Domain Users,DC=shop")) {
+            assertEquals(Set.of(name), user(with("groups", name)).claimedRoles());
+        }
+        assertEquals(Set.of(), user(with("groups", "")).claimedRoles());
+        for (var joined : List.of("ops,interns", "interns ops", "a; interns; b", "[\"interns\"]")) {
+            refused("may list several roles", with("groups", joined));
+        }
+        refused("prefix of another issuer", with("groups", "k8s:ops"));
+    }
+
+    @Test
+    void aTokenThatOnlyHintsAtGroupsHoldsUntilARuleDeniesARoleOfItsIssuer() throws Exception {
+        addRole("ops", true);
+        addRole("k8s:interns", false);
+        var token = with("hasgroups", true);
+        var login = authenticator.check(token, token);
+        assertFalse(login.missesRoles(access));
+        addRole("interns", false);
+        refused("hasgroups", token);
+        refused("hasgroups", with("hasgroups", "true"));
+        assertTrue(login.missesRoles(access), "open streams end");
+        assertEquals("ann", user(with("hasgroups", false)).name());
+        authenticator = authenticator("oidc.roles.claim=roles");
+        assertEquals("ann", user(token).name());
     }
 
     private static void invalid(String why, String... settings) {

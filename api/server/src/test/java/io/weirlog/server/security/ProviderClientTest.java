@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.weirlog.metadata.access.AccessImage;
 import io.weirlog.server.fixture.MockProvider;
 import io.weirlog.server.fixture.SigningKey;
 import java.io.IOException;
@@ -171,7 +172,7 @@ class ProviderClientTest {
     @Test
     void aKeyThatTheProviderHasWithdrawnEndsWhateverItsCacheHeadersSay() throws Exception {
         var clock = new SetClock();
-        var tokens = new JwtAuthenticator(Providers.auth(settings()).oidc(), () -> true, clock);
+        var tokens = new JwtAuthenticator(Providers.auth(settings()).oidc(), () -> AccessImage.EMPTY, clock);
         var token = KEY.sign(provider.issuer(), SetClock.START.plus(Duration.ofDays(1)), _ -> {});
         assertEquals("ann", tokens.check(token, token).user().name());
         provider.publish(SigningKey.named("second"));
@@ -189,7 +190,7 @@ class ProviderClientTest {
                     "oidc.providers.slow.issuer=" + hanging.issuer(),
                     "oidc.providers.slow.audience=weirlog",
                     "oidc.providers.slow.ca=" + folder.resolve("ca.crt")));
-            var tokens = new JwtAuthenticator(config.oidc(), () -> true, new SetClock());
+            var tokens = new JwtAuthenticator(config.oidc(), () -> AccessImage.EMPTY, new SetClock());
             var expiry = SetClock.START.plusSeconds(60);
             var slow = KEY.sign(hanging.issuer(), expiry, _ -> {});
             var refusal = new CompletableFuture<LoginRefused>();

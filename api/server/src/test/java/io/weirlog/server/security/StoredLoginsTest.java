@@ -38,6 +38,7 @@ class StoredLoginsTest {
                 Set.of(),
                 Optional.empty(),
                 CertificateRule.parseAll("DEFAULT"),
+                Map.of(),
                 List.of(),
                 Optional.empty(),
                 false);

@@ -104,8 +104,7 @@ final class AuthorizedStreams implements AutoCloseable {
             return Optional.of(AccessProblems.expired("the login has expired"));
         }
         if (authentication.login().filter(login -> login.missesRoles(image)).isPresent()) {
-            return Optional.of(
-                    AccessProblems.expired("the cluster has roles now, and those in the token cannot be read"));
+            return Optional.of(AccessProblems.expired("roles matter now that cannot be read from the token"));
         }
         if (!changed) {
             return Optional.empty();

@@ -36,6 +36,7 @@ import io.weirlog.server.security.CallRights;
 import io.weirlog.server.security.DenialRecorder;
 import io.weirlog.server.security.FixedRights;
 import io.weirlog.server.security.RequiredPermission;
+import io.weirlog.server.security.UnreadRoles;
 import io.weirlog.v1.AdminServiceGrpc;
 import io.weirlog.v1.CommitOffsetsRequest;
 import io.weirlog.v1.ConsumeRequest;
@@ -53,6 +54,7 @@ import java.util.ArrayDeque;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -88,6 +90,7 @@ class ChangingRulesTest {
                 Set.of(),
                 Optional.empty(),
                 CertificateRule.parseAll("DEFAULT"),
+                Map.of(),
                 List.of(),
                 Optional.empty(),
                 false);
@@ -243,7 +246,10 @@ class ChangingRulesTest {
     void theFirstRoleEndsACallWhoseRolesCouldNotBeRead() {
         var access = new AtomicReference<>(AccessImage.EMPTY);
         var authorizer = authorizer(access::get);
-        var login = new Login(new ClientIdentity.Principal.User("ann", LoginMethod.OPENID), Optional.empty(), true);
+        var login = new Login(
+                new ClientIdentity.Principal.User("ann", LoginMethod.OPENID),
+                Optional.empty(),
+                Optional.of(UnreadRoles.ofAnyName("unreadable")));
         var authentication = new Authentication(ann(Optional.empty()).origin(), Optional.empty(), Optional.of(login));
         try (var streams = new AuthorizedStreams(authenticator(access::get), authorizer, CLOCK)) {
             var check =

@@ -40,7 +40,14 @@ class IdentifyingInterceptorTest {
     private final IdentifyingInterceptor interceptor = new IdentifyingInterceptor(
             new BrokerAuthenticator(
                     new NodeConfig.Auth(
-                            AuthMode.OFF, Set.of(), Optional.empty(), List.of(), List.of(), Optional.empty(), false),
+                            AuthMode.OFF,
+                            Set.of(),
+                            Optional.empty(),
+                            List.of(),
+                            Map.of(),
+                            List.of(),
+                            Optional.empty(),
+                            false),
                     () -> users,
                     Clock.systemUTC(),
                     Optional.empty()),

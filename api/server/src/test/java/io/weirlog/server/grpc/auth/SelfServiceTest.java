@@ -42,6 +42,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.AfterAll;
@@ -172,7 +173,7 @@ class SelfServiceTest {
         var users = AccessImage.EMPTY.evolve(new AccessEvent.UserChanged(
                 new UserCredentials("old", AccessTranslation.credentials(List.of(verifier)))));
         var config = new NodeConfig.Auth(
-                AuthMode.ON, Set.of(), Optional.empty(), List.of(), List.of(), Optional.empty(), false);
+                AuthMode.ON, Set.of(), Optional.empty(), List.of(), Map.of(), List.of(), Optional.empty(), false);
         var earlier = new BrokerAuthenticator(
                 config, () -> users, Clock.offset(Clock.systemUTC(), Duration.ofMinutes(-2)), Optional.empty());
         var client = new ScramClient(ScramMechanism.SCRAM_SHA_256, "old", "secret", "abc");
