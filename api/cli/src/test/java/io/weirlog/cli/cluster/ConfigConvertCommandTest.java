@@ -2,12 +2,22 @@ package io.weirlog.cli.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.cli.Console;
+import io.weirlog.server.config.ConfigResult;
+import io.weirlog.server.config.ConfigSources;
+import io.weirlog.server.config.NodeConfigLoader;
+import io.weirlog.server.security.OpenPorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -36,12 +46,26 @@ class ConfigConvertCommandTest {
             log.retention.check.interval.ms=300000
             """;
 
+    /// Words that stand for several lines. The command copies Weirlog's own keys, as those of `+tls`.
+    private static final Map<String, String> PARTS = Map.of(
+            "+acls", "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+            "+tls", "tls.mode=on tls.certificate=node.crt tls.key=node.key tls.ca=ca.crt",
+            "+scram", "listeners=SASL_PLAINTEXT://:9092 sasl.enabled.mechanisms=SCRAM-SHA-512",
+            "+issuer", "sasl.oauthbearer.expected.issuer=https://a sasl.oauthbearer.expected.audience=all",
+            "+oauth", "listeners=SASL_PLAINTEXT://:9092 sasl.enabled.mechanisms=OAUTHBEARER",
+            "+signed",
+                    "listener.name.sasl_plaintext.oauthbearer.sasl.server.callback.handler.class="
+                            + "org.apache.kafka.common.security.oauthbearer.OAuthBearerValidatorCallbackHandler");
+
     @TempDir
     private Path folder;
 
     /// @param changes further lines, separated by spaces
     private Console convert(String changes) throws IOException {
-        var file = Files.writeString(folder.resolve("server.properties"), LONE_BROKER + changes.replace(' ', '\n'));
+        var lines = Stream.of(changes.split(" ", -1))
+                .map(word -> PARTS.getOrDefault(word, word).replace(' ', '\n'))
+                .collect(Collectors.joining("\n"));
+        var file = Files.writeString(folder.resolve("server.properties"), LONE_BROKER + lines);
         return Console.run("config", "convert", file.toString());
     }
 
@@ -60,15 +84,89 @@ class ConfigConvertCommandTest {
     @CsvSource(delimiter = '|', textBlock = """
             controller.quorum.bootstrap.servers=a:9093,b:9093,c:9093 | a cluster of its own
             zookeeper.connect=a:2181 offsets.topic.replication.factor=3 | a cluster of its own
-            authorizer.class.name=Any super.users=User:ANONYMOUS | never a super user
+            +acls super.users=User:ANONYMOUS | never a super user
             listeners=SASL_PLAINTEXT://:9092 sasl.enabled.mechanisms=PLAIN | auth.mode: is off
             broker.rack=${env:RACK} | broker.rack: has a variable
             sasl.oauthbearer.expected.issuer=https://a sasl.oauthbearer.expected.audience=a,b | one audience
+            +acls +scram | ports for nodes
+            +acls listeners=PLAINTEXT://127.0.0.1:9092 | ports for nodes
+            +scram listeners=PLAINTEXT://127.0.0.1:9091,SASL_PLAINTEXT://:9092 | auth.mode: is off
+            listeners=PLAINTEXT://10.0.0.1:9092,CONTROLLER://b:9093 controller.quorum.voters=1@b:9093 | internal.host
+            process.roles=controller listeners=CONTROLLER://:1 listener.security.protocol.map=CONTROLLER:SSL | for nodes
+            +acls +tls allow.everyone.if.no.acl.found=true | allow.everyone.if.no.acl.found: may decide
+            +tls authorizer.class.name=org.example.Directory | authorizer.class.name
+            +acls +tls super.users=User:ann;bob | 'bob'
+            principal.builder.class=org.example.Names | principal.builder.class: may decide
+            listener.name.plaintext.principal.builder.class=org.example.Names | principal.builder.class: may decide
+            create.topic.policy.class.name=org.example.Policy | create.topic.policy.class.name: may decide
+            max.connections.per.ip.overrides=10.0.0.9:0 | overrides: may decide
+            delete.topic.enable=false | delete.topic.enable: may decide
+            key.of.a.later.version=1 | key.of.a.later.version: may decide
+            +acls +tls listeners=SSL://:9092 ssl.client.auth=requested | without a certificate
+            +acls +tls +scram sasl.enabled.mechanisms=PLAIN | JAAS
+            +acls +tls +scram listeners=PLAINTEXT://:9091,SASL_PLAINTEXT://10.0.0.1:9092 | with a password
+            +acls +tls +scram listeners=SASL_SSL://:1 listener.name.sasl_ssl.ssl.client.auth=required | with a password
+            +acls +tls +scram +issuer | with an OpenID token
+            +acls +tls +oauth +issuer | unsigned
+            +acls +tls +oauth +signed | auth.oidc.issuer: is missing
+            +acls +tls +oauth +signed +issuer listener.name.b.sasl.oauthbearer.sub.claim.name=mail | user.claim
+            +acls +tls +scram sasl.enabled.mechanisms=GSSAPI | default_realm
             """)
     void aResultThatWouldBehaveDifferentlyIsReported(String changes, String message) throws IOException {
         var converted = convert(changes);
         assertEquals(1, converted.code(), converted::out);
         assertTrue(converted.err().contains(message) && converted.out().contains(message), converted::toString);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            listeners=PLAINTEXT://127.0.0.1:9092,CONTROLLER://127.0.0.1:9093 | client.host: 127.0.0.1
+            listeners=EXTERNAL://127.0.0.1:9094,PLAINTEXT://10.0.0.1:9092 | client.host: 10.0.0.1
+            process.roles=controller listeners=CONTROLLER://10.0.0.1:9093 | client.host: 10.0.0.1
+            delete.topic.enable=TRUE allow.everyone.if.no.acl.found=true principal.builder.class= | kafka.port
+            +acls +tls +scram allow.everyone.if.no.acl.found=false | auth.topic.configs.strict: true
+            """)
+    void aResultThatAdmitsTheSameClientsSucceeds(String changes, String line) throws IOException {
+        var converted = convert(changes);
+        assertEquals(0, converted.code(), converted::err);
+        assertTrue(converted.out().contains(line), converted::out);
+    }
+
+    /// The node's own notices are the oracle, so a port that they learn about must be compared too.
+    @Test
+    void noClosedBrokerBecomesANodeWithAnOpenPort() throws IOException {
+        int succeeded = 0;
+        for (var host : List.of("", "0.0.0.0", "[::]", "10.0.0.1", "127.0.0.1", "[::1]")) {
+            for (var protocol : List.of("PLAINTEXT", "SSL", "SASL_PLAINTEXT", "SASL_SSL")) {
+                for (var more : List.of("", "+acls", "+tls", "+acls +tls")) {
+                    var converted = convert("+scram ssl.client.auth=required listeners=%s://%s:9092 %s"
+                            .formatted(protocol, host, more));
+                    if (converted.code() == 0) {
+                        boolean wasOpen = protocol.equals("PLAINTEXT")
+                                && !more.contains("+acls")
+                                && !List.of("127.0.0.1", "[::1]").contains(host);
+                        assertEquals(wasOpen, hasOpenPort(converted.out()), converted::out);
+                        succeeded++;
+                    }
+                }
+            }
+        }
+        assertEquals(36, succeeded);
+    }
+
+    private boolean hasOpenPort(String yaml) throws IOException {
+        var file = Files.writeString(folder.resolve("weirlog.yaml"), yaml);
+        var loaded = NodeConfigLoader.load(new ConfigSources(Optional.of(file), Map.of(), List.of(), Map.of()));
+        var config = assertInstanceOf(ConfigResult.Valid.class, loaded).config();
+        return !OpenPorts.notices(config).isEmpty();
+    }
+
+    @Test
+    void aListenersCertificateRulesAreConverted() throws IOException {
+        var converted = convert("+acls +tls listeners=SSL://:9092 ssl.client.auth=required"
+                + " listener.name.ssl.ssl.principal.mapping.rules=RULE:CN=(.*)/p-$1/");
+        assertEquals(0, converted.code(), converted::err);
+        assertTrue(converted.out().contains("default.certificate.rules: 'RULE:CN=(.*)/p-$1/'"), converted::out);
     }
 
     @Test
@@ -80,9 +178,8 @@ class ConfigConvertCommandTest {
     @Test
     void aListenersOpenIdKeysAreConverted() throws IOException {
         var oauth = " listener.name.sasl_plaintext.oauthbearer.sasl.oauthbearer.";
-        var converted = convert("authorizer.class.name=Any listeners=SASL_PLAINTEXT://:9092"
-                + " sasl.enabled.mechanisms=OAUTHBEARER sasl.oauthbearer.expected.issuer=https://a"
-                + oauth + "expected.audience=logs" + oauth + "jwks.endpoint.url=file:///etc/keys.json");
+        var converted = convert("+acls +tls +oauth +signed +issuer" + oauth + "expected.audience=logs" + oauth
+                + "jwks.endpoint.url=file:///etc/keys.json");
         assertEquals(0, converted.code(), converted::err);
         assertTrue(converted.lines().contains("auth.oidc.audience: logs"), converted::out);
         assertTrue(converted.lines().contains("auth.oidc.keys: '/etc/keys.json'"), converted::out);

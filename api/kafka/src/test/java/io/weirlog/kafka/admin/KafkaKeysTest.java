@@ -52,12 +52,28 @@ class KafkaKeysTest {
         assertEquals(List.of(), wrong.toList());
     }
 
+    /// A plugin may decide anything, so each new one of Kafka needs a decision.
+    @Test
+    void onlyPluginsThatAdmitNobodyMayBeLeftOut() throws IOException {
+        var harmless =
+                "(remote\\.log|group\\.(share|streams)|replica\\.selector|sasl\\.(login|client)|.*retriever)\\..*";
+        for (var name : KafkaConfig.configDef().names()) {
+            if (name.matches(".*\\.class(\\.name)?")) {
+                assertEquals(
+                        name.matches(harmless),
+                        convert(name + "=Own").problems().isEmpty(),
+                        name);
+            }
+        }
+    }
+
     @Test
     void aNodeAcceptsTheConvertedFile(@TempDir Path folder) throws IOException {
         var yaml = convert(BROKER).yaml();
         assertEquals("""
                 auth.mode: on
                 auth.super.users: 'User:O''Neil;User:Zoë'
+                auth.topic.configs.strict: true
                 auto.create.topics.enable: true
                 controller.quorum: '1@a, 2@b'
                 kafka.listeners.default.host: '::1'

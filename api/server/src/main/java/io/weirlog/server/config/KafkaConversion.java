@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
@@ -13,11 +14,20 @@ import java.util.stream.Stream;
 ///
 /// An invalid value stays in the result, so that the node refuses to start instead of using a default. The values of
 /// unconverted keys are never printed, because they may be secrets.
+///
+/// A result without problems admits the same clients as the broker. Three checks ensure that: [ListenerConversion]
+/// compares each listener, [PortConversion] the ports that Kafka does not have, and [KafkaKeys] must know each
+/// unconverted key as harmless.
 public final class KafkaConversion {
-    private static final String OPENID = "auth.oidc.";
+    private static final String AUTHORIZER = "authorizer.class.name";
+    private static final Set<String> AUTHORIZERS_BY_ACLS = Set.of(
+            "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+            "kafka.security.authorizer.AclAuthorizer",
+            "kafka.security.auth.SimpleAclAuthorizer");
 
     private final Map<String, String> settings = new TreeMap<>();
     private final ServerProperties source;
+    private final List<String> portDifferences = new ArrayList<>();
 
     /// @throws IllegalArgumentException if the file is malformed, or has none of Kafka's keys
     public KafkaConversion(byte[] file) throws IOException {
@@ -30,26 +40,42 @@ public final class KafkaConversion {
         settings.put(ConfigKeys.AUTO_CREATE_TOPICS_ENABLE.name(), "true"); // Kafka's default differs from Weirlog's.
         KafkaKeys.counterparts()
                 .filter(one -> KeyRules.find(one.key()).isPresent())
-                .forEach(one -> source.use(one.kafkaName())
-                        .or(() -> one.key().startsWith(OPENID)
-                                ? source.useOfAnyListener(one.kafkaName())
-                                : Optional.empty())
-                        .ifPresent(value -> settings.put(one.key(), one.convert(value))));
-        // Kafka names a local file by a URL.
-        settings.computeIfPresent(
-                ConfigKeys.AUTH_OIDC_KEYS.name(), (_, url) -> url.replaceFirst("^file:(//(?=/))?", ""));
+                .forEach(one -> {
+                    var general = source.use(one.kafkaName());
+                    var effective = one.isOfOpenId()
+                            ? source.useOfAnyListener(one.kafkaName()).or(() -> general)
+                            : general;
+                    effective.ifPresent(value -> settings.put(one.key(), one.convert(value)));
+                });
         ConfigKeys.ALL.forEach(key -> source.use(key.name()).ifPresent(value -> settings.put(key.name(), value)));
-        source.use("authorizer.class.name").ifPresent(_ -> settings.put(ConfigKeys.AUTH_MODE.name(), "on"));
+        convertAuthorizer();
         // The voters' ports are dropped, because controllers listen on raft.port.
         source.use("controller.quorum.voters")
                 .ifPresent(voters ->
                         settings.put(ConfigKeys.CONTROLLER_QUORUM.name(), voters.replaceAll(":\\d+\\s*(?=,|$)", "")));
-        ListenerConversion.convert(source, settings);
+        var listeners = ListenerConversion.convert(source, settings, portDifferences);
+        portDifferences.addAll(new PortConversion(listeners, settings).convert());
+    }
+
+    private void convertAuthorizer() {
+        var authorizer = source.peek(AUTHORIZER);
+        if (authorizer.isEmpty()) {
+            source.use("allow.everyone.if.no.acl.found"); // Only an authorizer reads this key.
+            return;
+        }
+        settings.put(ConfigKeys.AUTH_MODE.name(), "on");
+        settings.putIfAbsent(ConfigKeys.AUTH_TOPIC_CONFIGS_STRICT.name(), "true");
+        if (AUTHORIZERS_BY_ACLS.contains(authorizer.get())) {
+            source.use(AUTHORIZER);
+        }
     }
 
     /// Returns the reasons why a node would refuse the result, or would not behave like the broker.
     public List<String> problems() {
-        return Stream.concat(refusals().stream(), differences().stream()).toList();
+        return Stream.concat(refusals().stream(), differences().stream())
+                .map(SafeText::of)
+                .distinct()
+                .toList();
     }
 
     private List<String> differences() {
@@ -57,14 +83,20 @@ public final class KafkaConversion {
         if (!settings.containsKey(ConfigKeys.CONTROLLER_QUORUM.name()) && isOneOfSeveral()) {
             found.add("controller.quorum: is missing, so the node would be a cluster of its own: name the controllers");
         }
-        if (!settings.containsKey(ConfigKeys.AUTH_MODE.name())
-                && settings.keySet().stream().anyMatch(key -> key.endsWith("." + ListenerKeys.MECHANISMS.name()))) {
-            found.add("auth.mode: is off, so the gRPC port would serve clients without a login: set it to on");
+        found.addAll(portDifferences);
+        for (var name : source.unused()) {
+            if (!KafkaKeys.mayBeLeftOut(name, source.peek(name).orElse(""))) {
+                found.add(name + ": may decide who may do what, and was not converted: " + advice(name));
+            }
         }
-        if (settings.containsValue(ListenerConversion.ANONYMOUS)
-                && Stream.of(setting(ConfigKeys.AUTH_SUPER_USERS).split(";", -1))
-                        .anyMatch(user -> user.strip().equals("User:" + ListenerConversion.ANONYMOUS))) {
-            found.add("auth.super.users: ANONYMOUS is never a super user: give it rules, or its listener another user");
+        for (var user : source.peek("super.users").orElse("").split("\\s*;\\s*", -1)) {
+            if (user.equals("User:" + ListenerConversion.ANONYMOUS)
+                    && settings.containsValue(ListenerConversion.ANONYMOUS)) {
+                found.add(
+                        "auth.super.users: ANONYMOUS is never a super user: give it rules, or its listener another user");
+            } else if (!user.isEmpty() && !user.startsWith("User:")) {
+                found.add("auth.super.users: '" + user + "' names a user here, but not in Kafka, which needs 'User:'");
+            }
         }
         if (setting(ConfigKeys.AUTH_OIDC_AUDIENCE).contains(",")) {
             found.add("auth.oidc.audience: a provider has one audience: choose it");
@@ -95,7 +127,7 @@ public final class KafkaConversion {
         return NodeConfigLoader.load(new ConfigSources(Optional.empty(), Map.of(), flags, Map.of()))
                         instanceof ConfigResult.Invalid(var problems)
                 ? problems.stream()
-                        .map(one -> SafeText.of(one.subject() + ": " + one.message()))
+                        .map(one -> one.subject() + ": " + one.message())
                         .toList()
                 : List.of();
     }
@@ -109,13 +141,17 @@ public final class KafkaConversion {
                 "These keys were not converted:",
                 source.unused().stream().map(KafkaConversion::note).toList());
         lines.add("");
-        lines.add(
-                "# A node also opens ports for gRPC, HTTP and other nodes. See docs/security.md for how to secure them.");
+        lines.add("# A node also opens ports for gRPC, HTTP and other nodes: see docs/security.md.");
+        lines.add("# Kafka stores its ACLs and SCRAM users in the cluster: see docs/moving.md.");
         return lines;
     }
 
     private static String note(String name) {
-        return SafeText.of(name) + ": " + KafkaKeys.advice(name).orElse("it is no known key of a Kafka broker");
+        return SafeText.of(name) + ": " + advice(name);
+    }
+
+    private static String advice(String name) {
+        return KafkaKeys.advice(name).orElse("it is no known key of a Kafka broker");
     }
 
     private static String quoted(String value) {

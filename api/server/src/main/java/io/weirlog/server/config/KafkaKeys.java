@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /// The table of Kafka's broker keys in `kafka-keys.txt`: each has a counterpart or advice.
@@ -17,13 +18,23 @@ public final class KafkaKeys {
     private static final String NONE = "it has no counterpart";
 
     private final Map<String, Counterpart> counterparts = new LinkedHashMap<>();
-    private final Map<String, String> advice = new HashMap<>();
+    private final Map<String, Advice> advice = new HashMap<>();
+
+    /// @param harmless accepts the values whose loss does not change who may do what
+    private record Advice(String text, Predicate<String> harmless) {}
 
     /// @param unit the unit of Kafka's value; empty if the value can be copied
     record Counterpart(String kafkaName, String key, String unit) {
         String convert(String value) {
+            if (key.equals(ConfigKeys.AUTH_OIDC_KEYS.name())) {
+                return value.replaceFirst("^file:(//(?=/))?", ""); // Kafka names a local file by a URL.
+            }
             // Each negative retention means "for ever".
             return key.endsWith("defaults.retention.ms") && value.matches("-[1-9]\\d*") ? "-1" : value + unit;
+        }
+
+        boolean isOfOpenId() {
+            return key.startsWith("auth.oidc.");
         }
 
         private String advice() {
@@ -37,15 +48,19 @@ public final class KafkaKeys {
         var heading = "";
         for (var line : lines()) {
             var words = List.of(line.split(" ", -1));
-            if (line.startsWith(">")) {
-                heading = line.substring(1).strip();
+            if (line.startsWith(">") || line.startsWith("!")) {
+                heading = line;
             } else if (heading.isEmpty()) {
                 counterparts.put(
                         words.getFirst(),
                         new Counterpart(words.getFirst(), words.get(1), words.size() > 2 ? words.getLast() : ""));
             } else {
-                for (var name : words) {
-                    advice.put(name, heading);
+                for (var word : words) {
+                    var parts = List.of(word.split("=", 2));
+                    Predicate<String> harmless = heading.startsWith(">")
+                            ? _ -> true
+                            : value -> value.isEmpty() || (parts.size() > 1 && value.equalsIgnoreCase(parts.getLast()));
+                    advice.put(parts.getFirst(), new Advice(heading.substring(1).strip(), harmless));
                 }
             }
         }
@@ -77,9 +92,18 @@ public final class KafkaKeys {
 
     /// Returns what replaces a key of Kafka's; empty if the table does not have it.
     public static Optional<String> advice(String name) {
+        return find(name).map(Advice::text);
+    }
+
+    /// Returns whether a conversion is known to admit the same clients without this key.
+    static boolean mayBeLeftOut(String name, String value) {
+        return find(name).filter(found -> found.harmless().test(value)).isPresent();
+    }
+
+    private static Optional<Advice> find(String name) {
         var general = name.replaceFirst("^listener\\.name\\.[^.]+\\.([^.]+\\.(?=sasl\\.))?", "");
         return Optional.ofNullable(TABLE.counterparts.get(general))
-                .map(Counterpart::advice)
+                .map(one -> new Advice(one.advice(), _ -> one.key().startsWith(ConfigKeys.TOPIC_DEFAULTS_PREFIX)))
                 .or(() -> Optional.ofNullable(TABLE.advice.get(general)));
     }
 }
