@@ -21,9 +21,13 @@ import java.util.TreeSet;
 /// subscriber, starting with the topics that have the fewest subscribers. Finally, partitions move one by one from the
 /// most loaded to the least loaded eligible member. Each move reduces the sum of the squared loads, so the loop
 /// terminates. If all subscriptions are equal, this moves as few partitions as an even spread allows.
+///
+/// A move takes the topic in which the two members differ most, so that a new member relieves every busy topic.
 final class BalancedAssignment {
     private static final Comparator<Share> LIGHTEST_FIRST =
             Comparator.comparingInt(Share::load).thenComparingInt(share -> share.place);
+    /// A move compares at most this many topics. Otherwise the time would grow with the square of their number.
+    private static final int COMPARED_TOPICS_MAX = 256;
 
     private final List<Share> shares = new ArrayList<>();
     private final NavigableSet<Share> byLoad = new TreeSet<>(LIGHTEST_FIRST);
@@ -37,6 +41,8 @@ final class BalancedAssignment {
         /// The shares with the same subscription, including this one, sorted by load.
         private final NavigableSet<Share> likeMinded;
         private final NavigableMap<TopicId, NavigableSet<TopicPartition>> byTopic = new TreeMap<>();
+        private final NavigableSet<Holding> largestFirst = new TreeSet<>(
+                Comparator.comparingInt(Holding::partitions).reversed().thenComparing(Holding::topic));
         private int load;
 
         Share(Assignor.Member member, int place, NavigableSet<Share> likeMinded) {
@@ -49,9 +55,14 @@ final class BalancedAssignment {
             return load;
         }
 
+        int loadOf(TopicId topic) {
+            var own = byTopic.get(topic);
+            return own == null ? 0 : own.size();
+        }
+
         void add(TopicPartition partition) {
             byTopic.computeIfAbsent(partition.topicId(), _ -> new TreeSet<>()).add(partition);
-            load++;
+            count(partition.topicId(), 1);
         }
 
         /// Removes and returns this share's last partition of the topic.
@@ -61,10 +72,21 @@ final class BalancedAssignment {
             if (own.isEmpty()) {
                 byTopic.remove(topic);
             }
-            load--;
+            count(topic, -1);
             return partition;
         }
+
+        private void count(TopicId topic, int change) {
+            load += change;
+            int now = loadOf(topic);
+            largestFirst.remove(new Holding(topic, now - change));
+            if (now > 0) {
+                largestFirst.add(new Holding(topic, now));
+            }
+        }
     }
+
+    private record Holding(TopicId topic, int partitions) {}
 
     private record Move(Share from, Share to, TopicId topic) {}
 
@@ -112,7 +134,7 @@ final class BalancedAssignment {
         for (var move = nextMove(); move.isPresent(); move = nextMove()) {
             var from = move.get().from;
             leave(from);
-            var partition = from.take(move.get().topic);
+            var partition = from.take(mostUneven(move.get()));
             enter(from);
             give(partition, move.get().to);
         }
@@ -176,6 +198,24 @@ final class BalancedAssignment {
             }
             if (taker == byLoad.first()) {
                 break; // No member has a lower load.
+            }
+        }
+        return best;
+    }
+
+    /// Returns the topic in which the giver is furthest ahead of the taker. The move's own topic is one candidate.
+    private static TopicId mostUneven(Move move) {
+        var best = move.topic;
+        int bestLead = move.from.loadOf(best) - move.to.loadOf(best);
+        int compared = 0;
+        for (var holding : move.from.largestFirst) {
+            if (holding.partitions <= bestLead || ++compared > COMPARED_TOPICS_MAX) {
+                break;
+            }
+            int lead = holding.partitions - move.to.loadOf(holding.topic);
+            if (lead > bestLead && move.to.member.topics().contains(holding.topic)) {
+                best = holding.topic;
+                bestLead = lead;
             }
         }
         return best;

@@ -245,4 +245,23 @@ class AssignorTest {
             assertTrue(own(next, member).containsAll(member.former()), member.id() + " lost something");
         }
     }
+
+    @Test
+    void newMembersTakeTheirShareOfEachTopic() {
+        var partitions = new TreeMap<>(Map.of(topic(1), 6, topic(2), 6, topic(3), 12));
+        NavigableMap<MemberId, NavigableSet<TopicPartition>> assigned = new TreeMap<>();
+        for (int count = 1; count <= 3; count++) {
+            assigned.put(new MemberId("m" + count), new TreeSet<>());
+            var members = assigned.entrySet().stream()
+                    .map(one -> new Assignor.Member(
+                            one.getKey(), one.getKey().value(), partitions.navigableKeySet(), one.getValue()))
+                    .toList();
+            assigned = Assignor.assign(AssignorKind.STICKY, new Assignor.Input(members, partitions));
+            for (var own : assigned.values()) {
+                var byTopic = new TreeMap<TopicId, Integer>();
+                own.forEach(partition -> byTopic.merge(partition.topicId(), 1, Integer::sum));
+                assertEquals(List.of(6 / count, 6 / count, 12 / count), List.copyOf(byTopic.values()));
+            }
+        }
+    }
 }
