@@ -16,15 +16,9 @@ import java.util.TreeSet;
 /// that came and went before the member took it: the member sees no change, and does not report again.
 ///
 /// @param epoch the member epoch of the last answer
-/// @param assigned the assignment in that epoch
 /// @param held the partitions that the member may hold: those it reported last, and all assigned since
 /// @param heardEpoch the highest epoch in a heartbeat of the member, or 0 if this broker has had none
-record ConsumerMember(
-        MemberMetadata metadata,
-        int epoch,
-        NavigableSet<TopicPartition> assigned,
-        NavigableSet<TopicPartition> held,
-        int heardEpoch) {
+record ConsumerMember(MemberMetadata metadata, int epoch, NavigableSet<TopicPartition> held, int heardEpoch) {
 
     /// Rebuilds the state from the group's description. Revoked partitions count as held until the member reports
     /// otherwise.
@@ -34,7 +28,6 @@ record ConsumerMember(
         return new ConsumerMember(
                 member.metadata(),
                 current.epoch(),
-                assigned,
                 union(assigned, current.revoking().navigableKeySet()),
                 0);
     }
@@ -49,7 +42,7 @@ record ConsumerMember(
     }
 
     static ConsumerMember joined(MemberMetadata metadata, GroupReply.Membership answer) {
-        return new ConsumerMember(metadata, answer.epoch(), answer.assigned(), answer.assigned(), 0);
+        return new ConsumerMember(metadata, answer.epoch(), answer.assigned(), 0);
     }
 
     /// Returns the state after the answer to a heartbeat.
@@ -58,8 +51,8 @@ record ConsumerMember(
     /// @param holding the result of [#held(int, Optional)] for it
     ConsumerMember after(
             MemberMetadata terms, int inEpoch, NavigableSet<TopicPartition> holding, GroupReply.Membership answer) {
-        var now = answer.assigned();
-        return new ConsumerMember(terms, answer.epoch(), now, union(holding, now), Math.max(heardEpoch, inEpoch));
+        return new ConsumerMember(
+                terms, answer.epoch(), union(holding, answer.assigned()), Math.max(heardEpoch, inEpoch));
     }
 
     private static NavigableSet<TopicPartition> union(
