@@ -70,9 +70,11 @@ final class Membership {
     private void joinNew(Group group, GroupRequest.Join join, Changes changes) {
         var id = join.group();
         var epoch = rules.nextGroupEpoch(group.meta().epoch(), 0);
+        // Kafka's tools are shown the highest epoch in the group, and expect each join to raise it.
+        int highest = join.metadata().kafka().isPresent() ? group.memberEpochMax() : 0;
         changes.put(new GroupRecord.MemberChanged(id, join.member(), join.metadata()));
         changes.put(new GroupRecord.CurrentChanged(id, join.member(), CurrentAssignment.joined(epoch)));
-        rebalance.membersChanged(store.existing(id), 0, changes);
+        rebalance.membersChanged(store.existing(id), highest, changes);
     }
 
     /// Starts a new incarnation of a member. Pending revocations carry over, and its first heartbeat acknowledges them.

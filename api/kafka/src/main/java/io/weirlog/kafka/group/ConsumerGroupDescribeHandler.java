@@ -104,7 +104,10 @@ public final class ConsumerGroupDescribeHandler
             throw Errors.GROUP_ID_NOT_FOUND.exception("the group has no members whose coordinator assigns");
         }
         var image = topics.image();
-        var epoch = group.meta().epoch();
+        // A member's epoch also rises on its way to the target, but in Kafka none is ahead of the group's.
+        int epoch = group.members().stream()
+                .mapToInt(member -> member.current().epoch())
+                .reduce(group.meta().epoch(), Math::max);
         return new DescribedGroup()
                 .setGroupState(GroupMapping.state(group.summary()).toString())
                 .setGroupEpoch(epoch)
@@ -125,7 +128,7 @@ public final class ConsumerGroupDescribeHandler
                 .setClientId(metadata.clientId())
                 .setClientHost(GroupMapping.host(metadata))
                 .setSubscribedTopicNames(metadata.subscription().topics())
-                .setSubscribedTopicRegex(metadata.subscription().pattern().orElse(null))
+                .setSubscribedTopicRegex(metadata.subscription().pattern().orElse(""))
                 .setAssignment(assignment(member.current().assigned().keySet(), image))
                 .setTargetAssignment(assignment(member.target(), image))
                 .setMemberType(metadata.isClassic() ? CLASSIC : CONSUMER);

@@ -72,7 +72,7 @@ public final class ShareGroupDescribeHandler
                 .flatMap(member -> member.profile().topics().stream())
                 .distinct()
                 .forEach(topic -> context.authorizer().require(Operation.DESCRIBE, ResourceType.TOPIC, topic));
-        int epoch = members.stream().mapToInt(ShareMembers.Member::epoch).max().orElse(1);
+        int epoch = groups.members().epoch(group);
         var numbers = new HashMap<Integer, List<Integer>>();
         return new DescribedGroup()
                 .setGroupId(group)

@@ -1,5 +1,6 @@
 package io.weirlog.kafka.share;
 
+import com.google.common.math.IntMath;
 import io.weirlog.common.TopicId;
 import io.weirlog.coordinator.MemoryShares;
 import java.util.HashMap;
@@ -24,6 +25,9 @@ final class ShareMembers {
     private final LongSupplier clockMillis;
     private final MemoryShares memory;
     private final Map<String, Map<String, Member>> groups = new HashMap<>();
+    /// The epochs of the groups that have members.
+    private final Map<String, Integer> epochs = new HashMap<>();
+
     private long sweptMillis;
 
     /// The identity and subscription of a member.
@@ -89,7 +93,10 @@ final class ShareMembers {
             throw Errors.GROUP_MAX_SIZE_REACHED.exception(memory.refusal(user, moreBytes, "members of share groups"));
         }
         if (former != null) {
-            remove(group, former);
+            memory.add(former.profile().user(), -former.bytes(group));
+        }
+        if (former == null || former.epoch() != epoch) {
+            epochs.merge(group, 1, IntMath::saturatedAdd);
         }
         memory.add(user, member.bytes(group));
         groups.computeIfAbsent(group, _ -> new TreeMap<>()).put(id, member);
@@ -105,6 +112,14 @@ final class ShareMembers {
         return groups.getOrDefault(group, Map.of()).values().stream()
                 .filter(member -> member.isAlive(nowMillis))
                 .toList();
+    }
+
+    /// Returns the group's epoch. It rises with each join, leave and new assignment, so no member's is higher. It
+    /// begins
+    /// anew when the group is empty.
+    synchronized int epoch(String group) {
+        sweep(clockMillis.getAsLong());
+        return epochs.getOrDefault(group, 1);
     }
 
     private Member require(String group, String id) {
@@ -132,5 +147,6 @@ final class ShareMembers {
             members.remove(member.id());
             return members.isEmpty() ? null : members;
         });
+        epochs.computeIfPresent(group, (_, epoch) -> groups.containsKey(group) ? IntMath.saturatedAdd(epoch, 1) : null);
     }
 }

@@ -53,4 +53,16 @@ class ShareMembersTest {
                 List.of("m0", "new"),
                 members.of("g").stream().map(ShareMembers.Member::id).toList());
     }
+
+    @Test
+    void theGroupsEpochCountsChangesAndIsForgottenWithTheLastMember() {
+        put("ann", "one", 1);
+        put("ann", "other", 1);
+        put("ann", "one", 2);
+        members.heard("g", "one", 2);
+        members.leave("g", "other");
+        assertEquals(4, members.epoch("g"));
+        nowMillis += SESSION_MILLIS + 1;
+        assertEquals(1, members.epoch("g"));
+    }
 }
