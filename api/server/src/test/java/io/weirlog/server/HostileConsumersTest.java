@@ -226,7 +226,7 @@ class HostileConsumersTest {
         // It matches nothing, and the broker has found that out.
         evil.responses.next(ConsumeResponse::hasInitial);
         evil.requests.onCompleted();
-        for (var pattern : List.of("((a{100}){100}){100}", "a{1001}", "(?=a)a", "(", "x".repeat(257))) {
+        for (var pattern : List.of("((a{100}){100}){100}", "a{1001}", "(?=a)a", "(", "x".repeat(40_000))) {
             var refused = new Stream(ConsumeInitial.newBuilder()
                     .setGroup(GroupSubscription.newBuilder().setGroupId("evil").setTopicPattern(pattern)));
             assertEquals(

@@ -47,8 +47,12 @@ final class Footprints {
                 .map(kafka -> ITEM_BYTES + text(kafka.host()) + names(kafka.classicProtocols()))
                 .orElse(0L);
         bytes += metadata.instance().map(instance -> text(instance.value())).orElse(0L);
-        bytes += metadata.subscription().pattern().map(Footprints::text).orElse(0L);
-        return bytes + names(metadata.subscription().topics());
+        return bytes + subscription(metadata.subscription());
+    }
+
+    static long subscription(Subscription subscription) {
+        return names(subscription.topics())
+                + subscription.pattern().map(Footprints::text).orElse(0L);
     }
 
     static long assignment(CurrentAssignment current) {
@@ -80,7 +84,7 @@ final class Footprints {
         return 2 * ITEM_BYTES + text(id.value());
     }
 
-    static long names(Iterable<String> names) {
+    private static long names(Iterable<String> names) {
         long bytes = 0;
         for (var name : names) {
             bytes += ITEM_BYTES + text(name);

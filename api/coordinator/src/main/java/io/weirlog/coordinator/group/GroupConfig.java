@@ -27,8 +27,6 @@ public record GroupConfig(
     public static final int REBALANCE_MILLIS_DEFAULT = 60_000;
 
     public static final int ID_CHARS_MAX = 249;
-    public static final int TOPICS_PER_SUBSCRIPTION_MAX = 1_000;
-    public static final int PATTERN_CHARS_MAX = 256;
     public static final int NOTE_BYTES_MAX = 4_096;
     /// The most offset metadata that one `SetOffsets` request writes atomically.
     static final long NOTES_TOGETHER_BYTES_MAX = 1 << 20;
@@ -49,6 +47,8 @@ public record GroupConfig(
 
     /// The maximum size of a classic member's metadata.
     static final int CLASSIC_MEMBER_BYTES_MAX = 1 << 20;
+    /// The limit on [Subscription#bytes]. Every subscription of a classic member fits, so it can change its protocol.
+    static final int SUBSCRIPTION_BYTES_MAX = CLASSIC_MEMBER_BYTES_MAX;
 
     /// Limits the length of a group id times the number of offsets in a request, or of members in the group. Every
     /// record repeats the id, and Kafka clients may choose a very long one.

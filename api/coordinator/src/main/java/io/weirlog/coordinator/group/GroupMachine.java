@@ -181,7 +181,7 @@ public final class GroupMachine {
             return Optional.of(RequestChecks.refused(
                     GroupError.COORDINATOR_LOADING, "the group's coordinator is still loading its state: try again"));
         }
-        var problem = ids.problem(request, changes.caller()).or(() -> checks.problem(request));
+        var problem = ids.problem(request, changes.caller()).or(() -> checks.problem(request, changes.caller()));
         if (problem.isPresent()) {
             return Optional.of(problem.get());
         }

@@ -1,6 +1,8 @@
 package io.weirlog.coordinator.group;
 
+import io.weirlog.common.TopicId;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.Optional;
 
 /// Deletes committed offsets and whole groups.
@@ -35,12 +37,11 @@ final class OffsetDeletions {
             return unsure.get();
         }
         var results = new ArrayList<Optional<GroupReply.Refused>>();
+        var read = new HashSet<TopicId>();
+        group.get().members().values().forEach(metadata -> read.addAll(topics.of(metadata)));
         for (var partition : delete.partitions()) {
             var topic = topics.topics().name(partition.topicId()).orElse("");
-            var subscribed = classic.mayRead(delete.group(), topic)
-                    || group.get().members().values().stream()
-                            .anyMatch(metadata -> topics.of(metadata).contains(partition.topicId()));
-            if (subscribed) {
+            if (read.contains(partition.topicId()) || classic.mayRead(delete.group(), topic)) {
                 results.add(Optional.of(RequestChecks.refused(
                         GroupError.GROUP_NOT_EMPTY,
                         "group '%s' has members that read partition %s: stop them first"

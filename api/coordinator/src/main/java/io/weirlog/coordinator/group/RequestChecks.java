@@ -6,9 +6,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
-/// Validates client requests before they are processed.
+/// Validates client requests before they are processed. Kafka's clients may use any characters in their texts.
 final class RequestChecks {
     private final GroupConfig config;
 
@@ -17,17 +16,20 @@ final class RequestChecks {
     }
 
     /// Validates the request independently of the group's state. [GroupIdChecks] validates the group id.
-    Optional<GroupReply.Refused> problem(GroupRequest request) {
+    Optional<GroupReply.Refused> problem(GroupRequest request, Caller caller) {
         return switch (request) { // No default: a new request must not compile until it is checked.
             case GroupRequest.Join(var _, var member, var metadata) ->
-                first(id("member id", member.value()), metadata(metadata));
+                first(member(member, caller), metadata(metadata, caller));
             case GroupRequest.Heartbeat heartbeat ->
                 first(
-                        id("member id", heartbeat.member().value()),
-                        heartbeat.metadata().flatMap(this::metadata));
-            case GroupRequest.Leave leave -> id("member id", leave.member().value());
+                        member(heartbeat.member(), caller),
+                        heartbeat.metadata().flatMap(metadata -> metadata(metadata, caller)));
+            case GroupRequest.Leave leave -> member(leave.member(), caller);
             case GroupRequest.RemoveInstance(var _, var instance) -> id("instance id", instance.value());
-            case GroupRequest.CommitOffsets commit -> commits(commit.offsets());
+            case GroupRequest.CommitOffsets commit ->
+                caller.isKafka()
+                        ? atMost(GroupConfig.OFFSETS_PER_REQUEST_MAX, "partitions", commit.offsets())
+                        : commits(commit.offsets());
             case GroupRequest.SetOffsets set -> commits(set.offsets());
             case GroupRequest.DeleteOffsets delete -> partitions(delete.partitions());
             case GroupRequest.FetchOffsets fetch -> fetch.partitions().flatMap(RequestChecks::partitions);
@@ -43,7 +45,10 @@ final class RequestChecks {
     private Optional<GroupReply.Refused> classic(ClassicRequest request) {
         return switch (request) { // No default: a new request must not compile until it is checked.
             case ClassicRequest.Join(var _, var member, var _, var metadata, var _, var _) ->
-                first(names(Optional.of(member), metadata.instance()), metadata(metadata));
+                first(
+                        instanceLength(metadata.instance()),
+                        unknown(length("member id", member.value())),
+                        metadata(metadata));
             case ClassicRequest.Sync sync -> names(sync.member());
             case ClassicRequest.Heartbeat heartbeat -> names(heartbeat.member());
             case ClassicRequest.Leave(var _, var leavers) -> atMost(config.membersMax(), "members", leavers);
@@ -54,17 +59,29 @@ final class RequestChecks {
         };
     }
 
+    /// A new coordinator takes returning classic members in without claiming memory, so their ids need a bound.
     private static Optional<GroupReply.Refused> names(ClassicRequest.Ref member) {
-        return names(Optional.of(member.member()), member.instance());
+        return unknown(first(length("member id", member.member().value()), instanceLength(member.instance())));
     }
 
-    /// Checks only the length, because Kafka clients may use any characters in their ids.
-    private static Optional<GroupReply.Refused> names(Optional<MemberId> member, Optional<InstanceId> instance) {
-        return Stream.concat(member.map(MemberId::value).stream(), instance.map(InstanceId::value).stream())
-                        .allMatch(name -> !name.isEmpty() && name.length() <= GroupConfig.ID_CHARS_MAX)
+    private static Optional<GroupReply.Refused> unknown(Optional<GroupReply.Refused> impossibleId) {
+        return impossibleId.map(problem -> refused(GroupError.UNKNOWN_MEMBER, problem.message()));
+    }
+
+    private static Optional<GroupReply.Refused> instanceLength(Optional<InstanceId> instance) {
+        return instance.map(InstanceId::value).filter(id -> !id.isEmpty()).flatMap(id -> length("instance id", id));
+    }
+
+    /// The length is bounded for Kafka's clients too, because one batch may repeat the ids of all members.
+    private static Optional<GroupReply.Refused> member(MemberId member, Caller caller) {
+        return caller.isKafka() ? length("member id", member.value()) : id("member id", member.value());
+    }
+
+    private static Optional<GroupReply.Refused> length(String what, String id) {
+        return !id.isEmpty() && id.length() <= GroupConfig.ID_CHARS_MAX
                 ? Optional.empty()
-                : Optional.of(
-                        invalid("a member or instance id has 1 to %d characters".formatted(GroupConfig.ID_CHARS_MAX)));
+                : Optional.of(invalid("the %s must have 1 to %d characters, not %d"
+                        .formatted(what, GroupConfig.ID_CHARS_MAX, id.length())));
     }
 
     private static Optional<GroupReply.Refused> atMost(int max, String what, List<?> all) {
@@ -116,18 +133,27 @@ final class RequestChecks {
                 && Character.getType(character) != Character.FORMAT;
     }
 
-    private Optional<GroupReply.Refused> metadata(MemberMetadata metadata) {
+    private Optional<GroupReply.Refused> metadata(MemberMetadata metadata, Caller caller) {
         return first(
-                metadata.instance().flatMap(instance -> id("instance id", instance.value())),
-                label("client id", metadata.clientId()),
-                label("rack", metadata.rack()),
-                subscription(metadata.subscription()),
+                caller.isKafka() ? Optional.empty() : plainTexts(metadata),
+                subscription(metadata.subscription(), caller),
                 range(
                         "session timeout",
                         metadata.sessionMillis(),
                         config.sessionMillisMin(),
                         config.sessionMillisMax()),
                 range("rebalance timeout", metadata.rebalanceMillis(), 1, config.rebalanceMillisMax()));
+    }
+
+    private static Optional<GroupReply.Refused> plainTexts(MemberMetadata metadata) {
+        return first(
+                metadata.instance().flatMap(instance -> id("instance id", instance.value())),
+                label("client id", metadata.clientId()),
+                label("rack", metadata.rack()),
+                metadata.subscription().topics().stream()
+                        .flatMap(topic -> idProblem("topic name", topic).stream())
+                        .findFirst()
+                        .map(problem -> refused(GroupError.INVALID_SUBSCRIPTION, problem)));
     }
 
     private static Optional<GroupReply.Refused> label(String what, String text) {
@@ -140,24 +166,22 @@ final class RequestChecks {
                 : Optional.of(invalid("the %s must be from %d to %d ms, not %d".formatted(what, min, max, millis)));
     }
 
-    private static Optional<GroupReply.Refused> subscription(Subscription subscription) {
-        var topics = subscription.topics();
-        if (topics.isEmpty() && subscription.pattern().isEmpty()) {
+    private static Optional<GroupReply.Refused> subscription(Subscription subscription, Caller caller) {
+        if (subscription.topics().isEmpty() && subscription.pattern().isEmpty()) {
             return Optional.of(refused(
                     GroupError.INVALID_SUBSCRIPTION, "a member subscribes to topics, to a topic pattern, or to both"));
         }
-        if (topics.size() > GroupConfig.TOPICS_PER_SUBSCRIPTION_MAX) {
+        long bytes = subscription.bytes();
+        if (bytes > GroupConfig.SUBSCRIPTION_BYTES_MAX) {
+            // Kafka's only error about subscriptions would blame the pattern.
             return Optional.of(refused(
-                    GroupError.INVALID_SUBSCRIPTION,
-                    "a subscription names at most %d topics, this one %d: use a topic pattern"
-                            .formatted(GroupConfig.TOPICS_PER_SUBSCRIPTION_MAX, topics.size())));
+                    caller.isKafka() ? GroupError.INVALID_REQUEST : GroupError.INVALID_SUBSCRIPTION,
+                    "a subscription has at most %d bytes, this one has %d"
+                            .formatted(GroupConfig.SUBSCRIPTION_BYTES_MAX, bytes)));
         }
-        return topics.stream()
-                .flatMap(topic -> idProblem("topic name", topic).stream())
-                .findFirst()
-                .or(() -> subscription
-                        .pattern()
-                        .flatMap(pattern -> TopicPattern.problem(pattern, GroupConfig.PATTERN_CHARS_MAX)))
+        return subscription
+                .pattern()
+                .flatMap(TopicPattern::problem)
                 .map(problem -> refused(GroupError.INVALID_SUBSCRIPTION, problem));
     }
 

@@ -45,7 +45,11 @@ final class SubscribedTopics {
             return known;
         }
         var subscribed = find(subscription, query.isKafka());
-        long bytes = ENTRY_BYTES + Footprints.names(subscription.topics()) + subscribed.size() * TOPIC_BYTES;
+        long keyBytes = Footprints.subscription(subscription);
+        if (keyBytes > FOUND_BYTES_MAX) {
+            return subscribed;
+        }
+        long bytes = ENTRY_BYTES + keyBytes + subscribed.size() * TOPIC_BYTES;
         if (foundBytes + bytes > FOUND_BYTES_MAX) {
             found.clear();
             foundBytes = 0;

@@ -4,10 +4,14 @@ import com.google.re2j.Pattern;
 import com.google.re2j.PatternSyntaxException;
 import java.util.Optional;
 
-/// A pattern over topic names, or other names. RE2 matches in linear time, so untrusted patterns are safe.
+/// A pattern over topic names, or other names. RE2 matches in linear time, and [#problem] bounds the
+/// rest, so untrusted patterns are safe.
 public final class TopicPattern {
-    /// The maximum product of all counted repetitions. The memory needed to compile a pattern grows with it.
-    private static final long REPETITIONS_MAX = 1_000;
+    private static final long COMPILED_BYTES_MAX = 4 << 20;
+    private static final long DEPTH_MAX = 2_500;
+    private static final Pattern IGNORES_CASE = Pattern.compile("\\(\\?[msU]*i");
+    private static final Pattern HIGH_CHARACTER =
+            Pattern.compile("[^\\x00-\\x{FFF}]|\\\\x\\{0*[1-9a-fA-F][[:xdigit:]]{3}");
 
     private final Pattern pattern;
 
@@ -25,36 +29,26 @@ public final class TopicPattern {
     }
 
     /// Returns why `text` is not a valid pattern, or empty if it is.
-    public static Optional<String> problem(String text, int charsMax) {
-        if (text.length() > charsMax) {
+    public static Optional<String> problem(String text) {
+        var cost = new PatternCost(text);
+        if (cost.bytes() > COMPILED_BYTES_MAX) {
             return Optional.of(
-                    "a topic pattern has at most %d characters, this one has %d".formatted(charsMax, text.length()));
+                    "a compiled pattern may take at most %d bytes, this one would take %d: shorten it, or its repetitions"
+                            .formatted(COMPILED_BYTES_MAX, cost.bytes()));
         }
-        if (repetitions(text) > REPETITIONS_MAX) {
-            return Optional.of("the repetitions {n,m} of a topic pattern multiply to at most " + REPETITIONS_MAX
-                    + ": use * or + instead");
+        if (cost.depth() > DEPTH_MAX) {
+            return Optional.of("a compiled pattern may be at most %d deep, this one would be %d: use fewer operators"
+                    .formatted(DEPTH_MAX, cost.depth()));
+        }
+        // RE2/J never finishes folding U+1C80 to U+1C88, also within a range.
+        if (IGNORES_CASE.matcher(text).find() && HIGH_CHARACTER.matcher(text).find()) {
+            return Optional.of("a pattern that ignores case may have no characters above U+0FFF");
         }
         try {
             Pattern.compile(text);
             return Optional.empty();
         } catch (PatternSyntaxException e) {
-            return Optional.of("the topic pattern is not a regular expression in RE2 syntax: " + e.getDescription());
+            return Optional.of("the pattern is not a regular expression in RE2 syntax: " + e.getDescription());
         }
-    }
-
-    /// The product of all counts in braces, whether they are nested or not.
-    private static long repetitions(String text) {
-        long product = 1;
-        for (int open = text.indexOf('{'); open >= 0; open = text.indexOf('{', open + 1)) {
-            long count = 1;
-            long number = 0;
-            for (int i = open + 1; i < text.length() && text.charAt(i) != '}'; i++) {
-                char character = text.charAt(i);
-                number = character >= '0' && character <= '9' ? Math.min(10 * number + character - '0', 10_000) : 0;
-                count = Math.max(count, number);
-            }
-            product = Math.min(product * count, Integer.MAX_VALUE);
-        }
-        return product;
     }
 }

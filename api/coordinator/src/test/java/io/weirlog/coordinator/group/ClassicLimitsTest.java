@@ -72,9 +72,9 @@ class ClassicLimitsTest {
                             .refused());
         }
         assertEquals(
-                GroupError.INVALID_REQUEST,
+                GroupError.UNKNOWN_MEMBER,
                 bench.join("a".repeat(250), reads("orders")).refused());
-        assertEquals(GroupError.INVALID_REQUEST, bench.beat("a".repeat(250), 1).refused());
+        assertEquals(GroupError.UNKNOWN_MEMBER, bench.beat("a".repeat(250), 1).refused());
         var nowhere = new ClassicRequest.Heartbeat(new GroupId(""), ref("a", 1));
         assertEquals(GroupError.INVALID_GROUP, bench.ask(nowhere).refused());
         assertEquals(GroupError.UNKNOWN_MEMBER, bench.beat("a", 1).refused());

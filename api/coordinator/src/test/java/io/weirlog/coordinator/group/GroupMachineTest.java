@@ -476,7 +476,7 @@ class GroupMachineTest {
                     GroupError.INVALID_GROUP, new GroupRequest.Join(new GroupId(name), new MemberId("a"), orders));
             bench.assertRefused(GroupError.INVALID_REQUEST, new GroupRequest.Join(GROUP, new MemberId(name), orders));
         }
-        for (var pattern : List.of("(", "a{1000}{1000}", "x".repeat(257), "(a{100}){100}", "(?<n>a)\\1")) {
+        for (var pattern : List.of("(", "a{1000}{1000}", "x".repeat(40_000), "(a{1000}){100}", "(?<n>a)\\1")) {
             var metadata = metadata(Optional.empty(), new Subscription(List.of(), Optional.of(pattern)));
             bench.assertRefused(
                     GroupError.INVALID_SUBSCRIPTION, new GroupRequest.Join(GROUP, new MemberId("a"), metadata));

@@ -28,7 +28,6 @@ public final class GroupErrors {
             case GROUP_NOT_EMPTY -> Errors.NON_EMPTY_GROUP;
             case UNKNOWN_GROUP -> Errors.GROUP_ID_NOT_FOUND;
             case INVALID_GROUP -> Errors.INVALID_GROUP_ID;
-            // Only KIP-848 members have subscriptions, and mostly the pattern is wrong. The message has the details.
             case INVALID_SUBSCRIPTION -> Errors.INVALID_REGULAR_EXPRESSION;
             case INVALID_REQUEST -> Errors.INVALID_REQUEST;
             case INVALID_SESSION_TIMEOUT -> Errors.INVALID_SESSION_TIMEOUT;

@@ -30,7 +30,6 @@ import org.jspecify.annotations.Nullable;
 public final class ListTransactionsHandler
         extends TransactionHandler<ListTransactionsRequestData, ListTransactionsResponseData> {
     private static final int PAGE_SIZE = TransactionConfig.LISTED_IDS_MAX;
-    private static final int PATTERN_CHARS_MAX = 4 * TransactionConfig.ID_CHARS_MAX;
 
     private final ReplicationClock clock;
 
@@ -71,7 +70,7 @@ public final class ListTransactionsHandler
         if (pattern == null || pattern.isEmpty()) {
             return _ -> true;
         }
-        TopicPattern.problem(pattern, PATTERN_CHARS_MAX).ifPresent(problem -> {
+        TopicPattern.problem(pattern).ifPresent(problem -> {
             throw Errors.INVALID_REGULAR_EXPRESSION.exception(problem);
         });
         return TopicPattern.compile(pattern)::matches;
