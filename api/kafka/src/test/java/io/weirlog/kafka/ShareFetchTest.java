@@ -35,6 +35,8 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.message.ShareFetchRequestData;
 import org.apache.kafka.common.message.ShareFetchResponseData;
+import org.apache.kafka.common.message.ShareGroupDescribeRequestData;
+import org.apache.kafka.common.message.ShareGroupDescribeResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -167,8 +169,27 @@ class ShareFetchTest {
                 assertEquals(Errors.INVALID_REQUEST, member.acknowledge(batch(0, 0, ACCEPT), invalid));
             }
             assertEquals(Errors.NONE, member.acknowledge(batch(0, 2, ACCEPT, RELEASE, REJECT)));
-            assertEquals(Errors.INVALID_RECORD_STATE, member.acknowledge(batch(0, 0, ACCEPT)));
+            assertEquals(Errors.NONE, member.acknowledge(batch(0, 0, ACCEPT)), "it is before the start offset");
+            assertEquals(Errors.INVALID_RECORD_STATE, member.acknowledge(batch(0, 1, ACCEPT)));
+            assertEquals(Errors.INVALID_RECORD_STATE, member.acknowledge(batch(2, 2, ACCEPT)));
             assertEquals(List.of(new Delivery(1, "b", 2)), other.take(9));
+        }
+    }
+
+    private int groupEpoch() throws IOException {
+        var request = new ShareGroupDescribeRequestData().setGroupIds(List.of(topic));
+        var answer = member.wire.ask(ApiKeys.SHARE_GROUP_DESCRIBE, 1, request);
+        return ((ShareGroupDescribeResponseData) answer.data())
+                .groups()
+                .getFirst()
+                .groupEpoch();
+    }
+
+    @Test
+    void aJoinRaisesTheGroupsEpoch() throws IOException {
+        int before = groupEpoch();
+        try (var _ = ShareWire.joined(NODE.get(), topic)) {
+            assertEquals(before + 1, groupEpoch());
         }
     }
 

@@ -131,6 +131,10 @@ public enum Feature {
     /// election can name the partition epoch for which they were compared. Partitions record power failures.
     ELECTIONS_COMPARE_LOGS(
             4, "A topic that allows unclean elections gets the replica with the most complete log, not the first one."),
+    /// Group coordinators store that a member has named no assignor. Older ones would count it as a vote.
+    ASSIGNOR_ABSTENTIONS(5, "A Kafka consumer without group.remote.assignor no longer votes for the uniform assignor."),
+    /// Coordinators of queues tell a share consumer that records are already settled only if they are finished.
+    LATE_ACKNOWLEDGEMENTS(5, "A share consumer can acknowledge records before its group's start offset, as in Kafka."),
     /// Brokers coordinate the schema registry, and own the topic `__schemas`.
     SCHEMAS(4, "Brokers with schemas.port serve a schema registry."),
     /// A committed offset also stores where the group began to read its leader epoch.

@@ -35,7 +35,7 @@ final class Settling {
         for (var adjacent : groupAdjacent(settlements)) {
             var joined = join(adjacent);
             if (repeated && joined.claim() instanceof Claim.Holder) {
-                outcomes.addAll(Collections.nCopies(adjacent.size(), Outcome.ALREADY_SETTLED));
+                adjacent.forEach(each -> outcomes.add(outcomeWithoutSlot(each)));
             } else if (adjacent.size() > 1 && outcome(joined, slotsOf(joined), changes) == Outcome.SETTLED) {
                 outcomes.addAll(Collections.nCopies(adjacent.size(), settle(joined, changes)));
             } else {
@@ -143,6 +143,13 @@ final class Settling {
     }
 
     private Outcome outcomeWithoutSlot(Settlement settlement) {
+        if (settlement.claim() instanceof Claim.Holder) {
+            // A holder names no lease. As in Kafka, only the records before the first unfinished one count as settled.
+            long start = queue.source(settlement.partition())
+                    .map(source -> source.firstOpen().map(Slot.Span::start).orElseGet(source::offset))
+                    .orElse(0L);
+            return settlement.end() <= start ? Outcome.ALREADY_SETTLED : Outcome.STALE;
+        }
         var cursor = queue.source(settlement.partition()).map(Source::cursor);
         boolean finished = cursor.isPresent()
                 && settlement.claim() instanceof Claim.Lease(var incarnation, var number)

@@ -180,9 +180,7 @@ final class QueueOracle {
         switch (request) {
             case QueueRequest.Take take -> takes.arrived(number, take);
             case QueueRequest.Settle settle ->
-                takes.checkOutcomes(
-                        settle.settlements().stream().map(model::settle).toList(),
-                        ((QueueReply.Settled) reply.orElseThrow()).outcomes());
+                takes.settled(settle.settlements(), ((QueueReply.Settled) reply.orElseThrow()).outcomes());
             case QueueRequest.SettleHeld held ->
                 model.where(job -> model.counts(new Claim.Holder(held.holder()), job)
                                 && held.partitions()

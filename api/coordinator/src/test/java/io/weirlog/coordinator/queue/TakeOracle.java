@@ -80,7 +80,19 @@ final class TakeOracle {
         }
     }
 
-    void checkOutcomes(List<Boolean> settled, List<Settlement.Outcome> outcomes) {
+    /// A share consumer takes `ALREADY_SETTLED` for a success, so none of those jobs may run again.
+    void settled(List<Settlement> settlements, List<Settlement.Outcome> outcomes) {
+        checkOutcomes(settlements.stream().map(model::settle).toList(), outcomes);
+        for (int i = 0; i < outcomes.size(); i++) {
+            var late = settlements.get(i);
+            if (late.claim() instanceof Claim.Holder && outcomes.get(i) == Settlement.Outcome.ALREADY_SETTLED) {
+                var open = model.where(job -> job.partition.id.equals(late.partition()) && job.offset() < late.end());
+                check(open.isEmpty(), "Q5: %s is confirmed, but %s are open", late, open);
+            }
+        }
+    }
+
+    private void checkOutcomes(List<Boolean> settled, List<Settlement.Outcome> outcomes) {
         check(settled.size() == outcomes.size(), "Q5: %s for %s", outcomes, settled);
         for (int i = 0; i < settled.size(); i++) {
             check(

@@ -6,6 +6,7 @@ import io.weirlog.coordinator.queue.message.Claim;
 import io.weirlog.coordinator.queue.message.QueueLimits;
 import io.weirlog.coordinator.queue.message.Settlement;
 import io.weirlog.coordinator.queue.message.Verdict;
+import io.weirlog.metadata.core.Feature;
 import io.weirlog.server.queue.Queues;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -36,6 +37,9 @@ final class Acknowledgements {
 
     private final Claim.Holder holder;
     private final Renewal renewal;
+    /// Whether `ALREADY_SETTLED` is a success. Older coordinators answer so to any repeated acknowledgement.
+    private final boolean acceptsLate;
+
     private final List<Settlement> settlements = new ArrayList<>();
     private final Map<SharePartition, ApiError> errors = new LinkedHashMap<>();
 
@@ -49,7 +53,8 @@ final class Acknowledgements {
     /// @param types one for all offsets, or one for each
     record Batch(long first, long last, List<Byte> types) {}
 
-    Acknowledgements(Claim.Holder holder, Renewal renewal) {
+    Acknowledgements(Claim.Holder holder, Renewal renewal, int featureLevel) {
+        this.acceptsLate = Feature.LATE_ACKNOWLEDGEMENTS.isIn(featureLevel);
         this.holder = holder;
         this.renewal = renewal;
     }
@@ -137,7 +142,8 @@ final class Acknowledgements {
 
     void settled(List<Settlement.Outcome> outcomes) {
         for (int i = 0; i < outcomes.size(); i++) {
-            if (outcomes.get(i) != Settlement.Outcome.SETTLED) {
+            var isFinished = acceptsLate && outcomes.get(i) == Settlement.Outcome.ALREADY_SETTLED;
+            if (outcomes.get(i) != Settlement.Outcome.SETTLED && !isFinished) {
                 var one = settlements.get(i);
                 errors.put(
                         SharePartition.of(one.partition()),

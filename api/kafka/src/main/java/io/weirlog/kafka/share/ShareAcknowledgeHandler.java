@@ -44,7 +44,8 @@ public final class ShareAcknowledgeHandler
         }
         var session = groups.sessions().next(key, epoch, List.of(), List.of());
         return groups.renewal(key.group(), request.isRenewAck()).thenCompose(renewal -> {
-            var acknowledgements = new Acknowledgements(session.holder(), renewal);
+            var acknowledgements = new Acknowledgements(
+                    session.holder(), renewal, topics.image().featureLevel());
             var access = new PartitionAccess(partitions, context);
             for (var topic : request.topics()) {
                 for (var partition : topic.partitions()) {

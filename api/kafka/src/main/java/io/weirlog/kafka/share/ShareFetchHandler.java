@@ -117,7 +117,8 @@ public final class ShareFetchHandler extends BrokerHandler<ShareFetchRequestData
             ShareSessions.Session session,
             Acknowledgements.Renewal renewal) {
         var access = new PartitionAccess(partitions, context);
-        var acknowledgements = new Acknowledgements(session.holder(), renewal);
+        var acknowledgements =
+                new Acknowledgements(session.holder(), renewal, topics.image().featureLevel());
         for (var topic : request.topics()) {
             for (var partition : topic.partitions()) {
                 if (!partition.acknowledgementBatches().isEmpty()) {
