@@ -49,7 +49,7 @@ public final class GroupSamples {
         try (var admin = Admins.of(node, login)) {
             var offsets = Map.of(new TopicPartition(Samples.TOPIC, 0), new OffsetAndMetadata(1));
             admin.alterConsumerGroupOffsets(GROUP, offsets).all().get();
-            for (var version = 0; version <= 2; version++) {
+            for (var version = 0; version <= 3; version++) {
                 admin.alterConsumerGroupOffsets(deleted(version), offsets).all().get();
             }
         }

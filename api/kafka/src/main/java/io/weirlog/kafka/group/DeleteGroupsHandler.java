@@ -12,6 +12,7 @@ import io.weirlog.server.listener.ServedBroker;
 import io.weirlog.v1.DeleteGroupRequest;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.errors.GroupIdNotFoundException;
 import org.apache.kafka.common.message.DeleteGroupsRequestData;
 import org.apache.kafka.common.message.DeleteGroupsResponseData;
 import org.apache.kafka.common.message.DeleteGroupsResponseData.DeletableGroupResult;
@@ -24,7 +25,7 @@ public final class DeleteGroupsHandler extends GroupHandler<DeleteGroupsRequestD
     private final ShareGroups shares;
 
     public DeleteGroupsHandler(ServedBroker broker, ShareGroups shares) {
-        super(broker, ApiKeys.DELETE_GROUPS, 0, 2, (data, _) -> new DeleteGroupsResponse(data));
+        super(broker, ApiKeys.DELETE_GROUPS, 0, 3, (data, _) -> new DeleteGroupsResponse(data));
         requiresForEach(
                 Operation.DELETE,
                 ResourceType.GROUP,
@@ -41,10 +42,10 @@ public final class DeleteGroupsHandler extends GroupHandler<DeleteGroupsRequestD
                 request.groupsNames().stream().distinct().map(this::delete).toList();
 
         var answer = new DeleteGroupsResponseData();
-        for (var group : Futures.all(deleting).join()) {
-            if (group.errorCode() == Errors.GROUP_ID_NOT_FOUND.code()) {
-                group.setErrorCode(deleteShareGroup(group.groupId(), context).code());
-            }
+        for (var deleted : Futures.all(deleting).join()) {
+            var group = deleted.errorCode() == Errors.GROUP_ID_NOT_FOUND.code()
+                    ? deleteShareGroup(deleted, context)
+                    : deleted;
             answer.results().add(group);
             var call =
                     DeleteGroupRequest.newBuilder().setGroupId(group.groupId()).build();
@@ -54,19 +55,26 @@ public final class DeleteGroupsHandler extends GroupHandler<DeleteGroupsRequestD
         return Reply.now(answer);
     }
 
-    private Errors deleteShareGroup(String group, RequestContext context) {
+    /// @param missing the result for the consumer group, which stands if there is no share group either
+    private DeletableGroupResult deleteShareGroup(DeletableGroupResult missing, RequestContext context) {
         try {
-            shares.delete(group, context);
-            return Errors.NONE;
+            shares.delete(missing.groupId(), context);
+            return result(missing.groupId(), Errors.NONE.code());
+        } catch (GroupIdNotFoundException _) {
+            return missing;
         } catch (ApiException e) {
-            return Errors.forException(e);
+            return failed(missing.groupId(), e);
         }
     }
 
     private CompletableFuture<DeletableGroupResult> delete(String group) {
         return groups.ask(new GroupRequest.DeleteGroup(new GroupId(group), false))
-                .handle((_, failure) -> failure == null ? Errors.NONE : Errors.forException(GroupErrors.of(failure)))
-                .thenApply(error -> result(group, error.code()));
+                .handle((_, failure) ->
+                        failure == null ? result(group, Errors.NONE.code()) : failed(group, GroupErrors.of(failure)));
+    }
+
+    private static DeletableGroupResult failed(String group, ApiException failure) {
+        return result(group, Errors.forException(failure).code()).setErrorMessage(failure.getMessage());
     }
 
     private static DeletableGroupResult result(String group, short error) {
