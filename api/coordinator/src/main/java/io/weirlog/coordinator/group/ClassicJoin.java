@@ -90,7 +90,7 @@ final class ClassicJoin {
             return Optional.of(stranger.get());
         }
         var saysTheSame = member.metadata().protocols().equals(join.metadata().protocols());
-        member.says(join.metadata());
+        member.says(join.metadata().keeping(member.metadata().instance()));
         group.storeSession(join.metadata(), changes);
         // The leader of a stable group rejoins when topics have changed, which its member metadata do not show.
         var goesOn = saysTheSame

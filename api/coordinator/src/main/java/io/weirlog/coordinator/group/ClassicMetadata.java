@@ -32,6 +32,19 @@ public record ClassicMetadata(
         topics = Collections.unmodifiableSet(new TreeSet<>(topics));
     }
 
+    /// Returns a copy for a member that joins again. As in Kafka, it stays static even if it omits its instance id.
+    ClassicMetadata keeping(Optional<InstanceId> known) {
+        return new ClassicMetadata(
+                instance.or(() -> known),
+                clientId,
+                clientHost,
+                sessionMillis,
+                rebalanceMillis,
+                protocolType,
+                protocols,
+                topics);
+    }
+
     /// Returns the size of the member's strings and protocol metadata.
     long bytes() {
         long bytes = (long) clientId.length() + clientHost.length() + protocolType.length();

@@ -19,6 +19,7 @@ import java.util.function.Function;
 ///
 /// ```
 /// subscription  version: int16 | topics: int32 | for each: name | user data | from version 1 on: partitions
+///               | from version 2 on: generation: int32 | from version 3 on: rack: name, length -1 for none
 /// assignment    version: int16 | partitions | user data
 /// partitions    topics: int32 | for each: name | count: int32 | for each: int32
 /// name          length: int16 | UTF-8
@@ -29,6 +30,8 @@ import java.util.function.Function;
 public final class ConsumerBytes {
     public static final String PROTOCOL_TYPE = "consumer";
     private static final int NO_USER_DATA = -1;
+    private static final int RACK_SINCE = 3;
+    private static final int VERSION_MAX = 3;
 
     private ConsumerBytes() {}
 
@@ -68,11 +71,7 @@ public final class ConsumerBytes {
     static Optional<NavigableSet<TopicPartition>> owned(OpaqueBytes subscription, Topics topics) {
         var bytes = ByteBuffer.wrap(subscription.toArray());
         try {
-            int version = bytes.getShort();
-            for (int count = bytes.getInt(); count > 0; count--) {
-                var _ = name(bytes);
-            }
-            var _ = take(bytes, Math.max(0, bytes.getInt()));
+            int version = skipToPartitions(bytes);
             var owned = new TreeSet<TopicPartition>();
             // KafkaJS lets an assignor choose the version, and writes no partitions.
             if (version > 0 && bytes.hasRemaining()) {
@@ -82,6 +81,40 @@ public final class ConsumerBytes {
         } catch (BufferUnderflowException _) {
             return Optional.empty();
         }
+    }
+
+    /// Returns the version of a subscription that [#owned] has read, or the nearest known one.
+    static int version(ClassicMetadata member) {
+        return Math.clamp(subscription(member).getShort(), 0, VERSION_MAX);
+    }
+
+    /// Returns the rack in a subscription that [#owned] has read. It is empty if there is none.
+    static String rack(ClassicMetadata member) {
+        var bytes = subscription(member);
+        try {
+            if (skipToPartitions(bytes) < RACK_SINCE) {
+                return "";
+            }
+            readPartitions(bytes, _ -> Optional.empty(), Set.of());
+            var _ = bytes.getInt();
+            return new String(take(bytes, Math.max(0, bytes.getShort())), StandardCharsets.UTF_8);
+        } catch (BufferUnderflowException _) {
+            return "";
+        }
+    }
+
+    private static ByteBuffer subscription(ClassicMetadata member) {
+        return ByteBuffer.wrap(member.protocols().getFirst().metadata().toArray());
+    }
+
+    /// Returns the subscription's version.
+    private static int skipToPartitions(ByteBuffer bytes) {
+        int version = bytes.getShort();
+        for (int count = bytes.getInt(); count > 0; count--) {
+            var _ = name(bytes);
+        }
+        var _ = take(bytes, Math.max(0, bytes.getInt()));
+        return version;
     }
 
     /// Adds the partitions that exist, and returns whether all do.
@@ -115,8 +148,8 @@ public final class ConsumerBytes {
         return taken;
     }
 
-    /// Writes an assignment in version 0, which all clients read.
-    static OpaqueBytes write(Collection<TopicPartition> assigned, Topics topics) {
+    /// Writes an assignment. Its fields are the same in all known versions.
+    static OpaqueBytes write(Collection<TopicPartition> assigned, Topics topics, int version) {
         var byName = new TreeMap<String, List<Integer>>();
         assigned.forEach(partition -> topics.name(partition.topicId())
                 .ifPresent(name ->
@@ -127,7 +160,7 @@ public final class ConsumerBytes {
                     + RequestChecks.bytes(topic.getKey())
                     + Integer.BYTES * (1 + topic.getValue().size());
         }
-        var bytes = ByteBuffer.allocate(size).putShort((short) 0).putInt(byName.size());
+        var bytes = ByteBuffer.allocate(size).putShort((short) version).putInt(byName.size());
         byName.forEach((name, numbers) -> {
             var text = name.getBytes(StandardCharsets.UTF_8);
             bytes.putShort((short) text.length).put(text).putInt(numbers.size());

@@ -60,12 +60,12 @@ final class GroupConversion {
         return new MemberMetadata(
                 member.instance(),
                 member.clientId(),
-                "",
+                ConsumerBytes.rack(member),
                 new Subscription(List.copyOf(member.topics()), Optional.empty()),
                 member.sessionMillis(),
                 Math.clamp(2L * member.rebalanceMillis(), 1, config.rebalanceMillisMax()),
                 AssignorKind.STICKY,
-                Optional.of(new KafkaMember(member.clientHost(), false, protocols)));
+                Optional.of(new KafkaMember(member.clientHost(), false, protocols, false)));
     }
 
     /// Converts the group if it is classic. Returns a refusal if the member cannot join those that are there.
@@ -103,7 +103,7 @@ final class GroupConversion {
         long chars = group.members().all().stream()
                 .map(member -> stored(member.metadata()))
                 .flatMap(member -> Stream.of(
-                        List.of(id.value(), member.clientId()),
+                        List.of(id.value(), member.clientId(), member.rack()),
                         member.subscription().topics(),
                         member.classicProtocols()))
                 .flatMap(List::stream)

@@ -40,12 +40,18 @@ public record MemberMetadata(
 
     /// Returns the metadata after a static member has stopped.
     public MemberMetadata released() {
-        return kafka.map(details -> with(new KafkaMember(details.host(), true, details.classicProtocols())))
+        return kafka.map(details ->
+                        with(new KafkaMember(details.host(), true, details.classicProtocols(), details.abstains())))
                 .orElse(this);
     }
 
     public boolean isClassic() {
         return !classicProtocols().isEmpty();
+    }
+
+    /// Whether `assignor` counts as the member's choice.
+    boolean votes() {
+        return !isClassic() && kafka.filter(KafkaMember::abstains).isEmpty();
     }
 
     List<String> classicProtocols() {

@@ -52,7 +52,8 @@ final class MixedGroups {
             return ClassicRefusals.otherKind(group.id());
         }
         var member = join.member();
-        var metadata = conversion.stored(join.metadata());
+        var metadata =
+                conversion.stored(join.metadata().keeping(group.member(member).flatMap(MemberMetadata::instance)));
         var refused = joinRefusal(group, join, !owned.get().isEmpty());
         if (refused.isPresent()) {
             return refused.get();
@@ -70,7 +71,7 @@ final class MixedGroups {
         held.removeIf(partition -> !group.owner(partition).equals(Optional.of(member)));
         heartbeats
                 .session(new MemberKey(group.id(), member), changes.now())
-                .reported(new Session.Report(state.epoch(), held));
+                .reported(new Session.Report(state.epoch(), held), ConsumerBytes.version(join.metadata()));
         return new GroupReply.Classic(new ClassicReply.Joined(
                 member,
                 state.epoch(),
@@ -134,9 +135,8 @@ final class MixedGroups {
                 || !metadata.classicProtocols().contains(protocol)) {
             return ClassicRefusals.noCommonProtocol(group.id());
         }
-        heartbeats
-                .session(new MemberKey(group.id(), member), changes.now())
-                .takeReport(sync.member().generation())
+        var session = heartbeats.session(new MemberKey(group.id(), member), changes.now());
+        session.takeReport(sync.member().generation())
                 .ifPresent(report -> release(group, member, report.held(), changes));
         var current = group.assignment(member);
         if (current.epoch() != sync.member().generation()) {
@@ -148,7 +148,9 @@ final class MixedGroups {
                 .filter(partition -> subscribed.contains(partition.topicId()))
                 .toList();
         return new GroupReply.Classic(new ClassicReply.Synced(
-                ConsumerBytes.PROTOCOL_TYPE, protocol, ConsumerBytes.write(assigned, topics.topics())));
+                ConsumerBytes.PROTOCOL_TYPE,
+                protocol,
+                ConsumerBytes.write(assigned, topics.topics(), session.subscriptionVersion())));
     }
 
     private void release(Group group, MemberId member, Set<TopicPartition> held, Changes changes) {

@@ -47,9 +47,9 @@ final class Rebalance {
 
     /// Raises the group epoch and rebalances after members have joined or left.
     ///
-    /// @param formerMemberEpoch the highest epoch of the members that left, or 0 if none did
-    void membersChanged(Group group, int formerMemberEpoch, Changes changes) {
-        regroup(group, rules.nextGroupEpoch(group.meta().epoch(), formerMemberEpoch), true, changes);
+    /// @param memberEpoch an epoch that the group's must exceed: at least those of the members that left
+    void membersChanged(Group group, int memberEpoch, Changes changes) {
+        regroup(group, rules.nextGroupEpoch(group.meta().epoch(), memberEpoch), true, changes);
     }
 
     private void regroup(Group group, int epoch, boolean membersChanged, Changes changes) {
@@ -176,17 +176,16 @@ final class Rebalance {
         return new Assignor.Input(members, partitions);
     }
 
-    /// Returns the assignor that most members request; ties go to the one declared first. Classic members have no
-    /// vote, and a group without votes keeps its assignor.
+    /// Returns the assignor that most members request; ties go to the one declared first. A group with no members
+    /// other than classic ones keeps its assignor.
     private static AssignorKind mostWanted(Group group) {
-
-        var votes = new EnumMap<AssignorKind, Integer>(AssignorKind.class);
-        group.members().values().stream()
-                .filter(metadata -> !metadata.isClassic())
-                .forEach(metadata -> votes.merge(metadata.assignor(), 1, Integer::sum));
-        if (votes.isEmpty()) {
+        if (group.hasOnlyClassicMembers()) {
             return group.meta().assignor();
         }
+        var votes = new EnumMap<AssignorKind, Integer>(AssignorKind.class);
+        group.members().values().stream()
+                .filter(MemberMetadata::votes)
+                .forEach(metadata -> votes.merge(metadata.assignor(), 1, Integer::sum));
         var wanted = AssignorKind.STICKY;
         for (var kind : AssignorKind.values()) {
             wanted = votes.getOrDefault(kind, 0) > votes.getOrDefault(wanted, 0) ? kind : wanted;

@@ -22,6 +22,8 @@ final class Session {
     private OptionalInt knownEpoch = OptionalInt.empty();
 
     private Optional<Report> report = Optional.empty();
+    /// A classic member gets its assignment in this version. All clients read the initial one.
+    private int subscriptionVersion;
 
     /// The partitions that a classic member still held in the JoinGroup request that was answered with `epoch`.
     record Report(int epoch, NavigableSet<TopicPartition> held) {}
@@ -49,8 +51,13 @@ final class Session {
         return knownEpoch;
     }
 
-    void reported(Report one) {
+    void reported(Report one, int version) {
         report = Optional.of(one);
+        subscriptionVersion = version;
+    }
+
+    int subscriptionVersion() {
+        return subscriptionVersion;
     }
 
     /// Returns the report of this epoch only once, because the member then gets partitions that the report lacks.

@@ -9,6 +9,7 @@ import io.weirlog.coordinator.assignment.MemberId;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
@@ -29,7 +30,7 @@ class GroupConversionTest {
     }
 
     private static String assignment(int... numbers) {
-        return ClassicBench.text(ConsumerBytes.write(partitions(numbers), TOPICS));
+        return ClassicBench.text(ConsumerBytes.write(partitions(numbers), TOPICS, 0));
     }
 
     /// Makes a stable classic group of the member `old`, in generation 1.
@@ -240,5 +241,41 @@ class GroupConversionTest {
         bench.assertRefused(GroupError.UNKNOWN_MEMBER, fetchAs("stranger", 7));
         classic.leave("old", "new");
         bench.assertRefused(GroupError.UNKNOWN_MEMBER, fetchAs("new", 2));
+    }
+
+    @Test
+    void kafkasMemberMayNameAPartitionTwiceInACommit() {
+        int epoch = bench.ask(GroupReply.Membership.class, NEW).epoch();
+        var first = GroupBench.commit("new", epoch, 0, 9);
+        var both = List.of(
+                first.offsets().getFirst(),
+                GroupBench.commit("new", epoch, 0, 5).offsets().getFirst());
+        bench.ask(GroupBench.fromKafka(new GroupRequest.CommitOffsets(GROUP, first.by(), both, Optional.empty())));
+        assertEquals(Map.of(0, 5L), bench.committed());
+    }
+
+    @Test
+    void memberStaysStaticIfItJoinsAgainWithoutItsInstanceId() {
+        var instance = Optional.of(new InstanceId("pod"));
+        begin(ClassicBench.consumer(instance, 10_000, 30_000, partitions()), assignment(0, 1, 2, 3));
+        rejoin();
+        assertEquals(
+                instance,
+                bench.describe().classicMembers().getFirst().metadata().instance());
+        bench.ask(GroupReply.Membership.class, NEW);
+        rejoin();
+        assertEquals(instance, bench.describe().members().getLast().metadata().instance());
+    }
+
+    @Test
+    void mixedGroupTakesRackAndVersionFromAClassicSubscription() {
+        bench.ask(GroupReply.Membership.class, NEW);
+        // Version 3 has no topics, user data or partitions here, the generation 0, and a rack.
+        var protocol = new ClassicMetadata.Protocol("range", ClassicBench.bytes("\0\3" + "\0".repeat(16) + "\0\4east"));
+        var metadata =
+                new ClassicMetadata(Optional.empty(), "", "", 10_000, 30_000, "consumer", List.of(protocol), Set.of());
+        int generation = classic.join("old", metadata).joined().generation();
+        assertEquals("east", bench.describe().members().getLast().metadata().rack());
+        assertTrue(classic.sync("old", generation).assignment().startsWith("\0\3"));
     }
 }

@@ -25,6 +25,7 @@ final class SimKafkaConsumer {
     private final Runnable onEnd;
     private final boolean isClassic;
     private final boolean isEager;
+    private final boolean abstains;
     private final NavigableSet<TopicPartition> owned = new TreeSet<>();
     private MemberId id;
     private boolean hasId;
@@ -46,6 +47,7 @@ final class SimKafkaConsumer {
         this.onEnd = onEnd;
         isClassic = sim.random().nextInt(3) > 0;
         isEager = sim.random().nextBoolean();
+        abstains = sim.random().nextBoolean();
         id = new MemberId(name);
     }
 
@@ -155,7 +157,7 @@ final class SimKafkaConsumer {
                         plan.sessionMillis(),
                         plan.rebalanceMillis(),
                         plan.assignor())
-                .with(KafkaMember.consumer(""));
+                .with(KafkaMember.consumer("").abstaining(abstains));
     }
 
     private void join() {
@@ -259,7 +261,7 @@ final class SimKafkaConsumer {
                     .filter(other -> !other.equals(member))
                     .forEach(other -> own.removeAll(
                             ConsumerBytes.owned(other.metadata(), topics).orElseThrow()));
-            assignments.put(member.member(), ConsumerBytes.write(own, topics));
+            assignments.put(member.member(), ConsumerBytes.write(own, topics, 0));
         }
         return assignments;
     }

@@ -125,9 +125,12 @@ public final class ConsumerGroupHeartbeatHandler
         var group = new GroupId(request.groupId());
         var member =
                 new MemberId(request.memberId().isEmpty() ? UUID.randomUUID().toString() : request.memberId());
+        var options = ConsumerOptions.first(request, context.client());
+        var abstains = request.serverAssignor() == null
+                && Feature.ASSIGNOR_ABSTENTIONS.isIn(topics.image().featureLevel());
         return configured(
                 group,
-                ConsumerOptions.first(request, context.client()),
+                abstains ? options.with(details(context).abstaining(true)) : options,
                 context,
                 metadata -> groups.from(context)
                         .checking(consumerGroups)
@@ -139,6 +142,11 @@ public final class ConsumerGroupHeartbeatHandler
                         }));
     }
 
+    private static KafkaMember details(RequestContext context) {
+        return KafkaMember.consumer(
+                context.client().ip().map(InetAddress::getHostAddress).orElse(""));
+    }
+
     /// Makes a call with the member's host and the group's configured timeouts.
     private CompletableFuture<ConsumerGroupHeartbeatResponseData> configured(
             GroupId group,
@@ -147,8 +155,7 @@ public final class ConsumerGroupHeartbeatHandler
             Function<MemberMetadata, CompletableFuture<ConsumerGroupHeartbeatResponseData>> call) {
         var metadata = sent.kafka().isEmpty()
                         && Feature.KAFKA_GROUPS.isIn(topics.image().featureLevel())
-                ? sent.with(KafkaMember.consumer(
-                        context.client().ip().map(InetAddress::getHostAddress).orElse("")))
+                ? sent.with(details(context))
                 : sent;
         return consumerGroups
                 .timeouts(group.value(), metadata.sessionMillis())

@@ -24,6 +24,9 @@ final class ConsumerOptions {
         if (request.subscribedTopicNames() == null && request.subscribedTopicRegex() == null) {
             throw Errors.INVALID_REQUEST.exception("a joining member must send its subscription");
         }
+        if ("".equals(request.instanceId())) {
+            throw Errors.INVALID_REQUEST.exception("the instance id must not be empty");
+        }
         var nothing = new MemberMetadata(
                 Optional.ofNullable(request.instanceId()).map(InstanceId::new),
                 client.clientId()
@@ -50,7 +53,7 @@ final class ConsumerOptions {
                 Optional.ofNullable(request.serverAssignor())
                         .map(ConsumerOptions::assignor)
                         .orElse(before.assignor()),
-                before.kafka());
+                before.kafka().map(details -> request.serverAssignor() == null ? details : details.abstaining(false)));
     }
 
     private static Subscription subscription(Subscription before, ConsumerGroupHeartbeatRequestData request) {

@@ -12,12 +12,20 @@ import io.weirlog.server.fixture.TestNode;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.apache.kafka.common.message.ConsumerGroupDescribeRequestData;
+import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData;
+import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData.DescribedGroup;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData.TopicPartitions;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
+import org.apache.kafka.common.message.DeleteGroupsRequestData;
+import org.apache.kafka.common.message.DeleteGroupsResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ConsumerGroupHeartbeatResponse;
@@ -208,5 +216,87 @@ class ConsumerGroupHeartbeatHandlerTest {
         var one = ask(first("one"));
         assertEquals(Errors.FENCED_MEMBER_EPOCH, refused(beat("one", one.memberEpoch() + 1)));
         assertEquals(Errors.INVALID_REQUEST, refused(beat("one", -3)));
+    }
+
+    /// Returns the name of the sample topic, and that many names of topics that do not exist.
+    private static List<String> tables(int count) {
+        return Stream.concat(
+                        Stream.of(Samples.TOPIC), IntStream.range(0, count).mapToObj(i -> "shop.public.table_" + i))
+                .toList();
+    }
+
+    @Test
+    void subscribesToAListOfTablesAsAPattern() throws IOException {
+        var join =
+                first("one").setSubscribedTopicNames(List.of()).setSubscribedTopicRegex(String.join("|", tables(500)));
+        assertEquals(Optional.of(2), assigned(ask(join)));
+    }
+
+    @Test
+    void subscribesToAsManyNamesAsFitIntoTheLimitOfBytes() throws IOException {
+        assertEquals(Optional.of(2), assigned(ask(first("one").setSubscribedTopicNames(tables(2_000)))));
+        var names = IntStream.range(0, 35).mapToObj(i -> i + "x".repeat(30_000)).toList();
+        var answer = send(first("one").setSubscribedTopicNames(names));
+        assertEquals(Errors.INVALID_REQUEST.code(), answer.errorCode());
+        assertEquals("a subscription has at most 1048576 bytes, this one has 1050130", answer.errorMessage());
+    }
+
+    @Test
+    void acceptsTheTextsThatKafkaAccepts() throws IOException {
+        var odd = " \t" + "x".repeat(5_000);
+        var join = first("one ")
+                .setRackId(odd)
+                .setInstanceId(odd)
+                .setSubscribedTopicNames(List.of("", odd, Samples.TOPIC));
+        assertEquals(Optional.of(2), assigned(ask(join)));
+        ask(beat("one ", -1));
+    }
+
+    private DescribedGroup described() throws IOException {
+        try (var client = Wire.to(node)) {
+            var request = new ConsumerGroupDescribeRequestData().setGroupIds(List.of(group));
+            var answer = client.ask(ApiKeys.CONSUMER_GROUP_DESCRIBE, 1, request);
+            return ((ConsumerGroupDescribeResponseData) answer.data()).groups().getFirst();
+        }
+    }
+
+    @Test
+    void aMemberThatNamesNoAssignorHasNoVote() throws IOException {
+        var silent = ask(first("silent"));
+        ask(first("choosy").setServerAssignor("range"));
+        ask(beat("silent", silent.memberEpoch()));
+        assertEquals("range", described().assignorName());
+        ask(beat("choosy", -1));
+        assertEquals("uniform", described().assignorName());
+        ask(beat("silent", silent.memberEpoch()).setServerAssignor("range"));
+        assertEquals("range", described().assignorName());
+    }
+
+    @Test
+    void theDescribedEpochRisesWithEachJoinAndNoMemberIsAhead() throws IOException {
+        int before = 0;
+        for (int i = 0; i < 5; i++) {
+            ask(first("member-" + i));
+            var now = described();
+            assertTrue(now.groupEpoch() > before, now::toString);
+            now.members().forEach(member -> assertTrue(member.memberEpoch() <= now.assignmentEpoch(), "it is ahead"));
+            before = now.groupEpoch();
+        }
+    }
+
+    @Test
+    void aRefusedDeletionSaysWhy() throws IOException {
+        ask(first("one"));
+        try (var client = Wire.to(node)) {
+            var request = new DeleteGroupsRequestData().setGroupsNames(List.of(group));
+            var answer = (DeleteGroupsResponseData)
+                    client.ask(ApiKeys.DELETE_GROUPS, 3, request).data();
+            assertEquals(
+                    Errors.NON_EMPTY_GROUP.code(), answer.results().find(group).errorCode());
+            assertTrue(answer.results().find(group).errorMessage().endsWith("stop its members first"));
+            assertEquals(
+                    Map.of(Errors.NON_EMPTY_GROUP, 1),
+                    client.ask(ApiKeys.DELETE_GROUPS, 2, request).errorCounts());
+        }
     }
 }

@@ -253,6 +253,7 @@ public final class GroupRecordCodec {
                 .ifPresent(kafka -> record.getKafkaBuilder()
                         .setClientHost(kafka.host())
                         .setReleased(kafka.isReleased())
+                        .setAbstains(kafka.abstains())
                         .addAllClassicProtocols(kafka.classicProtocols()));
         return record.build();
     }
@@ -271,7 +272,10 @@ public final class GroupRecordCodec {
                 Optional.of(record.getKafka())
                         .filter(_ -> record.hasKafka())
                         .map(kafka -> new KafkaMember(
-                                kafka.getClientHost(), kafka.getReleased(), kafka.getClassicProtocolsList())));
+                                kafka.getClientHost(),
+                                kafka.getReleased(),
+                                kafka.getClassicProtocolsList(),
+                                kafka.getAbstains())));
     }
 
     private static GroupOffsetRecord value(CommittedOffset offset) {

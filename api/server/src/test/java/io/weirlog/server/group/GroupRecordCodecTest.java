@@ -263,7 +263,7 @@ class GroupRecordCodecTest {
         for (var record : List.of(
                 new GroupRecord.MemberChanged(group, member, metadata.with(KafkaMember.consumer(""))),
                 new GroupRecord.MemberChanged(
-                        group, member, metadata.with(new KafkaMember("::1", true, List.of("sticky", "range")))),
+                        group, member, metadata.with(new KafkaMember("::1", true, List.of("sticky", "range"), true))),
                 new GroupRecord.GroupChanged(
                         group,
                         new GroupMeta(
