@@ -1,5 +1,6 @@
 package io.weirlog.kafka;
 
+import static io.weirlog.testing.Await.await;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -15,6 +16,7 @@ import java.util.Map;
 import java.util.Set;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.message.FindCoordinatorRequestData;
 import org.apache.kafka.common.message.InitProducerIdRequestData;
 import org.apache.kafka.common.message.ProduceResponseData.BatchIndexAndErrorMessage;
 import org.apache.kafka.common.message.ProduceResponseData.PartitionProduceResponse;
@@ -22,6 +24,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.apache.kafka.common.requests.FindCoordinatorRequest.CoordinatorType;
 import org.apache.kafka.common.requests.InitProducerIdResponse;
 import org.apache.kafka.common.requests.ProduceResponse;
 import org.junit.jupiter.api.Test;
@@ -189,6 +192,56 @@ class ProduceEdgesTest {
     }
 
     @Test
+    void theTransactionalIdOfARequestAppliesOnlyToTransactionalBatches() throws IOException {
+        node.create(SHARED.name("plain"), 1);
+        try (var client = Wire.to(node)) {
+            for (var acks : List.of(1, -1)) {
+                var request = Samples.produce(SHARED.name("plain"), acks, Samples.records("value"))
+                        .setTransactionalId(SHARED.name("unused"));
+                assertEquals(
+                        Map.of(Errors.NONE, 1),
+                        client.ask(ApiKeys.PRODUCE, VERSION, request).errorCounts());
+            }
+            assertEquals(2, Samples.fetched(client, SHARED.name("plain")).lastStableOffset());
+        }
+    }
+
+    @Test
+    void aTransactionMustWaitForItsAnswers() throws IOException {
+        var name = SHARED.name("awaited");
+        node.create(name, 1);
+        try (var client = Wire.to(node);
+                var other = Wire.to(node)) {
+            var init = new InitProducerIdRequestData().setTransactionalId(name).setTransactionTimeoutMs(60_000);
+            var lookup = new FindCoordinatorRequestData()
+                    .setKeyType(CoordinatorType.TRANSACTION.id())
+                    .setKey(name);
+            await(() -> client.ask(ApiKeys.FIND_COORDINATOR, 3, lookup)
+                            .errorCounts()
+                            .containsKey(Errors.NONE)
+                    && client.ask(ApiKeys.INIT_PRODUCER_ID, 4, init)
+                            .errorCounts()
+                            .containsKey(Errors.NONE));
+            var producer = ((InitProducerIdResponse) client.ask(ApiKeys.INIT_PRODUCER_ID, 4, init)).data();
+            var records = MemoryRecords.withTransactionalRecords(
+                    Compression.NONE,
+                    producer.producerId(),
+                    producer.producerEpoch(),
+                    0,
+                    new SimpleRecord(new byte[1]));
+            client.send(
+                    ApiKeys.PRODUCE, VERSION, Samples.produce(name, 0, records).setTransactionalId(name));
+            assertTrue(client.isClosed());
+            assertEquals(0, Samples.fetched(other, name).highWatermark());
+
+            var answer = other.ask(
+                    ApiKeys.PRODUCE, VERSION, Samples.produce(name, 1, records).setTransactionalId(name));
+            assertEquals(Map.of(Errors.NONE, 1), answer.errorCounts());
+            assertEquals(1, Samples.fetched(other, name).highWatermark());
+        }
+    }
+
+    @Test
     void refusesRecordsOfNoOpenTransaction() throws IOException {
         node.create(SHARED.name("untouched"), 1);
         var records = MemoryRecords.withTransactionalRecords(
@@ -200,8 +253,7 @@ class ProduceEdgesTest {
             var answer = (ProduceResponse) client.ask(ApiKeys.PRODUCE, VERSION, request);
             assertEquals(Set.of(Errors.INVALID_TXN_STATE), answer.errorCounts().keySet());
             var weak = (ProduceResponse) client.ask(ApiKeys.PRODUCE, VERSION, request.setAcks((short) 1));
-            assertEquals(
-                    Set.of(Errors.INVALID_REQUIRED_ACKS), weak.errorCounts().keySet());
+            assertEquals(Set.of(Errors.INVALID_TXN_STATE), weak.errorCounts().keySet());
             assertEquals(0, Samples.fetched(client, SHARED.name("untouched")).highWatermark());
         }
     }

@@ -55,7 +55,18 @@ public final class ProduceHandler extends BrokerHandler<ProduceRequestData, Prod
     private final FirstBatches firstBatches = new FirstBatches();
 
     /// The options that all batches of a request share.
-    private record AppendOptions(Acks acks, long deadlineNanos, Optional<String> transactionalId) {}
+    private record AppendOptions(Acks acks, long deadlineNanos, Optional<String> transactionalId) {
+        /// As in Kafka, a batch says itself whether it belongs to the request's transaction. Such a batch waits for
+        /// its replicas even with `acks=1`, or the transaction could be committed without it.
+        AppendOptions forBatch(ByteBuffer batch) {
+            if (transactionalId.isEmpty()) {
+                return this;
+            }
+            return sequenced(batch).filter(RecordBatch::isTransactional).isPresent()
+                    ? new AppendOptions(acks == Acks.LEADER ? Acks.ALL : acks, deadlineNanos, transactionalId)
+                    : new AppendOptions(acks, deadlineNanos, Optional.empty());
+        }
+    }
 
     public ProduceHandler(ServedBroker broker) {
         super(broker, ApiKeys.PRODUCE, 3, 13, (data, _) -> new ProduceResponse(data));
@@ -133,10 +144,6 @@ public final class ProduceHandler extends BrokerHandler<ProduceRequestData, Prod
         var acks = acks(request.acks());
         // No transaction has the empty id, so it stands for none.
         var transactionalId = Optional.ofNullable(request.transactionalId()).filter(id -> !id.isEmpty());
-        if (transactionalId.isPresent() && acks != Acks.ALL) {
-            throw Errors.INVALID_REQUIRED_ACKS.exception(
-                    "a transaction needs acks=all: otherwise it could be committed without these records");
-        }
         var answer = new PendingProduce(partitions, cluster, invalid, acks, context);
         var deadlineNanos = clock.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis(acks, request.timeoutMs()));
         var options = new AppendOptions(acks, deadlineNanos, transactionalId);
@@ -156,11 +163,12 @@ public final class ProduceHandler extends BrokerHandler<ProduceRequestData, Prod
                     response.setErrorCode(named.unknown().code());
                     awaitIfFirst(asked, bytes(data));
                 } else {
+                    var batch = bytes(data);
                     offer(
                             id.get(),
                             asked,
-                            bytes(data),
-                            options,
+                            batch,
+                            options.forBatch(batch),
                             context,
                             answer.expect(entry.name(), id.get(), response));
                 }
@@ -223,6 +231,10 @@ public final class ProduceHandler extends BrokerHandler<ProduceRequestData, Prod
             expected.rejected(
                     Errors.MESSAGE_TOO_LARGE,
                     "the batch has " + bytes.remaining() + " bytes, max.request.bytes is " + batchBytesMax.getAsInt());
+        } else if (options.transactionalId().isPresent() && options.acks() == Acks.NONE) {
+            expected.rejected(
+                    Errors.INVALID_REQUIRED_ACKS,
+                    "with acks=0 a transaction could be committed without its records: use acks=all");
         } else {
             append(id, asked, bytes, options, context, expected);
         }
