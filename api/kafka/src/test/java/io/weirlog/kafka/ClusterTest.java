@@ -18,6 +18,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.DescribeProducersRequestData;
 import org.apache.kafka.common.message.DescribeProducersRequestData.TopicRequest;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
+import org.apache.kafka.common.message.ListOffsetsRequestData;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataRequestData.MetadataRequestTopic;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponsePartition;
@@ -27,6 +28,7 @@ import org.apache.kafka.common.record.internal.Records;
 import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.FetchRequest;
 import org.apache.kafka.common.requests.FetchResponse;
+import org.apache.kafka.common.requests.ListOffsetsRequest;
 import org.apache.kafka.common.requests.MetadataResponse;
 import org.apache.kafka.common.requests.ProduceResponse;
 import org.junit.jupiter.api.AfterEach;
@@ -130,6 +132,25 @@ class ClusterTest {
                             leader.ask(ApiKeys.DESCRIBE_PRODUCERS, 0, describe).data(),
                             follower.ask(ApiKeys.DESCRIBE_PRODUCERS, 0, describe)
                                     .data()));
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void aFollowerLooksUpOffsetsOnlyForToolsThatCompareReplicas() throws IOException {
+        try (var client = Wire.to(places(0).other)) {
+            var lookup = (ListOffsetsRequestData) Samples.request(ApiKeys.LIST_OFFSETS, 7);
+            lookup.topics().getFirst().setName(TOPIC);
+            lookup.setReplicaId(ListOffsetsRequest.DEBUGGING_REPLICA_ID);
+            await(
+                    "the follower answers",
+                    () -> client.ask(ApiKeys.LIST_OFFSETS, 7, lookup)
+                            .errorCounts()
+                            .containsKey(Errors.NONE));
+            lookup.setReplicaId(ListOffsetsRequest.CONSUMER_REPLICA_ID);
+            assertEquals(
+                    Map.of(Errors.NOT_LEADER_OR_FOLLOWER, 1),
+                    client.ask(ApiKeys.LIST_OFFSETS, 7, lookup).errorCounts());
         }
     }
 

@@ -19,6 +19,11 @@ public sealed interface PartitionView {
         Offset highWatermark();
 
         PartitionLog log();
+
+        Optional<ArchiveHead> archive();
+
+        /// The partition's start as clients see it, which may be in the archive.
+        Offset start();
     }
 
     /// This broker leads the partition.
@@ -31,11 +36,12 @@ public sealed interface PartitionView {
         }
 
         /// The archive head of a tiered partition. It covers all records that had left the log before this call (A2).
+        @Override
         public Optional<ArchiveHead> archive() {
             return log.tier().head();
         }
 
-        /// The partition's start as clients see it, which may be in the archive.
+        @Override
         public Offset start() {
             return log.tier().start();
         }
@@ -62,11 +68,12 @@ public sealed interface PartitionView {
         }
 
         /// The archive head of a tiered partition. If this broker's metadata lag, it may end before the log begins.
+        @Override
         public Optional<ArchiveHead> archive() {
             return log.tier().head();
         }
 
-        /// The partition's start as clients see it, which may be in the archive.
+        @Override
         public Offset start() {
             var head = archive();
             return head.isPresent() ? head.get().start() : log.logStartOffset();

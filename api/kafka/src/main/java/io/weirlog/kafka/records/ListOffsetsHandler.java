@@ -1,5 +1,6 @@
 package io.weirlog.kafka.records;
 
+import static org.apache.kafka.common.requests.ListOffsetsRequest.DEBUGGING_REPLICA_ID;
 import static org.apache.kafka.common.requests.ListOffsetsRequest.EARLIEST_LOCAL_TIMESTAMP;
 import static org.apache.kafka.common.requests.ListOffsetsRequest.EARLIEST_PENDING_UPLOAD_TIMESTAMP;
 import static org.apache.kafka.common.requests.ListOffsetsRequest.EARLIEST_TIMESTAMP;
@@ -68,9 +69,6 @@ public final class ListOffsetsHandler extends BrokerHandler<ListOffsetsRequestDa
 
     @Override
     protected CompletableFuture<Reply> handle(ListOffsetsRequestData request, RequestContext context) {
-        var isolation = request.isolationLevel() == READ_COMMITTED
-                ? IsolationLevel.READ_COMMITTED
-                : IsolationLevel.READ_UNCOMMITTED;
         var answer = new ListOffsetsResponseData();
         List<CompletableFuture<Void>> lookups = new ArrayList<>();
         for (var topic : request.topics()) {
@@ -79,14 +77,14 @@ public final class ListOffsetsHandler extends BrokerHandler<ListOffsetsRequestDa
             for (var wanted : topic.partitions()) {
                 var response = new ListOffsetsPartitionResponse().setPartitionIndex(wanted.partitionIndex());
                 entry.partitions().add(response);
-                lookups.add(lookUp(topic.name(), wanted, isolation, new Listed(response, context.version())));
+                lookups.add(lookUp(topic.name(), wanted, request, new Listed(response, context.version())));
             }
         }
         return Reply.whenAll(lookups, _ -> answer);
     }
 
     private CompletableFuture<Void> lookUp(
-            String topic, ListOffsetsPartition wanted, IsolationLevel isolation, Listed listed) {
+            String topic, ListOffsetsPartition wanted, ListOffsetsRequestData request, Listed listed) {
         var id = partitions.find(topic, wanted.partitionIndex());
         var stale = id.map(known -> partitions.epochError(known, wanted.currentLeaderEpoch()))
                 .orElse(Errors.UNKNOWN_TOPIC_OR_PARTITION);
@@ -99,7 +97,14 @@ public final class ListOffsetsHandler extends BrokerHandler<ListOffsetsRequestDa
             listed.failed(Errors.UNSUPPORTED_VERSION);
             return CompletableFuture.completedFuture(null);
         }
-        return broker.entries().reads().list(id.get(), query.get(), isolation).thenAccept(listed::complete);
+        var reads = broker.entries().reads();
+        var isolation = request.isolationLevel() == READ_COMMITTED
+                ? IsolationLevel.READ_COMMITTED
+                : IsolationLevel.READ_UNCOMMITTED;
+        var found = request.replicaId() == DEBUGGING_REPLICA_ID
+                ? reads.listInReplica(id.get(), query.get())
+                : reads.list(id.get(), query.get(), isolation);
+        return found.thenAccept(listed::complete);
     }
 
     /// Maps a timestamp to a query. Negative values name special positions, never times, so an unknown one yields

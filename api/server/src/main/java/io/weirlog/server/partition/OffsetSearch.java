@@ -10,13 +10,13 @@ import java.io.IOException;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/// Looks for offsets in a partition that this broker leads.
+/// Looks for offsets in this broker's replica of a partition.
 final class OffsetSearch {
-    private final PartitionView.Leading view;
+    private final PartitionView.Open view;
     private final TieredLog log;
     private final Offset end;
 
-    OffsetSearch(PartitionView.Leading view, TieredLog log, IsolationLevel isolation) {
+    OffsetSearch(PartitionView.Open view, TieredLog log, IsolationLevel isolation) {
         this.log = log;
         this.view = view;
         this.end = switch (isolation) {
@@ -44,7 +44,8 @@ final class OffsetSearch {
             case OffsetQuery.At(var offset) -> given(offset);
             // These answers depend on the watermark, which may still be below the one that a former leader reported.
             case OffsetQuery.Latest _, OffsetQuery.AtTime _, OffsetQuery.LatestTime _
-            when !view.knowsItsEnd() -> ProvisionalResult.surely(new OffsetResult.Refused(new ReadRefusal.Loading()));
+            when view instanceof PartitionView.Leading leader && !leader.knowsItsEnd() ->
+                ProvisionalResult.surely(new OffsetResult.Refused(new ReadRefusal.Loading()));
             case OffsetQuery.Latest() -> ProvisionalResult.in(epoch, found(end));
             case OffsetQuery.AtTime(var millis) ->
                 ProvisionalResult.in(epoch, record(log.findByTimestamp(millis, end)));
@@ -76,9 +77,10 @@ final class OffsetSearch {
 
     private ProvisionalResult<OffsetResult> given(long offset) {
         var start = log.readableStart();
-        return offset < start.value() || offset > view.comingEnd().value()
+        var comingEnd = view instanceof PartitionView.Leading leader ? leader.comingEnd() : view.highWatermark();
+        return offset < start.value() || offset > comingEnd.value()
                 ? ProvisionalResult.in(
-                        view.epoch(), new OffsetResult.Refused(new ReadRefusal.OutOfRange(start, view.comingEnd())))
+                        view.epoch(), new OffsetResult.Refused(new ReadRefusal.OutOfRange(start, comingEnd)))
                 : ProvisionalResult.surely(found(new Offset(offset)));
     }
 

@@ -76,20 +76,28 @@ public final class PartitionReads {
     /// @param isolation whether the lookup ends at the high watermark or at the last stable offset
     /// @return completes on any thread, possibly before this returns
     public CompletableFuture<OffsetResult> list(TopicPartition id, OffsetQuery query, IsolationLevel isolation) {
-        return list(id, query, isolation, ARCHIVE_LOOKUP_DOWNLOADS_MAX);
+        return list(new Lookup(id, query, isolation, false), ARCHIVE_LOOKUP_DOWNLOADS_MAX);
     }
 
-    private CompletableFuture<OffsetResult> list(
-            TopicPartition id, OffsetQuery query, IsolationLevel isolation, int downloadsMax) {
+    /// Like [#list], but a follower answers too, up to the watermark that it knows. The answer may be stale, so it
+    /// suits only tools that compare replicas.
+    public CompletableFuture<OffsetResult> listInReplica(TopicPartition id, OffsetQuery query) {
+        return list(new Lookup(id, query, IsolationLevel.READ_UNCOMMITTED, true), ARCHIVE_LOOKUP_DOWNLOADS_MAX);
+    }
+
+    private record Lookup(TopicPartition id, OffsetQuery query, IsolationLevel isolation, boolean atFollower) {}
+
+    private CompletableFuture<OffsetResult> list(Lookup lookup, int downloadsMax) {
         try {
-            var found = downloadsMax > 0 ? listCached(id, query, isolation) : listNow(id, query, isolation);
-            return sure(id, found, new OffsetResult.Refused(new ReadRefusal.NotLeader()));
+            return sure(lookup.id(), listCached(lookup), new OffsetResult.Refused(new ReadRefusal.NotLeader()));
         } catch (NotCachedException miss) {
-            return miss.download()
-                    .endsWithin(ARCHIVE_LOOKUP_MILLIS_MAX)
-                    .thenCompose(ended -> ended
-                            ? list(id, query, isolation, downloadsMax - 1)
-                            : CompletableFuture.completedFuture(new OffsetResult.Refused(ReadRefusal.SLOW_ARCHIVE)));
+            var slow =
+                    CompletableFuture.<OffsetResult>completedFuture(new OffsetResult.Refused(ReadRefusal.SLOW_ARCHIVE));
+            return downloadsMax == 0
+                    ? slow
+                    : miss.download()
+                            .endsWithin(ARCHIVE_LOOKUP_MILLIS_MAX)
+                            .thenCompose(ended -> ended ? list(lookup, downloadsMax - 1) : slow);
         }
     }
 
@@ -199,18 +207,20 @@ public final class PartitionReads {
     /// Looks up an offset without waiting. It refuses a lookup that needs a download; a retry gets the result.
     public ProvisionalResult<OffsetResult> listNow(TopicPartition id, OffsetQuery query, IsolationLevel isolation) {
         try {
-            return listCached(id, query, isolation);
+            return listCached(new Lookup(id, query, isolation, false));
         } catch (NotCachedException miss) {
             return unlisted(ReadRefusal.SLOW_ARCHIVE);
         }
     }
 
-    private ProvisionalResult<OffsetResult> listCached(TopicPartition id, OffsetQuery query, IsolationLevel isolation)
-            throws NotCachedException {
+    private ProvisionalResult<OffsetResult> listCached(Lookup lookup) throws NotCachedException {
+        var id = lookup.id();
         try {
             return switch (view(id)) {
-                case PartitionView.Leading leader ->
-                    new OffsetSearch(leader, tiered(id, leader.epoch(), leader.log()), isolation).find(query);
+                case PartitionView.Leading leader -> search(leader, lookup);
+                case PartitionView.Following follower
+                when lookup.atFollower() ->
+                    ProvisionalResult.surely(search(follower, lookup).outcome());
                 case PartitionView.Following _, PartitionView.Closed _ -> unlisted(new ReadRefusal.NotLeader());
                 case PartitionView.Opening _ -> unlisted(new ReadRefusal.Loading());
                 case PartitionView.Failed(var message) ->
@@ -223,6 +233,11 @@ public final class PartitionReads {
         } catch (IOException e) {
             return unlisted(refusal(id, e));
         }
+    }
+
+    private ProvisionalResult<OffsetResult> search(PartitionView.Open view, Lookup lookup) throws IOException {
+        return new OffsetSearch(view, tiered(lookup.id(), view.epoch(), view.log()), lookup.isolation())
+                .find(lookup.query());
     }
 
     private static ProvisionalResult<OffsetResult> unlisted(ReadRefusal refusal) {
