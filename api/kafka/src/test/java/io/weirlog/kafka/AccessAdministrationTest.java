@@ -111,6 +111,31 @@ class AccessAdministrationTest {
                 List.copyOf(admin.describeAcls(of("User:bob")).values().get()));
     }
 
+    /// Tools grant each of several operations on each of several resources.
+    @Test
+    void aGrantThatCannotMatchIsStoredButSuchADenialIsRefused() throws Exception {
+        var resources = List.of(
+                new ResourcePattern(ResourceType.GROUP, "billing", PatternType.LITERAL),
+                new ResourcePattern(ResourceType.TOPIC, "*", PatternType.PREFIXED),
+                new ResourcePattern(ResourceType.TOPIC, "orders*", PatternType.LITERAL));
+        for (var resource : resources) {
+            var grant = new AclBinding(
+                    resource, new AccessControlEntry("User:cy", "*", AclOperation.WRITE, AclPermissionType.ALLOW));
+            var denial = new AclBinding(
+                    resource, new AccessControlEntry("User:cy", "*", AclOperation.WRITE, AclPermissionType.DENY));
+            admin.createAcls(List.of(grant)).all().get();
+            Admins.refused(
+                    InvalidRequestException.class,
+                    admin.createAcls(List.of(denial)).all());
+            assertEquals(
+                    1,
+                    node.client().admin().access().listRules(Optional.of("cy")).size());
+            assertEquals(
+                    List.of(grant),
+                    List.copyOf(admin.deleteAcls(List.of(of("User:cy"))).all().get()));
+        }
+    }
+
     @Test
     void aRoleIsAPrincipalOfItsOwnType() throws Exception {
         var access = node.client().admin().access();

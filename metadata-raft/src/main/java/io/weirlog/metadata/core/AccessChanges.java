@@ -27,7 +27,7 @@ final class AccessChanges {
 
     static Decision alter(MetadataState state, AccessRequest request) {
         var problems = new CommandProblems();
-        var events = events(state.access(), request, problems).stream()
+        var events = events(state, request, problems).stream()
                 .map(event -> storable(state, event))
                 .<MetadataEvent>map(MetadataEvent.AccessChanged::new)
                 .toList();
@@ -43,13 +43,14 @@ final class AccessChanges {
                 : event;
     }
 
-    private static List<AccessEvent> events(AccessImage access, AccessRequest request, CommandProblems problems) {
+    private static List<AccessEvent> events(MetadataState state, AccessRequest request, CommandProblems problems) {
+        var access = state.access();
         return switch (request) {
             case AccessRequest.AlterUser alter -> alterUser(access, alter, problems);
             case AccessRequest.DeleteUser(var user) -> deleteUser(access, user, problems);
             case AccessRequest.CreateToken(var token) -> createToken(access, token, problems);
             case AccessRequest.RevokeToken(var id) -> revokeToken(access.token(id), id, problems);
-            case AccessRequest.AlterRules alter -> alterRules(access, alter, problems);
+            case AccessRequest.AlterRules alter -> alterRules(access, state.featureLevel(), alter, problems);
             case AccessRequest.CreateRole(var role) -> RoleChanges.create(access.roles(), role, problems);
             case AccessRequest.DeleteRole(var role) -> RoleChanges.delete(access.roles(), role, problems);
             case AccessRequest.GrantRole(var grant) -> RoleChanges.grant(access.roles(), grant, problems);
@@ -199,7 +200,7 @@ final class AccessChanges {
     }
 
     private static List<AccessEvent> alterRules(
-            AccessImage access, AccessRequest.AlterRules request, CommandProblems problems) {
+            AccessImage access, int featureLevel, AccessRequest.AlterRules request, CommandProblems problems) {
         if (request.remove().size() + request.add().size() > MetadataLimits.RULES_PER_COMMAND_MAX) {
             problems.add(
                     RejectReason.COMMAND_TOO_LARGE,
@@ -208,7 +209,7 @@ final class AccessChanges {
             return List.of();
         }
         request.add()
-                .forEach(rule -> AccessChecks.problem(rule)
+                .forEach(rule -> AccessChecks.lenientProblem(rule, featureLevel)
                         .ifPresent(problem -> problems.add(RejectReason.INVALID_RULE, "%s", problem)));
         request.add().stream()
                 .filter(AccessRule::isForRole)

@@ -80,13 +80,28 @@ public final class AccessChecks {
             return Optional.of(
                     "%s does not apply to a %s: write one of %s".formatted(rule.operation(), type, type.operations()));
         }
+        return holderProblem(rule).or(() -> topicProblem(rule.resource())).or(() -> problem(rule.resource()));
+    }
+
+    /// Returns why the metadata cannot store a rule. They take an allow rule that could never match, as Kafka does.
+    /// Such a deny rule would only seem to protect something.
+    public static Optional<String> lenientProblem(AccessRule rule, int featureLevel) {
+        return rule.allow() && Feature.LENIENT_RULES.isIn(featureLevel)
+                ? holderProblem(rule).or(() -> problem(rule.resource()))
+                : problem(rule);
+    }
+
+    private static Optional<String> holderProblem(AccessRule rule) {
         if (rule.isForRole()) {
-            return roleProblem(rule.principal()).or(() -> problem(rule.resource()));
+            return roleProblem(rule.principal());
         }
-        return (rule.principal().equals(AccessRule.EVERYBODY)
-                        ? Optional.<String>empty()
-                        : principalProblem(rule.principal()))
-                .or(() -> problem(rule.resource()));
+        return rule.principal().equals(AccessRule.EVERYBODY) ? Optional.empty() : principalProblem(rule.principal());
+    }
+
+    private static Optional<String> topicProblem(ResourcePattern pattern) {
+        return pattern.type() == ResourceType.TOPIC && !pattern.isEveryName() && !isPartOfTopicName(pattern)
+                ? TopicNames.problem(pattern.name()).map(problem -> "no topic can be meant: " + problem)
+                : Optional.empty();
     }
 
     private static Optional<String> problem(ResourcePattern pattern) {
@@ -95,12 +110,6 @@ public final class AccessChecks {
             return pattern.equals(ResourcePattern.CLUSTER)
                     ? Optional.empty()
                     : Optional.of("there is one cluster, which is named " + ResourcePattern.CLUSTER_NAME);
-        }
-        if (pattern.isEveryName()) {
-            return Optional.empty();
-        }
-        if (pattern.type() == ResourceType.TOPIC && !isPartOfTopicName(pattern)) {
-            return TopicNames.problem(name).map(problem -> "no topic can be meant: " + problem);
         }
         return nameProblem("the name of a " + pattern.type(), name, MetadataLimits.RESOURCE_NAME_CHARS_MAX);
     }

@@ -112,6 +112,8 @@ public enum Feature {
     MIGRATION_PROOFS(4, "A topic from Kafka keeps the proof of its migration, and is tiered during the copy."),
     /// Group coordinators store which members are Kafka's, and classic members beside those of the new protocol.
     KAFKA_GROUPS(4, "Kafka's consumer groups have configs, and can change their protocol while they run."),
+    /// The metadata keep rules that allow an operation which the resource lacks, or name no possible topic.
+    LENIENT_RULES(5, "Kafka clients can store ACLs that allow what no request needs, such as WRITE on a group."),
     /// The metadata keep the quota `request_percentage`.
     REQUEST_PERCENTAGE(4, "Kafka's quota request_percentage is accepted and stored. It has no effect."),
     /// Topics get the mark [TopicConfigs#LEADERS_COMPRESS], and their leaders convert the batches of Kafka's producers.

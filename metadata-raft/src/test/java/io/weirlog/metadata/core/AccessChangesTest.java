@@ -145,6 +145,17 @@ class AccessChangesTest {
     }
 
     @Test
+    void anAllowRuleThatCannotMatchWaitsForItsFeatureLevel() {
+        var useless = add(rule(ResourceType.GROUP, "billing", false, "ann", Operation.WRITE));
+        cluster.accepted(new MetadataCommand.FinalizeFeatureLevel(Commands.request(), 4));
+        refuse(RejectReason.INVALID_RULE, useless);
+        cluster.accepted(new MetadataCommand.FinalizeFeatureLevel(Commands.request(), 5));
+        accept(useless);
+        // The empty prefix would match every topic.
+        refuse(RejectReason.INVALID_RULE, add(rule(ResourceType.TOPIC, "", true, "ann", Operation.READ)));
+    }
+
+    @Test
     void rulesChangeTogetherOrNotAtAll() {
         var good = rule(ResourceType.TOPIC, "orders", false, "ann", Operation.READ);
         refuse(

@@ -56,7 +56,8 @@ public final class CreateAclsHandler extends BrokerHandler<CreateAclsRequestData
     }
 
     private AclRule checked(AclRule rule) {
-        var problem = RuleChecks.problem(rule, topics.image().access().roles());
+        var image = topics.image();
+        var problem = RuleChecks.problem(rule, image.access().roles(), image.featureLevel());
         if (problem.isPresent()) {
             throw Errors.INVALID_REQUEST.exception(problem.get());
         }
@@ -70,8 +71,10 @@ public final class CreateAclsHandler extends BrokerHandler<CreateAclsRequestData
     /// Adds the rules in one atomic call. If they would lock their author out, retries each half separately.
     private static List<ApiError> add(AdminCalls calls, List<AclRule> rules) {
         try {
-            calls.askAccess(service -> service.alterRules(
-                    AlterRulesRequest.newBuilder().addAllAdd(rules).build()));
+            calls.askAccess(service -> service.alterRules(AlterRulesRequest.newBuilder()
+                    .addAllAdd(rules)
+                    .setLenient(true)
+                    .build()));
             return rules.stream().map(_ -> ApiError.NONE).toList();
         } catch (InvalidRequestException e) {
             return rules.size() == 1

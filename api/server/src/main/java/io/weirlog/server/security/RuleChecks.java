@@ -6,17 +6,17 @@ import io.weirlog.server.ServerProblems;
 import io.weirlog.v1.AclRule;
 import java.util.Optional;
 
-/// Finds the rules that `AccessApi` would refuse, for callers that want to add the other rules in one call.
+/// Finds the rules that `AccessApi` refuses even in a lenient request, so that a caller can add the others at once.
 public final class RuleChecks {
     private RuleChecks() {}
 
     /// Returns why the rule is invalid; empty if it is valid.
-    public static Optional<String> problem(AclRule rule, Roles roles) {
+    public static Optional<String> problem(AclRule rule, Roles roles, int featureLevel) {
         if (!rule.getRole().isEmpty() && !roles.exists(rule.getRole())) {
             return Optional.of(AccessChecks.unknownRole(rule.getRole()));
         }
         try {
-            return AccessChecks.problem(AccessTranslation.rule(rule));
+            return AccessChecks.lenientProblem(AccessTranslation.rule(rule), featureLevel);
         } catch (IllegalArgumentException e) {
             return Optional.of(ServerProblems.shortened(String.valueOf(e.getMessage())));
         }

@@ -8,6 +8,7 @@ import io.weirlog.metadata.access.AccessToken;
 import io.weirlog.metadata.access.ScramCredential;
 import io.weirlog.metadata.access.ScramMechanism;
 import io.weirlog.metadata.command.AccessRequest;
+import io.weirlog.metadata.core.AccessChecks;
 import io.weirlog.server.ServerProblems;
 import io.weirlog.server.grpc.auth.AccessControl;
 import io.weirlog.server.partition.TopicLookup;
@@ -191,6 +192,12 @@ public final class AccessApi {
                     "a rule to remove names neither a user nor a role: the rules of roles need a client of version 0.3.0 or later");
         }
         var change = new AccessRequest.AlterRules(removed, AccessTranslation.rules(request.getAddList()));
+        if (!request.getLenient()) {
+            change.add()
+                    .forEach(rule -> AccessChecks.problem(rule).ifPresent(problem -> {
+                        throw new IllegalArgumentException(problem);
+                    }));
+        }
         return proposals.propose(
                 request.getRequestId(),
                 proposals.confirmed(change, request.getForce()),
