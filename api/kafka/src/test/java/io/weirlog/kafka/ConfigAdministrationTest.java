@@ -168,6 +168,20 @@ class ConfigAdministrationTest {
     }
 
     @Test
+    void changesABrokersListItemByItem() throws Exception {
+        try {
+            alter(BROKER, OpType.APPEND, "log.cleanup.policy", "compact").get();
+            assertEquals(
+                    "delete,compact", describe(BROKER).get("log.cleanup.policy").value());
+            alter(BROKER, OpType.SUBTRACT, "log.cleanup.policy", "delete").get();
+            assertEquals("compact", describe(BROKER).get("log.cleanup.policy").value());
+            refused(InvalidConfigurationException.class, alter(BROKER, OpType.APPEND, "log.retention.ms", "5"));
+        } finally {
+            alter(BROKER, OpType.DELETE, "log.cleanup.policy", "").get();
+        }
+    }
+
+    @Test
     void checksWithoutChanging() throws Exception {
         node.create("checked", 1);
         var change = List.of(new AlterConfigOp(new ConfigEntry("retention.ms", "5000"), OpType.SET));

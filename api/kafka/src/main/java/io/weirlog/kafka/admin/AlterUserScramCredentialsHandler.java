@@ -142,6 +142,9 @@ public final class AlterUserScramCredentialsHandler
     }
 
     private void alter(AdminCalls calls, Change change) {
+        if (change.user().isEmpty()) {
+            throw Errors.UNACCEPTABLE_CREDENTIAL.exception("the name of a user must not be empty");
+        }
         var before = mechanismsOf(change.user());
         var kept = new TreeSet<>(before);
         var deleted = new HashSet<ScramMechanism>();

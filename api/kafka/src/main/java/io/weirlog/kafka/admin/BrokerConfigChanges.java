@@ -2,14 +2,18 @@ package io.weirlog.kafka.admin;
 
 import io.weirlog.common.BrokerId;
 import io.weirlog.metadata.core.Feature;
+import io.weirlog.metadata.core.TopicConfigKey;
 import io.weirlog.metadata.image.SettingImage;
 import io.weirlog.server.ServerProblems;
+import io.weirlog.server.config.ConfigKeys;
 import io.weirlog.server.config.KeyRules;
+import io.weirlog.server.listener.ServedBroker;
 import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.v1.AlterSettingsRequest;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
@@ -22,12 +26,14 @@ import org.apache.kafka.common.protocol.Errors;
 
 /// Changes the configs and loggers of brokers, as settings in the metadata.
 final class BrokerConfigChanges {
+    private final ServedBroker self;
     private final TopicLookup topics;
     private final CordonedLogDirs cordons;
 
-    BrokerConfigChanges(TopicLookup topics, CordonedLogDirs cordons) {
+    BrokerConfigChanges(ServedBroker self, TopicLookup topics) {
+        this.self = self;
         this.topics = topics;
-        this.cordons = cordons;
+        this.cordons = new CordonedLogDirs(self, topics);
     }
 
     /// @param broker the broker's id; empty text for the whole cluster
@@ -77,8 +83,7 @@ final class BrokerConfigChanges {
         topics.newest().join();
         var stored = topics.image().state().settings().stream()
                 .filter(one -> one.node().equals(node))
-                .map(SettingImage::key)
-                .collect(Collectors.toSet());
+                .collect(Collectors.toMap(SettingImage::key, SettingImage::value, (_, later) -> later));
         var request = AlterSettingsRequest.newBuilder();
         node.ifPresent(id -> request.setNodeId(id.value()));
         var named = new HashSet<String>();
@@ -88,8 +93,8 @@ final class BrokerConfigChanges {
                 throw refusal(change, "the request changes it more than once");
             }
             if (change.configOperation() != OpType.DELETE.id()) {
-                request.putSet(key, valueOf.apply(value(change, key)));
-            } else if (stored.contains(key)) {
+                request.putSet(key, valueOf.apply(value(change, key, stored)));
+            } else if (stored.containsKey(key)) {
                 // Tools also delete configs that were never set, including those of other versions.
                 request.addUnset(key);
             }
@@ -97,17 +102,24 @@ final class BrokerConfigChanges {
         return request;
     }
 
-    private static String value(AlterableConfig change, String key) {
+    /// @param stored the settings of the broker, or of the cluster, that the request changes
+    private String value(AlterableConfig change, String key, Map<String, String> stored) {
         if (!KeyRules.changesAtRunTime(key)) {
             throw refusal(change, "not a config that Weirlog can change at run time");
         }
-        if (change.configOperation() != OpType.SET.id()) {
-            throw refusal(change, "it can only be set or deleted");
-        }
-        if (change.value() == null) {
-            throw refusal(change, "the value is missing");
-        }
-        return change.value().strip();
+        return switch (OpType.forId(change.configOperation())) {
+            case SET -> change.value().strip();
+            case APPEND, SUBTRACT ->
+                ListConfigs.changed(
+                        key.replace(ConfigKeys.TOPIC_DEFAULTS_PREFIX, ""),
+                        change,
+                        list -> stored.getOrDefault(key, defaultOf(list)));
+            case null, default -> throw refusal(change, "the operation is unknown");
+        };
+    }
+
+    private String defaultOf(TopicConfigKey key) {
+        return self.liveConfig().refresh().config().newTopics().configs().getOrDefault(key.name(), key.defaultValue());
     }
 
     /// Normalises a value, because Kafka also accepts `True`.

@@ -2,16 +2,16 @@ package io.weirlog.kafka.admin;
 
 import io.weirlog.kafka.api.RequestContext;
 import io.weirlog.kafka.share.GroupConfigs;
+import io.weirlog.metadata.core.TopicConfigKey;
 import io.weirlog.metadata.core.TopicConfigs;
 import io.weirlog.metadata.image.TopicImage;
+import io.weirlog.server.ServerProblems;
 import io.weirlog.server.listener.ServedBroker;
 import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.v1.AlterTopicRequest;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
@@ -21,7 +21,6 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.AlterConfigsRequestData;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterableConfig;
 import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.requests.DescribeConfigsResponse.ConfigType;
 import org.jspecify.annotations.Nullable;
 
 /// Changes the configs of topics, groups and brokers, for both APIs that alter configs.
@@ -33,7 +32,7 @@ final class ConfigChanges {
     ConfigChanges(ServedBroker broker, TopicLookup topics, GroupConfigs groups) {
         this.topics = topics;
         this.groups = groups;
-        this.brokers = new BrokerConfigChanges(topics, new CordonedLogDirs(broker, topics));
+        this.brokers = new BrokerConfigChanges(broker, topics);
     }
 
     /// @throws org.apache.kafka.common.errors.ApiException if the changes are refused
@@ -44,6 +43,12 @@ final class ConfigChanges {
             String name,
             Collection<AlterableConfig> changes,
             boolean validateOnly) {
+        for (var change : changes) {
+            if (change.value() == null && change.configOperation() != OpType.DELETE.id()) {
+                throw Errors.INVALID_REQUEST.exception(
+                        ServerProblems.shortened(change.name()) + ": the value is missing");
+            }
+        }
         switch (ConfigResource.Type.forId(type)) {
             case TOPIC -> alter(calls, name, changes, validateOnly);
             case GROUP -> groups.alter(name, changes, validateOnly, context);
@@ -102,7 +107,8 @@ final class ConfigChanges {
             switch (OpType.forId(change.configOperation())) {
                 case SET -> values.put(name, change.value());
                 case DELETE -> deleted.add(name);
-                case APPEND, SUBTRACT -> values.put(name, list(topic, change));
+                case APPEND, SUBTRACT ->
+                    values.put(name, ListConfigs.changed(name, change, key -> effective(topic, key)));
                 case null -> throw Errors.INVALID_REQUEST.exception(name + ": the operation is unknown");
             }
         }
@@ -122,30 +128,9 @@ final class ConfigChanges {
         calls.ask(service -> service.alterTopic(request));
     }
 
-    /// The new value of a list that items are added to or removed from.
-    private String list(String topic, AlterableConfig change) {
-        var name = change.name();
-        var key = KafkaTopicConfigs.find(name)
-                .filter(known -> KafkaTopicConfigs.type(known) == ConfigType.LIST)
-                .orElseThrow(() -> Errors.INVALID_CONFIG.exception(name + ": not a list, so it can only be set"));
-        if (change.value() == null) {
-            throw Errors.INVALID_CONFIG.exception(name + ": the value is missing");
-        }
+    private String effective(String topic, TopicConfigKey key) {
         var stored = explicit(topic);
-        var inherited = stored.getOrDefault(TopicConfigs.inherited(name), key.defaultValue());
-        var items = new LinkedHashSet<>(items(stored.getOrDefault(name, inherited)));
-        if (change.configOperation() == OpType.APPEND.id()) {
-            items.addAll(items(change.value()));
-        } else {
-            items.removeAll(items(change.value()));
-        }
-        return String.join(",", items);
-    }
-
-    private static List<String> items(String list) {
-        return Arrays.stream(list.split(","))
-                .map(String::strip)
-                .filter(item -> !item.isEmpty())
-                .toList();
+        return stored.getOrDefault(
+                key.name(), stored.getOrDefault(TopicConfigs.inherited(key.name()), key.defaultValue()));
     }
 }

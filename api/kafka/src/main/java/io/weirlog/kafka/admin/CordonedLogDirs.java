@@ -23,7 +23,6 @@ import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.Altera
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.DescribeConfigsResponse.ConfigSource;
 import org.apache.kafka.common.requests.DescribeConfigsResponse.ConfigType;
-import org.jspecify.annotations.Nullable;
 
 /// This broker's cordons as Kafka's config `cordoned.log.dirs` (KIP-1066). `*` stands for the broker's own cordon.
 record CordonedLogDirs(ServedBroker broker, TopicLookup topics) {
@@ -100,10 +99,7 @@ record CordonedLogDirs(ServedBroker broker, TopicLookup topics) {
         return wanted;
     }
 
-    private Set<String> ids(@Nullable String list) {
-        if (list == null) {
-            throw refusal("the value is missing");
-        }
+    private Set<String> ids(String list) {
         return Stream.of(list.split(",", -1))
                 .map(String::strip)
                 .filter(name -> !name.isEmpty())

@@ -32,9 +32,12 @@ public final class DescribeClientQuotasHandler
     protected CompletableFuture<Reply> handle(DescribeClientQuotasRequestData request, RequestContext context) {
         var types = new HashSet<String>();
         for (var component : request.components()) {
-            if (!ClientQuotaEntity.isValidEntityType(component.entityType()) || !types.add(component.entityType())) {
+            if (!component.entityType().isEmpty() && !ClientQuotaEntity.isValidEntityType(component.entityType())) {
+                throw Errors.UNSUPPORTED_VERSION.exception("'" + component.entityType() + "' is not an entity type");
+            }
+            if (component.entityType().isEmpty() || !types.add(component.entityType())) {
                 throw Errors.INVALID_REQUEST.exception(
-                        "'" + component.entityType() + "' is not an entity type, or is named more than once");
+                        "the entity type '" + component.entityType() + "' is empty, or is named more than once");
             }
         }
         topics.newest().join();

@@ -75,7 +75,7 @@ public final class DescribeTopicPartitionsHandler
             DescribeTopicPartitionsRequestData request,
             RequestAuthorizer authorizer) {
         for (var topic : response.topics()) {
-            if (topic.errorCode() == Errors.NONE.code()) {
+            if (topic.errorCode() != Errors.TOPIC_AUTHORIZATION_FAILED.code()) {
                 topic.setTopicAuthorizedOperations(
                         authorizer.operations(ResourceType.TOPIC, Objects.requireNonNull(topic.name())));
             }

@@ -193,7 +193,7 @@ public final class MetadataHandler extends BrokerHandler<MetadataRequestData, Me
         var found = isById(wanted) ? image.topic(ClusterView.id(wanted.topicId())) : image.topic(wanted.name());
         return found.map(topic -> topic(image, topic, version))
                 .orElseGet(() -> new MetadataResponseTopic()
-                        .setName(wanted.name())
+                        .setName(isById(wanted) ? null : wanted.name())
                         .setTopicId(wanted.topicId())
                         .setErrorCode(unknown(wanted).code()));
     }

@@ -100,14 +100,10 @@ public final class GroupConfigs {
             var name = change.name();
             var key = GroupConfigKey.find(name);
             switch (OpType.forId(change.configOperation())) {
-                case SET -> {
-                    if (change.value() == null) {
-                        throw Errors.INVALID_REQUEST.exception(name + ": the value is missing");
-                    }
+                case SET ->
                     key.orElseThrow(() -> Errors.INVALID_CONFIG.exception(
                                     name + ": not a config of consumer groups or share groups"))
                             .set(settings, change.value());
-                }
                 case DELETE -> key.ifPresent(known -> known.reset(settings));
                 case APPEND, SUBTRACT ->
                     throw Errors.INVALID_CONFIG.exception(name + ": not a list, so it can only be set");
