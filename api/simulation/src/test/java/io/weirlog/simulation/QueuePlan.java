@@ -12,7 +12,7 @@ import java.util.Random;
 /// @param retains whether the topic has `retention.queue`
 /// @param deletes whether the operator deletes records of the topic
 /// @param waitsLong whether some retries wait until the operator ends their wait
-/// @param controlled whether the run has feature level 4 from its start
+/// @param controlled whether the run has the highest feature level from its start
 record QueuePlan(
         boolean ordered,
         int keys,

@@ -20,7 +20,7 @@ final class SimRisingLevel implements Activity {
 
     @Override
     public void start() {
-        // A rollback waits for the highest level.
+        // A rollback waits for the level that notices it.
         var untilMicros = cluster.plan.calmMicros() / (cluster.plan.rollsBack() ? 3 : 1);
         world.after(random.nextLong(Math.max(100_000, untilMicros - world.nowMicros())), this::raise);
     }
@@ -28,6 +28,10 @@ final class SimRisingLevel implements Activity {
     private void raise() {
         var before = cluster.metadata.latest().featureLevel();
         if (before == FeatureRange.SUPPORTED.max()) {
+            // A rollback may still bring a lower level back, and the operator then raises it again.
+            if (cluster.plan.rollsBack() && !cluster.isCalm()) {
+                start();
+            }
             return;
         }
         var level = random.nextInt(before, FeatureRange.SUPPORTED.max()) + 1;

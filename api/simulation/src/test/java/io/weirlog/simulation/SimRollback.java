@@ -25,8 +25,9 @@ import java.util.stream.Stream;
 /// Lets the metadata go back once ([Fault#ROLLBACKS]). Each broker keeps running, is cut off from the controller,
 /// returns late, or goes back too. [SimRecoveryOperator] then leads the recovery.
 ///
-/// These runs use `durability=fsync`, and copies of one moment at feature level 4. Without `force-single`, at least one
-/// disk remembers later metadata. Records that were uncommitted in a copy may be cut. Returning voters are left out.
+/// These runs use `durability=fsync`, and copies of one moment from feature level 4 on. Without `force-single`, at
+/// least one disk remembers later metadata. Records that were uncommitted in a copy may be cut. Returning voters are
+/// left out.
 final class SimRollback implements Activity {
     private static final long LOOK_MICROS = 100_000;
     private static final long RECOVERY_MICROS_MAX = 60_000_000;
