@@ -54,9 +54,20 @@ weirlog_cache_fits() {
     JAVA_TOOL_OPTIONS='' JDK_JAVA_OPTIONS='' "$@" $common_options -version >/dev/null 2>&1
 }
 
+# Succeeds if the Java in the folder $runtime is newer than 25. It uses only the shell, because the image has no grep.
+weirlog_is_after_java_25() {
+    [ -r "${runtime:-}/release" ] || return 1
+    while IFS='=".-' read -r weirlog_key _ weirlog_feature _; do
+        if [ "$weirlog_key" = JAVA_VERSION ] && [ "$weirlog_feature" -gt 25 ]; then return 0; fi
+    done <"$runtime/release"
+    return 1
+}
+
 # shellcheck disable=SC2034  # Used by those who source this.
 weirlog_jvm_options() { # sets common_options, the same for all commands, and options
     common_options='--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow'
+    # Controllers replace two final fields of Ratis: see docs/internals/ratis.md.
+    ! weirlog_is_after_java_25 || common_options="$common_options --enable-final-field-mutation=ALL-UNNAMED"
     # Options may stand before the command, and `topic consume` means `consume`.
     while [ $# -gt 1 ]; do
         case $1 in

@@ -149,6 +149,19 @@ class HabitsTest {
         assertTrue(options.contains(heap), options);
     }
 
+    /// Java 25 does not start with the option.
+    @ParameterizedTest
+    @CsvSource({"25.0.2, false", "26, true", "27-ea, true"})
+    void theLauncherAllowsTheMutationOfFinalFieldsFromJava26(String version, boolean allows, @TempDir Path runtime)
+            throws Exception {
+        Files.writeString(runtime.resolve("release"), "JAVA_VERSION=\"" + version + "\"\nJAVA_VERSION_DATE=\"2026\"\n");
+        var script = ". ../../.mvn/jvm-options.sh; runtime=$0; weirlog_jvm_options server; echo $common_options";
+        var shell = new ProcessBuilder("sh", "-euc", script, runtime.toString()).start();
+        var options = new String(shell.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertEquals(0, shell.waitFor());
+        assertEquals(allows, options.contains("--enable-final-field-mutation=ALL-UNNAMED"), options);
+    }
+
     /// `script` supplies the terminal, and `set -m` the job control of a prompt.
     @ParameterizedTest
     @CsvSource({"set -m; sh launcher; true, true", "sh launcher; true, false", "exec sh launcher, false"})
