@@ -160,21 +160,48 @@ urn:weirlog:node:{{ include "weirlog.clusterId" . }}
 {{- end }}
 {{- end -}}
 
+{{/*
+Not empty if a port serves clients without a login or a certificate. Given: root, and the name of a Kafka listener,
+which is empty for the ports that follow the node's settings.
+*/}}
+{{- define "weirlog.admitsAnybody" -}}
+{{- $own := dict -}}
+{{- range $key := list "user" "mechanisms" "tls.mode" "tls.client.auth" -}}
+{{- $name := printf "kafka.listeners.%s.%s" $.listener $key -}}
+{{- $_ := set $own $key (get $.root.Values.config $name | toString | lower) -}}
+{{- range $.root.Values.extraEnvVars -}}
+{{- if eq .name (print "WEIRLOG_" $name | replace "." "_" | upper) -}}
+{{- $_ := set $own $key (default "unknown" .value | toString | lower) -}}
+{{- end -}}
+{{- end -}}
+{{- end -}}
+{{- $auth := include "weirlog.auth" .root | fromJson -}}
+{{- $logins := or $own.mechanisms (and $auth.enabled (eq $auth.mode "on") (not $own.user)) -}}
+{{- $tls := has (get $own "tls.mode" | default (include "weirlog.tlsMode" .root)) (list "on" "true") -}}
+{{- $clientAuth := get $own "tls.client.auth" | default (ternary .root.Values.tls.clientAuth "none" .root.Values.tls.enabled) -}}
+{{- if not (or $logins (and $tls (eq $clientAuth "required"))) -}}true{{- end -}}
+{{- end -}}
+
 {{/* A warning about Services that admit anybody from outside Kubernetes; empty if there are none. */}}
 {{- define "weirlog.exposureWarning" -}}
-{{- $auth := include "weirlog.auth" . | fromJson -}}
-{{- $logins := and $auth.enabled (eq $auth.mode "on") -}}
-{{- $certificates := and (eq (include "weirlog.tlsMode" .) "on") (eq .Values.tls.clientAuth "required") -}}
+{{- $kafka := include "weirlog.kafka" . | fromJson -}}
+{{- $node := include "weirlog.admitsAnybody" (dict "root" . "listener" "") -}}
+{{- $inside := and $kafka.enabled (include "weirlog.admitsAnybody" (dict "root" . "listener" "default")) -}}
+{{- $outside := and $kafka.external.enabled (include "weirlog.admitsAnybody" (dict "root" . "listener" "external")) -}}
+{{- $admits := dict "service" (or $node $inside) "external" (or $node $outside) "kafka.external" $outside -}}
 {{- $open := list -}}
-{{- range $name, $service := dict "service" .Values.service "external" .Values.external "kafka.external" (include "weirlog.kafka" . | fromJson).external -}}
+{{- range $name, $service := dict "service" .Values.service "external" .Values.external "kafka.external" $kafka.external -}}
 {{- $ranges := default list .loadBalancerSourceRanges -}}
 {{- $limited := and (eq .type "LoadBalancer") $ranges (not (has "0.0.0.0/0" $ranges)) (not (has "::/0" $ranges)) -}}
-{{- if and (dig "enabled" true $service) (ne .type "ClusterIP") (not $limited) -}}
+{{- if and (get $admits $name) (dig "enabled" true $service) (ne .type "ClusterIP") (not $limited) -}}
 {{- $open = append $open $name -}}
 {{- end -}}
 {{- end -}}
-{{- if and $open (not (or $logins $certificates .Values.external.allowAnyone)) -}}
-WARNING: anybody who reaches the outside address ({{ join ", " $open }}) may read, write and delete everything. Set auth.enabled or loadBalancerSourceRanges, or confirm this with external.allowAnyone=true.
+{{- if and $open (not .Values.external.allowAnyone) -}}
+WARNING: anybody who reaches the outside address ({{ join ", " $open }})
+{{- if $node }} may read, write and delete everything. Set auth.enabled or loadBalancerSourceRanges
+{{- else }} may use its Kafka port without a login. Give that listener mechanisms and no user in config.kafka.listeners
+{{- end }}, or confirm this with external.allowAnyone=true.
 {{- end -}}
 {{- end -}}
 

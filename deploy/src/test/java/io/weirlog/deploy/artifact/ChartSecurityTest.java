@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -202,6 +203,27 @@ class ChartSecurityTest {
         """)
     void anOpenOutsideAddressCausesAWarning(String values, boolean warns) {
         assertEquals(warns, Chart.text(values.split(" ", -1)).contains("WARNING: anybody"));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        auth.enabled=true service.type=LoadBalancer | default.user=inside               | service
+        auth.enabled=true external.enabled=true     | default.user=inside               |
+        auth.enabled=true external.enabled=true     | external.user=guest               | external, kafka.external
+        auth.enabled=true external.allowAnyone=true | external.user=guest               |
+        auth.enabled=true tls.clientAuth=required   | external.user=guest               |
+        tls.clientAuth=required                     | external.tls.mode=off             | kafka.external
+        tls.clientAuth=required                     | external.tls.client.auth=optional | kafka.external
+        tls.clientAuth=none                         | external.tls.client.auth=required |
+        external.enabled=true                       | external.mechanisms=SCRAM-SHA-512 | external
+        """)
+    void aListenerWithoutLoginsCausesTheWarning(String values, String listener, @Nullable String services) {
+        var all = "kafka.enabled=true kafka.external.enabled=true kafka.external.type=NodePort tls.enabled=true"
+                + " tls.existingSecret=mine " + values + " config."
+                + ("kafka.listeners." + listener).replace(".", "\\.");
+        assertEquals(
+                services == null ? List.of() : List.of(services),
+                Documents.matches("WARNING: anybody[^(]*\\(([^)]*)\\)", Chart.text(all.split(" ", -1))));
     }
 
     /// A variable would keep the token that the pod started with.
