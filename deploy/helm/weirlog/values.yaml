@@ -205,14 +205,15 @@ check:
   # The limit for the whole job, including the pull of the image. Keep it below Helm's --timeout.
   timeoutSeconds: 240
 
-# For the pods of jobs and of `helm test`. Unless given, the first four are those of the brokers.
+# For the pods of jobs and of `helm test`. Unless given, the first five are those of the brokers.
 hooks:
   nodeSelector: {}
   tolerations: []
   # Only nodeAffinity is inherited.
   affinity: {}
+  podLabels: {}
   podAnnotations: {}
-  # Unless given: requests of 100m and 256Mi, and a limit of 768Mi.
+  # Unless given: requests of 100m and 256Mi, a limit of 768Mi, and the brokers' CPU limit.
   resources: {}
 
 updateStrategy:

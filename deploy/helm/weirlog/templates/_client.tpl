@@ -47,8 +47,11 @@ containers:
       {{- with $hooks.resources }}
       {{- toYaml . | nindent 6 }}
       {{- else }}
-      requests: {cpu: 100m, memory: 256Mi}
-      limits: {memory: 768Mi}
+      {{- /* A quota on limits.cpu refuses pods without one. The request must not exceed it. */}}
+      {{- $limits := pick (default dict (default dict $values.resources).limits) "cpu" }}
+      {{- $isSmall := regexMatch "^([0-9]{1,2}m|0|0?[.]0[0-9]*)$" (toString $limits.cpu) }}
+      requests: {cpu: {{ ternary $limits.cpu "100m" $isSmall }}, memory: 256Mi}
+      limits: {{ set $limits "memory" "768Mi" | toJson }}
       {{- end }}
     securityContext:
       {{- toYaml $values.containerSecurityContext | nindent 6 }}
@@ -105,18 +108,28 @@ app.kubernetes.io/instance: {{ .Release.Name }}
 {{- end -}}
 
 {{/*
-Two kinds of the brokers' annotations are not inherited. Kubernetes refuses one that names a missing container, and an
-injected sidecar would keep the pod from ending.
+Given: the brokers' labels or annotations. Two kinds are not inherited: Kubernetes refuses one that names a missing
+container, and an injected sidecar would keep the pod from ending.
 */}}
-{{- define "weirlog.clientAnnotations" -}}
+{{- define "weirlog.inheritable" -}}
 {{- $inherited := dict -}}
-{{- range $key, $value := .Values.podAnnotations -}}
+{{- range $key, $value := . -}}
 {{- $injects := and (regexMatch "inject|^dapr[.]io/enabled$" $key) (not (has $value (list "false" "disabled"))) -}}
 {{- if not (or $injects (hasPrefix "container." $key)) -}}
 {{- $_ := set $inherited $key $value -}}
 {{- end -}}
 {{- end -}}
-{{- (default dict .Values.hooks).podAnnotations | default $inherited | toYaml -}}
+{{- toYaml $inherited -}}
+{{- end -}}
+
+{{- define "weirlog.clientAnnotations" -}}
+{{- (default dict .Values.hooks).podAnnotations | default (include "weirlog.inheritable" .Values.podAnnotations | fromYaml) | toYaml -}}
+{{- end -}}
+
+{{/* Admission and network policies may demand the brokers' labels of every pod. */}}
+{{- define "weirlog.clientPodLabels" -}}
+{{- $given := (default dict .Values.hooks).podLabels | default (include "weirlog.inheritable" .Values.podLabels | fromYaml) -}}
+{{- merge (include "weirlog.clientLabels" . | fromYaml) $given | toYaml -}}
 {{- end -}}
 
 {{/* The pod template of a job. Given: the same as weirlog.clientPod. */}}
@@ -126,7 +139,7 @@ injected sidecar would keep the pod from ending.
 {{- $own := (default dict .root.Values.hooks).podAnnotations | default dict -}}
 metadata:
   labels:
-    {{- include "weirlog.clientLabels" .root | nindent 4 }}
+    {{- include "weirlog.clientPodLabels" .root | nindent 4 }}
   annotations:
     {{- merge dict $own $noProxy (include "weirlog.clientAnnotations" .root | fromYaml) | toYaml | nindent 4 }}
     {{- with .files }}

@@ -4,7 +4,7 @@ kind: Pod
 metadata:
   name: {{ include "weirlog.fullname" . }}-test
   labels:
-    {{- include "weirlog.clientLabels" . | nindent 4 }}
+    {{- include "weirlog.clientPodLabels" . | nindent 4 }}
   annotations:
     helm.sh/hook: test
     helm.sh/hook-delete-policy: before-hook-creation

@@ -131,6 +131,37 @@ class ChartCheckTest {
                 "nodeSelector.pool=brokers",
                 "hooks.nodeSelector.pool=jobs",
                 "podAnnotations.team=shop");
+        for (var pod : hookPods(chart)) {
+            assertEquals(Documents.yaml("key: streams"), Documents.objects(pod, "spec.tolerations"));
+            assertEquals("jobs", Documents.string(pod, "spec.nodeSelector.pool"));
+            assertEquals("shop", Documents.string(pod, "metadata.annotations.team"));
+        }
+    }
+
+    /// A quota refuses pods without a limit, and Kubernetes refuses a request above the limit.
+    @ParameterizedTest
+    @CsvSource({"2, 100m", "1500m, 100m", "50m, 50m", "0.05, 0.05"})
+    void hooksInheritTheCpuLimitOfBrokers(String limit, String request) {
+        for (var pod : hookPods(Chart.render("auth.enabled=true", "resources.limits.cpu=" + limit))) {
+            var container = Documents.objects(pod, "spec.containers").getFirst();
+            assertEquals(limit, Documents.string(container, "resources.limits.cpu"));
+            assertEquals(request, Documents.string(container, "resources.requests.cpu"));
+        }
+    }
+
+    @Test
+    void hooksInheritTheLabelsThatInjectNoSidecar() {
+        var values = "auth.enabled=true podLabels.team=shop podLabels.sidecar-injection=enabled";
+        var own = "app.kubernetes.io/name: weirlog-test\napp.kubernetes.io/instance: weirlog\n";
+        for (var pod : hookPods(Chart.render(values.split(" ", -1)))) {
+            assertEquals(Documents.yaml(own + "team: shop").getFirst(), Documents.at(pod, "metadata.labels"));
+        }
+        for (var pod : hookPods(Chart.render((values + " hooks.podLabels.role=job").split(" ", -1)))) {
+            assertEquals(Documents.yaml(own + "role: job").getFirst(), Documents.at(pod, "metadata.labels"));
+        }
+    }
+
+    private static List<JsonObject> hookPods(Chart chart) {
         var pods = chart.documents().stream()
                 .filter(one -> Documents.string(one, "kind").matches("Job|Pod"))
                 .map(one -> one.getAsJsonObject("spec").has("template")
@@ -138,10 +169,6 @@ class ChartCheckTest {
                         : one)
                 .toList();
         assertEquals(4, pods.size());
-        for (var pod : pods) {
-            assertEquals(Documents.yaml("key: streams"), Documents.objects(pod, "spec.tolerations"));
-            assertEquals("jobs", Documents.string(pod, "spec.nodeSelector.pool"));
-            assertEquals("shop", Documents.string(pod, "metadata.annotations.team"));
-        }
+        return pods;
     }
 }
