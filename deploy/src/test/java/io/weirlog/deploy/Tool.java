@@ -49,6 +49,7 @@ public enum Tool {
     PODMAN(
             "podman with iptables, and the right to make containers (root)",
             "PATH=$PATH:/usr/sbin:/sbin; command -v podman && command -v iptables && test -w /etc"),
+    HELM_4("Helm 4 (.ci/install)", "test -x .ci/target/helm/bin/helm"),
     KUBERNETES(
             "a Kubernetes node (root, cgroup v1 and deploy/kubernetes/tools), or CHART_TEST_KUBECONFIG",
             "test -n \"$CHART_TEST_KUBECONFIG$CHART_TEST_NODE\""

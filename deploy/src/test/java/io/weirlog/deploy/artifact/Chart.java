@@ -38,7 +38,7 @@ record Chart(List<JsonObject> documents) {
     static final String CLAIM = "lookup \"v1\" \"PersistentVolumeClaim\" .root.Release.Namespace $claim";
     private static final String RELEASED_SECRET = "lookup \"v1\" \"Secret\" .Release.Namespace $name";
     static final String ALL_SECRETS = "lookup \"v1\" \"Secret\" .Release.Namespace \"\"";
-    private static final Path INSTALLED = temporary();
+    static final Path INSTALLED = temporary();
 
     private static Path temporary() {
         try {

@@ -2,13 +2,17 @@ package io.weirlog.deploy.artifact;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertIterableEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.marcnuri.helm.Helm;
+import io.weirlog.deploy.Needs;
 import io.weirlog.deploy.Repository;
+import io.weirlog.deploy.Run;
+import io.weirlog.deploy.Tool;
 import io.weirlog.server.config.ConfigKeys;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -17,6 +21,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -143,6 +148,32 @@ class ChartTest {
 
     private static String[] split(String values) {
         return values.isEmpty() ? new String[0] : values.split(" ", -1);
+    }
+
+    @Test
+    @Tag("slow")
+    @Needs(Tool.HELM_4)
+    void helm4RendersTheSameManifests() throws InterruptedException {
+        var helm = "KUBECONFIG=/dev/null .ci/target/helm/bin/helm ";
+        try (var lint = Run.shell(helm + "lint --strict '" + Chart.INSTALLED + "'", Repository.ROOT)) {
+            lint.success();
+        }
+        for (var arguments : valueSets().toList()) {
+            var values = String.valueOf(arguments.get()[0]);
+            var command = helm
+                    + "template %s '%s' --namespace %s --set '%s'"
+                            .formatted(
+                                    Chart.RELEASE,
+                                    Chart.INSTALLED,
+                                    Chart.NAMESPACE,
+                                    values.replace(' ', ',').replace("={", "=\\{"));
+            try (var run = Run.shell(command, Repository.ROOT)) {
+                assertIterableEquals(
+                        Chart.render(split(values)).documents(),
+                        Documents.yaml(String.join("\n", run.success()) + "\n"),
+                        values);
+            }
+        }
     }
 
     @Test
