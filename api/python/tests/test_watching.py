@@ -85,6 +85,13 @@ class TracingTest(FakeBrokerTest):
         self.assertRaises(weirlog.ClosedError, producer.send, "u", "a")
         self.assertEqual(["NOT_ALLOWED", "CLOSED"], [span.attributes["error.type"] for span in self.spans().values()])
 
+    def test_a_record_without_a_trace_gets_no_link(self) -> None:
+        self.client().put("a", "a")
+        client = self.client(tracing=self.provider)
+        with self.request, client.process_span(client.take("a")[0].record):
+            pass
+        self.assertEqual(({"process a": "request"}, ()), (self.parents(), self.spans()["process a"].links))
+
     def test_a_trace_runs_through_a_blocking_and_an_asyncio_worker(self) -> None:
         client, aio = self.client(tracing=self.provider), weirlog.aio.Client(self.broker.address, tracing=self.provider)
 
@@ -104,4 +111,7 @@ class TracingTest(FakeBrokerTest):
         asyncio.run(aio.close())
         chain = ["request", "send a", "process a", "send b", "process b", "send c"]
         self.assertEqual(dict(zip(chain[1:], chain, strict=False)), self.parents())
+        for topic in "ab":
+            links = [link.context.span_id for link in self.spans()[f"process {topic}"].links]
+            self.assertEqual([self.spans()[f"send {topic}"].context.span_id], links)
         self.assertEqual("KeyError", self.spans()["process b"].attributes["error.type"])

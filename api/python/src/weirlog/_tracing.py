@@ -52,11 +52,13 @@ class Tracing:
         attributes = self._attributes("process", record.topic) | _place(record)
         if group:
             attributes["messaging.consumer.group.name"] = group
-        return self._tracer.start_span(f"process {record.topic}", parent, self._api.SpanKind.CONSUMER, attributes)
+        links = [self._api.Link(self._api.get_current_span(parent).get_span_context())] if parent else []
+        kind = self._api.SpanKind.CONSUMER
+        return self._tracer.start_span(f"process {record.topic}", parent, kind, attributes, links)
 
     @contextlib.contextmanager
     def process(self, record: Record, group: str | None = None) -> Iterator[Span]:
-        """Runs the block in a current span, whose parent is the span that sent the record."""
+        """Runs the block in a current span, whose parent and link is the span that sent the record."""
         span = self.start_process(record, group)
         with self.ending(span), self._api.use_span(span, record_exception=False, set_status_on_exception=False):
             yield span

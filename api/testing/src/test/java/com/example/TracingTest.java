@@ -81,6 +81,13 @@ class TracingTest {
             assertEquals(chain.get(i - 1).getSpanId(), chain.get(i).getParentSpanId());
             assertEquals("weirlog", chain.get(i).getAttributes().get(AttributeKey.stringKey("messaging.system")));
         }
+        for (var topic : List.of("orders", "parcels")) {
+            assertEquals(
+                    List.of(span("send " + topic).getSpanId()),
+                    span("process " + topic).getLinks().stream()
+                            .map(link -> link.getSpanContext().getSpanId())
+                            .toList());
+        }
         assertEquals(StatusCode.ERROR, span("process parcels").getStatus().getStatusCode());
         assertEquals(5, spans.size());
     }

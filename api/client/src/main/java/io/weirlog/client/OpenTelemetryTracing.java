@@ -6,6 +6,7 @@ import io.opentelemetry.api.GlobalOpenTelemetry;
 import io.opentelemetry.api.OpenTelemetry;
 import io.opentelemetry.api.trace.Span;
 import io.opentelemetry.api.trace.SpanBuilder;
+import io.opentelemetry.api.trace.SpanContext;
 import io.opentelemetry.api.trace.SpanKind;
 import io.opentelemetry.api.trace.StatusCode;
 import io.opentelemetry.api.trace.Tracer;
@@ -20,8 +21,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Traces records by OpenTelemetry's conventions for messaging. A span `send <topic>` travels in the headers
-/// `traceparent` and `tracestate`, and becomes the parent of a span `process <topic>`. Only this class needs
-/// `opentelemetry-api`, which the program must bring itself.
+/// `traceparent` and `tracestate`, and becomes the parent and the link of a span `process <topic>`. Only this class
+/// needs `opentelemetry-api`, which the program must bring itself.
 public final class OpenTelemetryTracing extends Tracing {
     private static final TextMapPropagator W3C = W3CTraceContextPropagator.getInstance();
     private static final Headers HEADERS = new Headers();
@@ -58,6 +59,7 @@ public final class OpenTelemetryTracing extends Tracing {
     Operation process(ConsumerRecord record, String group) {
         var span = span("process", record.topic(), SpanKind.CONSUMER)
                 .setParent(context(record))
+                .addLink(sender(record))
                 .setAttribute(PARTITION, Integer.toString(record.partition()))
                 .setAttribute(OFFSET, record.offset())
                 .startSpan();
@@ -69,6 +71,12 @@ public final class OpenTelemetryTracing extends Tracing {
             scope.close();
             finish(span, failure);
         };
+    }
+
+    /// Returns an invalid context if the record has no trace. OpenTelemetry ignores a link to it.
+    private static SpanContext sender(ConsumerRecord record) {
+        return Span.fromContext(W3C.extract(Context.root(), record.headers(), HEADERS))
+                .getSpanContext();
     }
 
     private SpanBuilder span(String operation, String topic, SpanKind kind) {
