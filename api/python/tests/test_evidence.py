@@ -134,6 +134,89 @@ class LoopTest(ModelTest):
         consumer.close()
         self.assert_all_handled_once()
 
+    def test_a_function_that_returns_true_from_its_loop_advances(self) -> None:
+        def plain(consumer: weirlog.Consumer) -> bool:
+            for record in consumer:
+                self.handle(record)
+                return True
+            return False
+
+        def in_blocks(consumer: weirlog.Consumer) -> bool:
+            with contextlib.nullcontext():
+                for _ in range(1):
+                    for _, record in enumerate(consumer):
+                        with contextlib.nullcontext():
+                            self.handle(record)
+                            return True
+            return False
+
+        for handle_one in (plain, in_blocks):
+            with self.subTest(handle_one.__name__):
+                self.setUp()
+                with self.member() as consumer:
+                    for _ in range(len(self.failing) + 11):
+                        with contextlib.suppress(ValueError):
+                            handle_one(consumer)
+                self.assert_all_handled_once()
+
+    def test_a_coroutine_that_returns_true_from_its_loop_advances(self) -> None:
+        async def handle_one(consumer: weirlog.aio.Consumer) -> bool:
+            async with asyncio.timeout(DEADLINE):
+                async for record in consumer:
+                    self.handle(record)
+                    return True
+            return False
+
+        async def read() -> None:
+            async with weirlog.aio.Client(self.broker.address) as client:
+                consumer = client.consumer(TOPIC, group="g", idle_timeout=0.05)
+                for _ in range(len(self.failing) + 11):
+                    with contextlib.suppress(ValueError):
+                        await handle_one(consumer)
+
+        asyncio.run(read())
+        self.assert_all_handled_once()
+
+    def test_other_exits_repeat_their_record_unless_the_option_is_off(self) -> None:
+        def breaks(consumer: weirlog.Consumer) -> bool:
+            for record in consumer:
+                self.handled.append(record.offset)
+                break
+            return True
+
+        def breaks_in_a_block(consumer: weirlog.Consumer) -> bool:
+            with contextlib.nullcontext():
+                for record in consumer:
+                    self.handled.append(record.offset)
+                    break
+                return True
+
+        def declines(consumer: weirlog.Consumer) -> bool:
+            for record in consumer:
+                self.handled.append(record.offset)
+                return False
+            return True
+
+        def returns(consumer: weirlog.Consumer) -> None:
+            for record in consumer:
+                self.handled.append(record.offset)
+                return
+
+        for options, expected in (({}, [0] * 5), ({"repeat_unfinished": False}, list(range(5)))):
+            self.setUp()
+            with self.member(**options) as consumer:
+                for leave in (breaks, breaks_in_a_block, declines, returns, returns):
+                    leave(consumer)
+            self.assertEqual(expected, self.handled)
+
+    def test_the_first_repetition_names_the_option(self) -> None:
+        with self.assertLogs("weirlog", "WARNING") as logged, self.member() as consumer:
+            for last in (2, 4, 6):
+                for record in consumer:
+                    if record.offset == last:
+                        break
+        self.assertEqual([True], ["repeat_unfinished=False" in line for line in logged.output])
+
     def test_a_break_repeats_its_record_until_a_commit(self) -> None:
         consumer = self.member()
 

@@ -22,6 +22,7 @@ class ConsumerOptions(TypedDict, total=False):
     read_committed: bool
     idle_timeout: float | None
     auto_commit: bool
+    repeat_unfinished: bool
     instance_id: str | None
     session_timeout: float | None
     rebalance_timeout: float | None
@@ -42,7 +43,7 @@ class BaseConsumer:
         self._core = core
         self._runtime = core.session.runtime
         self._loops = Loops(core)
-        self._follows_loops = core.subscription.commits_automatically or bool(core.session.cluster.tracing)
+        self._follows_loops = core.subscription.repeats_records or bool(core.session.cluster.tracing)
         self._in_listener = False
 
     @property

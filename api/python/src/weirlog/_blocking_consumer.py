@@ -20,7 +20,7 @@ class Consumer(BaseConsumer):
     """
 
     def __iter__(self) -> Self:
-        """With automatic commits, a new loop begins with the record at which the last one was left."""
+        """By default, a group's new loop begins with the record at which the last one was left."""
         self._core.check_usable()
         return cast(Self, _Iterator(self, Loop(self._loops, inspect.currentframe()))) if self._follows_loops else self
 

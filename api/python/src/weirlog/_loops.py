@@ -3,12 +3,15 @@
 Python tells an iterator nothing when its loop ends. The only evidence is the instruction that releases the iterator.
 `islice` releases it within the instruction that asks for the next record, so the program has finished the last one.
 After a `break` or an exception another instruction releases it, or a traceback keeps it, and the record counts as
-unfinished. A function that returns a result from its loop has done its work, like `next`. This relies on CPython's
-reference counts.
+unfinished. A function that returns a computed value or True from its loop has done its work, like `next`. Other
+constants often report a failure. This relies on CPython's reference counts.
+
+No rule can tell what every program meant, so others use the option `repeat_unfinished`.
 """
 
 import contextlib
 import dis
+import functools
 import inspect
 import weakref
 from types import CodeType, FrameType
@@ -19,6 +22,8 @@ from ._records import Record
 from ._runtime import log
 
 _REPETITIONS_UNTIL_WARNING = 3
+# The jumps of an `await`, as at the end of `async with`, each with the instruction before it.
+_AWAITING = {("LOAD_CONST", "SEND"), ("RESUME", "JUMP_BACKWARD_NO_INTERRUPT")}
 
 
 class _Place(NamedTuple):
@@ -33,7 +38,28 @@ class _Place(NamedTuple):
     def returns_result(self) -> bool:
         """Recognizes `return result` in a loop, which moves the iterator above the result and then drops it."""
         before = dis.opname[self.code.co_code[self.instruction - 2]]
-        return before == "SWAP" and self.is_statement("POP_TOP", "POP_ITER")
+        return self.is_statement("POP_TOP", "POP_ITER") and (before == "SWAP" or _returns_true(self))
+
+
+@functools.lru_cache(maxsize=64)
+def _returns_true(release: _Place) -> bool:
+    """Recognizes `return True` in a loop, which drops the iterator before it loads the constant.
+
+    A `break` with `return True` after the loop has the same instructions, but reaches a later line.
+    """
+    before, *following = (one for one in dis.get_instructions(release.code) if one.offset >= release.instruction)
+    line = _line(before)
+    for one in following:
+        if _line(one) > line or (one.opcode in dis.hasjrel and (before.opname, one.opname) not in _AWAITING):
+            return False
+        if one.opname.startswith(("RETURN", "RAISE", "RERAISE")):
+            return (before if one.opname == "RETURN_VALUE" else one).argval is True
+        before = one
+    return False
+
+
+def _line(instruction: dis.Instruction) -> int:
+    return (instruction.positions and instruction.positions.lineno) or 0
 
 
 def _caller(frame: FrameType | None) -> _Place | None:
@@ -51,11 +77,15 @@ class Loops:
         self._repetitions = 0
 
     def repeat_last(self) -> None:
-        if self.core.subscription.commits_automatically and (record := self.core.repeat_last()):
+        if self.core.subscription.repeats_records and (record := self.core.repeat_last()):
             self._repetitions = self._repetitions + 1 if record == self._repeated else 1
+            if self._repeated is None or self._repetitions == _REPETITIONS_UNTIL_WARNING:
+                log.warning(
+                    "a loop was left at %s-%d, offset %d, so that record comes again: "
+                    "to go on after it, call commit() or set repeat_unfinished=False",
+                    *record[:3],
+                )
             self._repeated = record
-            if self._repetitions == _REPETITIONS_UNTIL_WARNING:
-                log.warning("each loop leaves %s-%d at offset %d unfinished: commit() skips that record", *record[:3])
 
 
 class Loop:

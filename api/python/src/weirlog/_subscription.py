@@ -31,6 +31,7 @@ class Subscription:
     read_committed: bool = False
     idle_timeout: float | None = None
     auto_commit: bool = True
+    repeat_unfinished: bool = True
     instance_id: str | None = None
     session_timeout: float | None = None
     rebalance_timeout: float | None = None
@@ -69,6 +70,11 @@ class Subscription:
     @property
     def commits_automatically(self) -> bool:
         return bool(self.group) and self.auto_commit
+
+    @property
+    def repeats_records(self) -> bool:
+        """Whether a new loop begins with the record at which the last one was left."""
+        return self.commits_automatically and self.repeat_unfinished
 
     @property
     def listeners(self) -> list[Listener]:
