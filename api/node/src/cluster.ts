@@ -56,19 +56,20 @@ export class Cluster {
   constructor(addresses: string | readonly string[], options: ClientOptions) {
     const {
       clientId = 'weirlog-node', timeoutMs = 30_000, metadataMaxAgeMs = 60_000, tls, token, user, password, onWarning,
-      bootstrapOnly = false, sameCluster, tracing, ...rest
+      bootstrapOnly = false, sameCluster, tracing, traceBaggage = true, ...rest
     } = options;
     noOthers(rest);
     demand(/^[ -~]+$/.test(clientId), 'clientId must be printable ASCII');
     demand((user === undefined) === (password === undefined), 'give user and password together');
     demand(user === undefined || token === undefined, 'give either a token or a user');
+    demand(typeof traceBaggage === 'boolean', 'traceBaggage must be true or false');
     validateTls(tls);
     this.clientId = clientId;
     this.timeoutMs = whole('timeoutMs', timeoutMs, 1);
     this.metadataMaxAgeMs = whole('metadataMaxAgeMs', metadataMaxAgeMs, 1);
     this.#options = { clientId, tls, token, user, password, onWarning };
     this.bootstrapOnly = bootstrapOnly;
-    this.tracing = tracing ? new Tracing(clientId) : undefined;
+    this.tracing = tracing ? new Tracing(clientId, traceBaggage) : undefined;
     this.#addresses = new Addresses(parseAddresses(addresses), { bootstrapOnly, sameCluster }, {
       warn: (context, error) => this.warn(context, error),
       forgot: (address) => this.#disconnect(address),

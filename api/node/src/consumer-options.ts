@@ -20,6 +20,8 @@ export interface ConsumerOptions {
   signal?: AbortSignal;
   /** Commits processed records every 5 s, before partitions move, and on closing. Default: true. */
   autoCommit?: boolean;
+  /** A list comes again if a loop over it is left after the `signal`. Otherwise asking for more confirms it. Default: true. */
+  repeatUnfinished?: boolean;
   /** The member keeps its partitions if it restarts under this id within the session timeout. */
   instanceId?: string;
   /** How long partitions wait for a member whose broker is gone. Default: 10 s. */
@@ -53,7 +55,8 @@ export interface Settings extends ConsumerOptions {
 export function toSettings(names: string | readonly string[], options: ConsumerOptions): Settings {
   const {
     group, from = 'earliest', partitions, committedOnly, untilEnd, signal, autoCommit = true, instanceId, sessionTimeoutMs,
-    rebalanceTimeoutMs, bufferBytes = 8 << 20, pattern, rack, compression = 'none', onAssigned, onRevoked, onLost, ...rest
+    rebalanceTimeoutMs, bufferBytes = 8 << 20, pattern, rack, compression = 'none', onAssigned, onRevoked, onLost,
+    repeatUnfinished = true, ...rest
   } = options;
   const topics = [...new Set([names].flat())];
   noOthers(rest);
@@ -63,6 +66,7 @@ export function toSettings(names: string | readonly string[], options: ConsumerO
   demand(!group || !partitions, 'a group assigns the partitions itself: leave out group or partitions');
   demand(pattern === undefined || (group && typeof pattern === 'string'), 'pattern must be a string, and needs a group');
   demand(rack === undefined || typeof rack === 'string', 'rack must be a string');
+  demand(typeof repeatUnfinished === 'boolean', 'repeatUnfinished must be true or false');
   demand(compression === 'none' || compression === 'gzip', "compression must be 'none' or 'gzip'");
   for (const [name, listener] of Object.entries({ onAssigned, onRevoked, onLost })) {
     demand(listener === undefined || (group && typeof listener === 'function'), `${name} must be a function, and needs a group`);
@@ -70,7 +74,7 @@ export function toSettings(names: string | readonly string[], options: ConsumerO
   toStart(from);
   return {
     topics, group, from, committedOnly, untilEnd, signal, autoCommit, instanceId, pattern, rack, compression,
-    onAssigned, onRevoked, onLost,
+    onAssigned, onRevoked, onLost, repeatUnfinished,
     partitions: partitions?.map((partition) => whole('a partition', partition)),
     sessionTimeoutMs: whole('sessionTimeoutMs', sessionTimeoutMs),
     rebalanceTimeoutMs: whole('rebalanceTimeoutMs', rebalanceTimeoutMs),

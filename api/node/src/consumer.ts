@@ -181,8 +181,8 @@ export class Consumer implements AsyncIterable<ConsumedRecord> {
 
   /** A `break` at the signal leaves only the inner loop. The outer one then asks for more, which must confirm nothing. */
   #watched(records: ConsumedRecord[]): ConsumedRecord[] {
-    const { group, signal } = this.#subscription.settings;
-    if (!group || !signal || records.length === 0) return records;
+    const { group, signal, repeatUnfinished } = this.#subscription.settings;
+    if (!group || !signal || !repeatUnfinished || records.length === 0) return records;
     const leave = () => {
       this.#abandoned = signal.aborted;
       return { done: true };

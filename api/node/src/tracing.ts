@@ -38,7 +38,7 @@ export class Tracing {
   /** The records whose own `process` span is open. */
   readonly #processing = new WeakMap<ConsumedRecord, otel.Context>();
 
-  constructor(private readonly clientId: string) {}
+  constructor(private readonly clientId: string, private readonly withBaggage: boolean) {}
 
   /** Starts a `send` span, puts its context into the records' headers, and returns the function that ends it. */
   send(topic: string, records: Outgoing[]): EndSpan {
@@ -46,7 +46,8 @@ export class Tracing {
     const attributes = this.#attributes('send', topic, records.length);
     const span = this.#tracer.startSpan(`send ${topic}`, { kind: SpanKind.PRODUCER, attributes });
     const fields: Record<string, string> = {};
-    propagation.inject(trace.setSpan(context.active(), span), fields);
+    const caller = this.withBaggage ? context.active() : propagation.deleteBaggage(context.active());
+    propagation.inject(trace.setSpan(caller, span), fields);
     const added = Object.entries(fields).map(([key, text]) => ({ key, value: Buffer.from(text) }));
     // A forwarded record's tracestate belongs to the traceparent that is replaced.
     const isReplaced = (key = '') => Object.hasOwn(fields, key === 'tracestate' ? 'traceparent' : key);

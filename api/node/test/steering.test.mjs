@@ -46,17 +46,22 @@ for (const [name, loop] of Object.entries(LOOPS)) {
   });
 }
 
-for (const breaks of [false, true]) {
-  brokerTest(`a signal commits a list only if it was finished, break: ${breaks}`, {}, async ({ client, topic, fill }) => {
+for (const [name, breaks, options, expected] of [
+  ['commits a finished list', false, {}, 20],
+  ['repeats a list that was left', true, {}, 10],
+  ['commits a list that was left, without repeatUnfinished', true, { repeatUnfinished: false }, 20],
+]) {
+  brokerTest(`a signal ${name}`, {}, async ({ client, topic, fill }) => {
     await fill(numbers(30));
     const stop = new AbortController();
-    for await (const records of client.consumer(topic, { group: topic, signal: stop.signal }).batches({ maxRecords: 10 })) {
+    const consumer = client.consumer(topic, { group: topic, signal: stop.signal, ...options });
+    for await (const records of consumer.batches({ maxRecords: 10 })) {
       for (const { offset } of records) {
         if (breaks && stop.signal.aborted) break;
         if (offset === 13) stop.abort();
       }
     }
-    assert.equal(await committed(client, topic), breaks ? 10 : 20);
+    assert.equal(await committed(client, topic), expected);
   });
 }
 

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { context, propagation, SpanKind, SpanStatusCode, trace } from '@opentelemetry/api';
 import { AsyncLocalStorageContextManager } from '@opentelemetry/context-async-hooks';
-import { W3CTraceContextPropagator } from '@opentelemetry/core';
+import { CompositePropagator, W3CBaggagePropagator, W3CTraceContextPropagator } from '@opentelemetry/core';
 import { BasicTracerProvider, InMemorySpanExporter, SimpleSpanProcessor } from '@opentelemetry/sdk-trace-base';
 import { FakeBroker, refuse, writeOne } from './fake-broker.mjs';
 import { brokerTest, connect } from './support.mjs';
@@ -10,7 +10,9 @@ import { brokerTest, connect } from './support.mjs';
 const exporter = new InMemorySpanExporter();
 trace.setGlobalTracerProvider(new BasicTracerProvider({ spanProcessors: [new SimpleSpanProcessor(exporter)] }));
 context.setGlobalContextManager(new AsyncLocalStorageContextManager().enable());
-propagation.setGlobalPropagator(new W3CTraceContextPropagator());
+propagation.setGlobalPropagator(new CompositePropagator({
+  propagators: [new W3CTraceContextPropagator(), new W3CBaggagePropagator()],
+}));
 
 const tracingClient = (t) => connect(t, process.env.WEIRLOG_TEST_ADDRESS, { tracing: true, onWarning() {} });
 const spans = (name) => exporter.getFinishedSpans().filter((span) => span.name === name);
@@ -88,6 +90,16 @@ brokerTest('spans name the failures of sends and handlers', {}, async ({ t, topi
   }, { signal: stop.signal });
   const failed = [...spans(`send ${topic}`), ...spans(`process ${topic}`)].filter(({ status }) => status.code === SpanStatusCode.ERROR);
   assert.deepEqual(failed.map(({ attributes }) => attributes['error.type']), ['UNKNOWN_PARTITION', 'RECORD_TOO_LARGE', 'TypeError']);
+});
+
+brokerTest("records store the caller's baggage unless traceBaggage is off", {}, async ({ t, client, topic }) => {
+  const request = propagation.setBaggage(context.active(), propagation.createBaggage({ user: { value: 'ann' } }));
+  for (const options of [{}, { traceBaggage: false }]) {
+    const sender = connect(t, process.env.WEIRLOG_TEST_ADDRESS, { tracing: true, ...options });
+    await context.with(request, () => sender.producer().send(topic, { value: 'v' }));
+  }
+  const { records } = await client.fetch({ topic, partition: 0, offset: 0 });
+  assert.deepEqual(records.map(({ headers }) => headers.map(([name]) => name)), [['traceparent', 'baggage'], ['traceparent']]);
 });
 
 brokerTest('without the option there are no spans and no headers', {}, async ({ client, topic }) => {
