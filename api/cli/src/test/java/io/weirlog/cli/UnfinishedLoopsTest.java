@@ -38,6 +38,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// What a group commits and repeats after a loop over a poll was left. Each test has a topic of 100 records.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -239,6 +240,53 @@ class UnfinishedLoopsTest {
     }
 
     @Test
+    void searchesAfterAFinishedLoopTakeNothingBackAtClose() {
+        try (var consumer = consumer(options())) {
+            var records = consumer.poll(WAIT);
+            records.forEach(_ -> {});
+            assertEquals(0, search(records, 0));
+            assertEquals(7, search(records, 7));
+        }
+        assertEquals(100, committed());
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"FOR", "FOR_EACH", "STREAM"})
+    void aSearchDoesNotHideThatASecondLoopFailed(Loop loop) {
+        try (var consumer = consumer(options())) {
+            var records = consumer.poll(WAIT);
+            records.forEach(_ -> {});
+            leave(loop, records, 3);
+            assertEquals(0, search(records, 0));
+        }
+        assertEquals(0, committed());
+    }
+
+    @Test
+    void aSearchAloneConfirmsItsWholePollOnlyIfNothingIsToBeRepeated() {
+        try (var consumer = consumer(options().maxPollRecords(10))) {
+            assertEquals(0, search(consumer.poll(WAIT), 0));
+            assertEquals(1, search(consumer.poll(WAIT), 0));
+        }
+        try (var consumer = consumer(options().maxPollRecords(10).repeatUnfinished(false))) {
+            assertEquals(1, search(consumer.poll(WAIT), 0));
+            assertEquals(11, search(consumer.poll(WAIT), 0));
+            consumer.commit();
+            assertEquals(21, committed());
+            leave(Loop.BREAK, consumer.poll(WAIT), 23);
+        }
+        assertEquals(31, committed());
+    }
+
+    private static long search(List<ConsumerRecord> records, long offsetMin) {
+        return records.stream()
+                .filter(record -> record.offset() >= offsetMin)
+                .findFirst()
+                .orElseThrow()
+                .offset();
+    }
+
+    @Test
     void aHandlerThatReturnsFromItsLoopHasHandledAllRecords() throws Exception {
         var starts = new LinkedBlockingQueue<Long>();
         try (var _ = node.client().process(options().maxPollRecords(50).build(), (records, _) -> {
@@ -250,12 +298,14 @@ class UnfinishedLoopsTest {
         assertEquals(100, committed());
     }
 
-    @Test
-    void aHandlerThatEmptiesItsListAndThrowsCommitsNothing() {
-        var processor = node.client().process(options().build(), (records, _) -> {
-            records.clear();
-            throw new ArithmeticException();
-        });
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aHandlerThatEmptiesItsListAndThrowsCommitsNothing(boolean repeatUnfinished) {
+        var processor = node.client()
+                .process(options().repeatUnfinished(repeatUnfinished).build(), (records, _) -> {
+                    records.clear();
+                    throw new ArithmeticException();
+                });
         assertThrows(CompletionException.class, processor.ended()::join);
         assertEquals(0, committed());
     }

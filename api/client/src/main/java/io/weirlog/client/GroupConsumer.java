@@ -19,7 +19,7 @@ import java.util.concurrent.CompletableFuture;
 /// The records of a poll count as processed when the next poll begins, or when the polling thread calls [#close]. If a
 /// loop over the returned list was left early, the records that it did not reach are delivered again. So is the record
 /// in hand, except that a poll confirms that of a `for` loop. The consumer cannot see loops over copies or on other
-/// threads: use [WeirlogClient#process] for those.
+/// threads: use [WeirlogClient#process] for those. [GroupOptions.Builder#repeatUnfinished] switches the repetition off.
 /// Closing on another thread, such as a shutdown hook, leaves the whole last poll to the partition's next owner.
 ///
 /// The membership lasts as long as the stream to the broker, even without polls. However, a poll must release a revoked

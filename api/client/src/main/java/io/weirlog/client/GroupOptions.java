@@ -21,6 +21,7 @@ public final class GroupOptions {
     private final Isolation isolation;
     private final String rack;
     private final Optional<Duration> autoCommitInterval;
+    private final boolean repeatUnfinished;
     private final Duration sessionTimeout;
     private final Duration rebalanceTimeout;
     private final int maxPollRecords;
@@ -38,6 +39,7 @@ public final class GroupOptions {
         isolation = builder.isolation;
         rack = builder.rack;
         autoCommitInterval = builder.autoCommitInterval;
+        repeatUnfinished = builder.repeatUnfinished;
         sessionTimeout = builder.sessionTimeout;
         rebalanceTimeout = builder.rebalanceTimeout;
         maxPollRecords = builder.maxPollRecords;
@@ -98,6 +100,11 @@ public final class GroupOptions {
         return autoCommitInterval;
     }
 
+    /// Returns whether the records that a loop or stream over a poll has not finished come again; default true.
+    public boolean repeatUnfinished() {
+        return repeatUnfinished;
+    }
+
     /// How long the group waits for a member whose broker is gone; default 10 s.
     public Duration sessionTimeout() {
         return sessionTimeout;
@@ -140,6 +147,7 @@ public final class GroupOptions {
         private Isolation isolation = Isolation.READ_UNCOMMITTED;
         private String rack = "";
         private Optional<Duration> autoCommitInterval = Optional.of(Duration.ofSeconds(5));
+        private boolean repeatUnfinished = true;
         private Duration sessionTimeout = Duration.ofSeconds(10);
         private Duration rebalanceTimeout = Duration.ofSeconds(60);
         private int maxPollRecords = 500;
@@ -207,6 +215,12 @@ public final class GroupOptions {
         /// Disables automatic commits.
         public Builder manualCommits() {
             this.autoCommitInterval = Optional.empty();
+            return this;
+        }
+
+        /// With false, the next poll, `commit()` and `close` confirm a whole poll, even if an exception ended its loop.
+        public Builder repeatUnfinished(boolean repeat) {
+            this.repeatUnfinished = repeat;
             return this;
         }
 

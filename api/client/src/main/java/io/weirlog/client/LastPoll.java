@@ -62,7 +62,10 @@ final class LastPoll {
             records.withdraw();
             if (moment == PolledRecords.Moment.POLL && !warned) {
                 warned = true;
-                LOG.warn("a loop was left early, so {} come again: to skip records, loop over a copy", unhandled);
+                LOG.warn(
+                        "a loop or stream ended early, so {} come again: to skip records, loop over a copy or set"
+                                + " repeatUnfinished(false)",
+                        unhandled);
             }
         }
         rewind(unhandled);

@@ -15,7 +15,9 @@ import org.jspecify.annotations.Nullable;
 /// see the exception or `break` that ended it. It also runs each turn of the loop in a span.
 ///
 /// Of several loops the latest counts, except one inside another. A copy, a sublist or a list iterator counts as a
-/// finished loop.
+/// finished loop. A stream that follows a finished loop takes records back only if it throws.
+///
+/// No rule can tell what every program meant, so others use [GroupOptions.Builder#repeatUnfinished].
 @SuppressWarnings("serial") // Records are not serializable.
 final class PolledRecords extends ArrayList<ConsumerRecord> {
     private final Thread poller = Thread.currentThread();
@@ -48,7 +50,7 @@ final class PolledRecords extends ArrayList<ConsumerRecord> {
     /// Returns the offset of each partition's first record that a loop has left unhandled.
     Map<PartitionRef, Long> unhandled(Moment moment) {
         var loop = latest;
-        if (loop == null || loop.finished) {
+        if (loop == null || loop.leavesNothing()) {
             // A loop by index shows neither its beginning nor its end, so only a stop in between is evidence.
             return moment == Moment.CLOSE && indexed > 1 ? firstOffsets(indexed - 1) : Map.of();
         }
@@ -185,8 +187,16 @@ final class PolledRecords extends ArrayList<ConsumerRecord> {
         /// Whether this iterator drives a loop. A bare `iterator().next()` only looks at a record.
         private boolean looping;
 
+        private boolean feedsStream;
+        /// Whether all records were handled when this loop began.
+        private boolean followsFinished;
+
         Loop(Iterator<ConsumerRecord> records) {
             this.records = records;
+        }
+
+        private boolean leavesNothing() {
+            return finished || (feedsStream && followsFinished && !failed && handled == taken);
         }
 
         /// Makes this the loop that counts, unless it runs inside that one.
@@ -202,6 +212,7 @@ final class PolledRecords extends ArrayList<ConsumerRecord> {
                 encloses = true;
                 anyFinished = false;
             }
+            followsFinished = taken == 0 && other != null && other.leavesNothing();
             latest = this;
             return true;
         }
@@ -287,6 +298,7 @@ final class PolledRecords extends ArrayList<ConsumerRecord> {
         Pipeline(Loop loop) {
             super(size(), ORDERED | SIZED);
             this.loop = loop;
+            loop.feedsStream = true;
         }
 
         @Override

@@ -74,7 +74,9 @@ final class StreamGroupConsumer extends ReadingConsumer implements GroupConsumer
                 lastPoll.settle(PolledRecords.Moment.POLL);
                 committer.confirm();
                 var records = counted(wait, this::read);
-                lastPoll.returned(records);
+                if (options.repeatUnfinished()) {
+                    lastPoll.returned(records);
+                }
                 return records;
             } finally {
                 polling = false;
