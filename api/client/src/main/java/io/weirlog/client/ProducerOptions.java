@@ -40,6 +40,12 @@ public final class ProducerOptions {
         return settings.linger;
     }
 
+    /// How long records without a partition stay with one, unless they fill [#batchBytes] sooner. After this time they
+    /// move on when that partition has no unacknowledged records. Default 10 ms.
+    public Duration stickyTime() {
+        return settings.stickyTime;
+    }
+
     /// The size at which a batch is full, before compression; a larger record gets a batch of its own. Default 128 KiB.
     public int batchBytes() {
         return settings.batchBytes;
@@ -109,6 +115,7 @@ public final class ProducerOptions {
         private Acks acks = Acks.ALL;
         private Compression compression = Compression.NONE;
         private Duration linger = Duration.ofMillis(5);
+        private Duration stickyTime = Duration.ofMillis(10);
         private int batchBytes = 128 * 1024;
         private long bufferBytes = 32 * 1024 * 1024;
         private Duration maxBlock = Duration.ofSeconds(30);
@@ -127,6 +134,7 @@ public final class ProducerOptions {
             copy.acks = acks;
             copy.compression = compression;
             copy.linger = linger;
+            copy.stickyTime = stickyTime;
             copy.batchBytes = batchBytes;
             copy.bufferBytes = bufferBytes;
             copy.maxBlock = maxBlock;
@@ -152,6 +160,11 @@ public final class ProducerOptions {
 
         public Builder linger(Duration linger) {
             this.linger = Checks.notNegative("linger", linger);
+            return this;
+        }
+
+        public Builder stickyTime(Duration time) {
+            this.stickyTime = Checks.notNegative("stickyTime", time);
             return this;
         }
 

@@ -1,14 +1,17 @@
 package io.weirlog.client;
 
 import io.weirlog.record.BatchFormat;
+import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
 /// Chooses the partition for a topic's records that may go to any. It keeps one for the bytes of a full batch, even
-/// if they leave in many small ones (KIP-794). Those then share the partition's writes and syncs. Thread-safe.
+/// if they leave in many small ones (KIP-794). Those then share the partition's writes and syncs. A slow sender has
+/// nothing to share, and would give one member of a group all the work, so it moves on after a time. Thread-safe.
 final class StickyPartition {
     private final AtomicInteger current;
     private final AtomicLong addedBytes = new AtomicLong();
+    private volatile long chosenNanos = System.nanoTime();
 
     StickyPartition(int first) {
         current = new AtomicInteger(first);
@@ -34,6 +37,11 @@ final class StickyPartition {
         return BatchFormat.HEADER_BYTES + addedBytes.get() + bytes <= batchBytesMax;
     }
 
+    /// Returns whether the current partition was chosen at least this long ago.
+    boolean hasLasted(Duration time) {
+        return System.nanoTime() - chosenNanos >= time.toNanos();
+    }
+
     /// Advances from `partition` to the next one with a leader. If another thread has already advanced, returns its
     /// choice.
     int next(TopicMetadata topic, int partition) {
@@ -42,6 +50,7 @@ final class StickyPartition {
             return current(topic);
         }
         addedBytes.set(0);
+        chosenNanos = System.nanoTime();
         return next;
     }
 

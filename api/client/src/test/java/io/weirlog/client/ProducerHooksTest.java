@@ -86,6 +86,27 @@ class ProducerHooksTest {
         assertEquals(List.of(20, 20, 20, 20, 20), counts("many", 5));
     }
 
+    /// Each record lingers, so a partition's time is over after two of them at the latest.
+    @Test
+    void awaitedRecordsWithoutKeysReachAllPartitions() {
+        assertEquals(5, partitionsOfAwaited(10, ProducerOptions.builder()));
+    }
+
+    @Test
+    void theStickyTimeDecidesWhenAwaitedRecordsMoveOn() {
+        assertEquals(5, partitionsOfAwaited(5, ProducerOptions.builder().stickyTime(Duration.ZERO)));
+        assertEquals(1, partitionsOfAwaited(10, ProducerOptions.builder().stickyTime(ENDLESS)));
+    }
+
+    private long partitionsOfAwaited(int records, ProducerOptions.Builder options) {
+        try (var producer = client.producer(options.build())) {
+            return IntStream.range(0, records)
+                    .map(i -> producer.send("many", "v" + i).join().partition())
+                    .distinct()
+                    .count();
+        }
+    }
+
     @Test
     void turnsAreTakenInEachTopicByItself() {
         try (var producer = producer(Partitioner.roundRobin())) {

@@ -8,6 +8,7 @@ import io.weirlog.common.BrokerId;
 import io.weirlog.common.LeaderEpoch;
 import io.weirlog.record.ArraySource;
 import io.weirlog.record.Compression;
+import java.time.Duration;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
@@ -17,7 +18,9 @@ import org.junit.jupiter.api.Test;
 class RecordAccumulatorTest {
     private static final int DIVISIONS = 200_000;
 
-    private final RecordAccumulator accumulator = new RecordAccumulator(ProducerOptions.defaults());
+    /// No batch is acknowledged here, so records stay in their partition although its time is over.
+    private final RecordAccumulator accumulator = new RecordAccumulator(
+            ProducerOptions.builder().stickyTime(Duration.ZERO).build());
 
     private static ProducerBatch batch() {
         var encoding = new ProducerBatch.Encoding(Compression.NONE, true, ArraySource.HEAP);
