@@ -24,6 +24,7 @@ class DevArchiveTest {
             try (var node = Run.of(dev.directory(current.toFile()))) {
                 node.line(line -> line.startsWith("ready "));
                 await(() -> node.output().contains("the archive's store works"));
+                assertEquals("archive " + archive.toRealPath(), node.line(line -> line.startsWith("archive ")));
             }
         }
         assertEquals("*\n", Files.readString(archive.resolve(".gitignore")));

@@ -146,7 +146,7 @@ public final class DevCommand extends NodeCommand {
     }
 
     /// Adds the addresses of the console and the registry and, if the Kafka port was requested, a command to try that
-    /// port.
+    /// port. The archive's directory comes last, because scripts may count the lines.
     @Override
     String greeting(RunningNodes nodes) {
         var registry = nodes.schemasAddresses();
@@ -154,10 +154,14 @@ public final class DevCommand extends NodeCommand {
                 + nodes.consoleAddress().map("%nconsole %s"::formatted).orElse("")
                 + (registry.isEmpty() ? "" : "%nschemas %s".formatted(registry));
         var addresses = nodes.kafkaAddresses();
-        return kafka.isEmpty() || addresses.isEmpty()
-                ? ready
-                : "%s%nkafka %s%n  kcat -b %s -L"
-                        .formatted(ready, addresses, addresses.split(",", 2)[0]);
+        var forKafka = kafka.isEmpty() || addresses.isEmpty()
+                ? ""
+                : "%nkafka %s%n  kcat -b %s -L".formatted(addresses, addresses.split(",", 2)[0]);
+        return ready
+                + forKafka
+                + folders.flatMap(DevFolders::archive)
+                        .map("%narchive %s"::formatted)
+                        .orElse("");
     }
 
     private static boolean isForThisMachineOnly(NodeConfig config) {
