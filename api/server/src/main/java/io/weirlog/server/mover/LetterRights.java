@@ -10,6 +10,7 @@ import io.weirlog.server.request.LoginMethod;
 import io.weirlog.server.security.Authorizer;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
@@ -36,37 +37,39 @@ public final class LetterRights {
                 InetAddresses.isInetAddress(host) ? host : "");
     }
 
-    private static ClientIdentity client(Configurer who) {
+    private static ClientIdentity client(Configurer who, List<String> roles) {
         var method = who.login() == Configurer.Login.ADMIN_TOKEN ? LoginMethod.ADMIN_TOKEN : LoginMethod.FORWARDED;
         var address = Optional.of(who.host())
                 .filter(InetAddresses::isInetAddress)
                 .<SocketAddress>map(host -> new InetSocketAddress(InetAddresses.forString(host), 0));
         return ClientIdentity.at("", address)
-                .provedToBe(new Principal.User(who.user(), method, Set.copyOf(who.roles()), Optional.empty()));
+                .provedToBe(new Principal.User(who.user(), method, Set.copyOf(roles), Optional.empty()));
     }
 
     /// Returns why jobs of `topic` must not be copied to `deadTopic`.
     ///
-    /// A user stored only by name may have had rights from a token's roles, or because logins were off. The
-    /// queue must keep working, so a copy is then refused only if it would reveal the record to that user.
+    /// A queue must keep working after its configurer has left, so a copy is refused only if it would reveal the
+    /// record to that user. No broker learns when a provider withdraws a claimed role. The copy must therefore be
+    /// harmless both with the stored roles and without them.
     Optional<String> refusal(Configurer who, String topic, String deadTopic) {
-        var client = client(who);
-        boolean isKnown = who.login() != Configurer.Login.UNKNOWN;
-        if (!topic.equals(deadTopic)
-                && !may(client, Operation.READ, topic)
-                && (isKnown || may(client, Operation.READ, deadTopic))) {
-            return Optional.of(
-                    "user '%s', who configured the queue, may not read topic '%s'".formatted(who.user(), topic));
+        var why = "user '%s', who configured the queue, may read topic '%s' but not topic '%s'"
+                .formatted(who.user(), deadTopic, topic);
+        if (reveals(client(who, who.roles()), topic, deadTopic)) {
+            return Optional.of(why);
         }
-        return isKnown && !may(client, Operation.WRITE, deadTopic)
-                ? Optional.of("user '%s', who configured the queue, may not write topic '%s'"
-                        .formatted(who.user(), deadTopic))
+        return reveals(client(who, List.of()), topic, deadTopic)
+                ? Optional.of(why + ", except by a role that a token once claimed")
                 : Optional.empty();
     }
 
-    /// Returns why the dead letters of `deadTopic` must not be appended to `topic`.
+    private boolean reveals(ClientIdentity client, String topic, String deadTopic) {
+        return may(client, Operation.READ, deadTopic) && !may(client, Operation.READ, topic);
+    }
+
+    /// Returns why the dead letters of `deadTopic` must not be appended to `topic`. The claimed roles count,
+    /// because a redrive covers only the letters that were stored while its token was valid.
     Optional<String> redriveRefusal(Configurer who, String deadTopic, String topic) {
-        var client = client(who);
+        var client = client(who, who.roles());
         return may(client, Operation.READ, deadTopic) && may(client, Operation.WRITE, topic)
                 ? Optional.empty()
                 : Optional.of("user '%s', who asked for the redrive, may not read topic '%s' or not write topic '%s'"

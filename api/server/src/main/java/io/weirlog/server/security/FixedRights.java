@@ -28,8 +28,9 @@ public record FixedRights(Set<String> superUsers, boolean hasAdminToken, Supplie
         superUsers = Set.copyOf(superUsers);
     }
 
+    /// A queue stores the identity that configured it, so a login by the admin token can be older than its removal.
     public boolean isSuper(ClientIdentity client) {
-        return client.hasAdminToken() || isListed(client.principalName());
+        return (hasAdminToken && client.hasAdminToken()) || isListed(client.principalName());
     }
 
     /// Returns whether an explanation shows the name as a super user. It must not be used to authorize a client. The

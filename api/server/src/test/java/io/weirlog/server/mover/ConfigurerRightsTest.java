@@ -32,22 +32,31 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 class ConfigurerRightsTest {
     private static final ClientIdentity NOBODY =
             ClientIdentity.at("client", Optional.of(new InetSocketAddress(InetAddress.getLoopbackAddress(), 1)));
 
     private AccessImage access = AccessImage.EMPTY;
-    private final LetterRights rights = new LetterRights(new AclAuthorizer(
-            AuthMode.ON,
-            false,
-            new FixedRights(Set.of(), false, () -> MetadataImage.EMPTY),
-            () -> access,
-            new DenialRecorder(new SimpleMeterRegistry(), new AuditLog(Clock.systemUTC()))));
+    private boolean hasAdminToken = true;
 
-    private void allow(Operation operation, String topic) {
-        var rule = new AccessRule(
-                ResourcePattern.literal(ResourceType.TOPIC, topic), "ann", HostPattern.ANY, operation, true);
+    private LetterRights rights() {
+        return new LetterRights(new AclAuthorizer(
+                AuthMode.ON,
+                false,
+                new FixedRights(Set.of(), hasAdminToken, () -> MetadataImage.EMPTY),
+                () -> access,
+                new DenialRecorder(new SimpleMeterRegistry(), new AuditLog(Clock.systemUTC()))));
+    }
+
+    private static AccessRule reads(String user, String topic) {
+        return new AccessRule(
+                ResourcePattern.literal(ResourceType.TOPIC, topic), user, HostPattern.ANY, Operation.READ, true);
+    }
+
+    private void add(AccessRule rule) {
         access = access.evolve(new AccessEvent.RulesChanged(List.of(), List.of(rule)));
     }
 
@@ -61,17 +70,33 @@ class ConfigurerRightsTest {
     }
 
     private boolean copies(Configurer who) {
-        return rights.refusal(who, "pay", "dead").isEmpty();
+        return rights().refusal(who, "pay", "dead").isEmpty();
     }
 
     @Test
-    void aUserNeedsBothRightsAndTheAdminTokenNone() {
-        allow(Operation.READ, "pay");
-        assertFalse(copies(user("ann", LoginMethod.TOKEN)));
-        allow(Operation.WRITE, "dead");
-        assertTrue(copies(user("ann", LoginMethod.TOKEN)));
-        assertTrue(copies(user("admin", LoginMethod.ADMIN_TOKEN)));
+    void theAdminTokenCountsOnlyWhileTheBrokerHasOne() {
+        add(reads(AccessRule.EVERYBODY, "dead"));
+        var admin = user("admin", LoginMethod.ADMIN_TOKEN);
+        assertTrue(copies(admin));
+        assertTrue(rights().redriveRefusal(admin, "dead", "pay").isEmpty());
         assertFalse(copies(user("admin", LoginMethod.OPENID)));
+        hasAdminToken = false;
+        assertFalse(copies(admin));
+        assertTrue(rights().redriveRefusal(admin, "dead", "pay").isPresent());
+    }
+
+    @Test
+    void aClaimedRoleAllowsNoCopyThatItsUserCouldReadWithoutIt() {
+        var ann = user("ann", LoginMethod.OPENID, "staff");
+        access = access.evolve(new AccessEvent.RoleCreated("staff"));
+        add(reads("", "dead").forRole("staff"));
+        assertFalse(copies(ann));
+        add(reads("", "pay").forRole("staff"));
+        assertTrue(copies(ann));
+        add(reads("ann", "dead"));
+        assertFalse(copies(ann), "the provider may have withdrawn the role");
+        add(reads("ann", "pay"));
+        assertTrue(copies(ann));
     }
 
     @Test
@@ -81,14 +106,15 @@ class ConfigurerRightsTest {
                 user("ann", LoginMethod.OPENID, "b", "a"));
     }
 
-    @Test
-    void aBareNameStopsOnlyCopiesThatWouldShowItForbiddenRecords() {
-        var ann = new Configurer("ann", Configurer.Login.UNKNOWN, List.of(), "");
+    @ParameterizedTest
+    @EnumSource(names = {"TOKEN", "FORWARDED"})
+    void aUserStopsOnlyCopiesThatWouldShowItForbiddenRecords(LoginMethod method) {
+        var ann = user("ann", method);
         assertTrue(copies(stored(NOBODY)));
         assertTrue(copies(ann));
-        allow(Operation.READ, "dead");
+        add(reads("ann", "dead"));
         assertFalse(copies(ann));
-        allow(Operation.READ, "pay");
+        add(reads("ann", "pay"));
         assertTrue(copies(ann));
     }
 

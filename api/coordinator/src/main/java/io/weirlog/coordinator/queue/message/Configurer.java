@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/// The client that made a queue copy the dead jobs of a topic, or redrive them. Movers act with its present rights.
+/// The client that made a queue copy the dead jobs of a topic, or redrive them. Movers check its present rights.
 ///
 /// @param roles those that its token claimed, sorted
 /// @param host its IP address; empty if it had none

@@ -36,7 +36,7 @@ class LetterRightsTest {
     private static final AclResourceType TOPIC = AclResourceType.ACL_RESOURCE_TYPE_TOPIC;
 
     @Test
-    void lettersAreCopiedOnlyWithTheRightsOfWhoeverSetTheDeadTopic(@TempDir Path folder) throws Exception {
+    void lettersRevealNoForbiddenRecordToTheUserWhoSetTheDeadTopic(@TempDir Path folder) throws Exception {
         try (var node = new Callers(Callers.setup(folder, "on").start())) {
             for (var topic : List.of("pay", "own")) {
                 AdminServiceGrpc.newBlockingStub(node.admin())
@@ -80,6 +80,35 @@ class LetterRightsTest {
 
             admin.alter(setDeadTopic);
             await(() -> admin.figures().getDead() == 2);
+        }
+    }
+
+    @Test
+    void lettersGoOnAfterTheQueuesCreatorHasLeft(@TempDir Path folder) throws Exception {
+        try (var node = new Callers(Callers.setup(folder, "on").start())) {
+            for (var topic : List.of("pay", "dead")) {
+                AdminServiceGrpc.newBlockingStub(node.admin())
+                        .createTopic(
+                                CreateTopicRequest.newBuilder().setName(topic).build());
+            }
+            var rules = List.of(
+                    rule("installer", AclOperation.ACL_OPERATION_ALL, AclResourceType.ACL_RESOURCE_TYPE_GROUP, "pay"),
+                    rule("installer", AclOperation.ACL_OPERATION_ALL, TOPIC, "pay"),
+                    rule("installer", AclOperation.ACL_OPERATION_ALL, TOPIC, "dead"));
+            rules.forEach(node::allow);
+            new TestQueue(node.as("installer"), "pay")
+                    .create(TestQueue.settings().setDeadTopic("dead"));
+            rules.forEach(node::withdraw);
+
+            var admin = new TestQueue(node.admin(), "pay");
+            admin.stub()
+                    .put(PutRequest.newBuilder()
+                            .setTopic("pay")
+                            .addAllRecords(TestNode.records("a").getRecordsList())
+                            .build());
+            admin.settle(JobOutcome.JOB_OUTCOME_BURY, admin.take(1));
+            await(() -> admin.figures().getDead() > 0 || admin.describe().getLetterObstaclesCount() > 0);
+            assertEquals(1, admin.figures().getDead());
         }
     }
 
