@@ -8,6 +8,7 @@ import io.weirlog.server.fixture.Shared;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.testing.Await;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -37,6 +38,7 @@ import org.apache.kafka.common.requests.ProduceResponse;
 import org.apache.kafka.common.requests.RequestHeader;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -85,6 +87,19 @@ class TopicCompressionTest {
 
     private static List<CompressionType> compressions(List<RecordBatch> batches) {
         return batches.stream().map(RecordBatch::compressionType).toList();
+    }
+
+    @Test
+    void aClusterCanKeepBatchesAsSent(@TempDir Path folder) throws Exception {
+        try (var own = KafkaSetup.in(folder).start();
+                var client = Wire.to(own)) {
+            own.create("packed", 1, Map.of("compression.type", "lz4"));
+            for (var enable : List.of("false", "true")) {
+                own.client().settings().set(Map.of("kafka.recompression.enable", enable));
+                produce(client, "packed", MemoryRecords.withRecords(Compression.NONE, sample()));
+            }
+            assertEquals(List.of(CompressionType.NONE, CompressionType.LZ4), compressions(stored(client, "packed")));
+        }
     }
 
     @ParameterizedTest

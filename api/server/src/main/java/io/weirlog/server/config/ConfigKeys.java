@@ -146,6 +146,12 @@ public final class ConfigKeys {
             ConfigTypes.trueOrFalse(),
             "false",
             "Brokers: whether a missing topic is created when a Kafka client asks for it."));
+    public static final ConfigKey<Boolean> KAFKA_RECOMPRESSION_ENABLE = clusterWide(key(
+            "kafka.recompression.enable",
+            ConfigTypes.trueOrFalse(),
+            "true",
+            "Brokers: whether the batches of Kafka's producers are converted to their topic's compression.type, as in"
+                    + " Kafka. Otherwise they are stored as sent."));
     public static final ConfigKey<Integer> GROUP_INITIAL_REBALANCE_DELAY_MS = key(
             "group.initial.rebalance.delay.ms",
             ConfigTypes.integer(0, 600_000),
@@ -357,6 +363,12 @@ public final class ConfigKeys {
             "fsync",
             "The durability class of the state of all queues. The broker that creates the first queue of a cluster"
                     + " fixes it for good.");
+    public static final ConfigKey<Boolean> QUEUE_LONG_RETRIES_ENABLE = clusterWide(key(
+            "queue.long.retries.enable",
+            ConfigTypes.trueOrFalse(),
+            "true",
+            "Whether a new queue retries a failed job for hours by default. Otherwise its defaults are 5 attempts,"
+                    + " a backoff of up to 5 min, and no crash limit. Existing queues keep their settings."));
     public static final ConfigKey<Integer> GROUP_MAX_SIZE =
             key("group.max.size", ConfigTypes.integer(1, 10_000), "1000", "How many members a group may have.");
     public static final ConfigKey<Integer> GROUP_MIN_SESSION_TIMEOUT_MS = key(

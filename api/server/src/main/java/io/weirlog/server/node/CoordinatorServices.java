@@ -46,7 +46,7 @@ final class CoordinatorServices implements BrokerPart {
                 broker.executor,
                 open));
         queues = broker.resources.opened(new QueueServices(
-                broker.config,
+                broker.metadata.liveConfig(),
                 new QueueServices.Broker(
                         topics,
                         broker.partitions,

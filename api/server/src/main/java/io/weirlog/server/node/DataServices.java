@@ -2,6 +2,7 @@ package io.weirlog.server.node;
 
 import io.grpc.ServerServiceDefinition;
 import io.weirlog.metadata.MetadataListener;
+import io.weirlog.server.config.ConfigKeys;
 import io.weirlog.server.grpc.admin.DeleteRecordsCalls;
 import io.weirlog.server.grpc.consume.ConsumerApi;
 import io.weirlog.server.grpc.produce.ProducerApi;
@@ -60,7 +61,13 @@ final class DataServices implements BrokerPart {
                 broker.executor,
                 config.coordination()));
         var dependencies = new BatchAppends.Dependencies(
-                memory, broker.storage.reserve(), storageQuotas, broker.monitor, refused, authorizer);
+                memory,
+                broker.storage.reserve(),
+                storageQuotas,
+                broker.monitor,
+                refused,
+                authorizer,
+                () -> broker.metadata.liveConfig().get(ConfigKeys.KAFKA_RECOMPRESSION_ENABLE));
         appends = new BatchAppends(
                 broker.metadata.feed(), broker.settings, broker.partitions, dependencies, transactions.open());
         producer = broker.resources.opened(producer(broker.topics, Optional.of(broker.relay)));

@@ -27,6 +27,7 @@ import io.weirlog.v1.Problem;
 import io.weirlog.wire.ReceivedPayload;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -45,6 +46,7 @@ public final class BatchAppends {
     private final RequestMemory memory;
     private final BatchChecks checks;
     private final Recompression recompression;
+    private final BooleanSupplier recompresses;
     private final ReplicaManager partitions;
     private final AppendOutcomes results;
     private final DiskReserve disk;
@@ -59,13 +61,15 @@ public final class BatchAppends {
     /// The parts that the appends of all clients share.
     ///
     /// @param authorizer authorizes the producer ids of batches
+    /// @param recompresses the present value of `kafka.recompression.enable`
     public record Dependencies(
             RequestMemory memory,
             DiskReserve disk,
             StorageQuotas quotas,
             RequestMonitor monitor,
             RefusedAppends refused,
-            Authorizer authorizer) {}
+            Authorizer authorizer,
+            BooleanSupplier recompresses) {}
 
     /// @param transactions asked before a batch begins a transaction in its partition
     public BatchAppends(
@@ -79,6 +83,7 @@ public final class BatchAppends {
         this.memory = dependencies.memory();
         this.checks = new BatchChecks(memory);
         this.recompression = new Recompression(memory);
+        this.recompresses = dependencies.recompresses();
         this.partitions = partitions;
         this.results = new AppendOutcomes(metadata, partitions, dependencies.refused());
         this.disk = dependencies.disk();
@@ -114,7 +119,7 @@ public final class BatchAppends {
                 var header = RecordBatch.of(append.batch().buffer());
                 recompression.pass(
                         checked,
-                        Recompression.Target.of(header, topic),
+                        Recompression.Target.of(header, topic).filter(_ -> recompresses.getAsBoolean()),
                         batch -> append(batch, batch.append().batch(), outcome -> {
                             batch.memory().release();
                             outcomes.accept(outcome);

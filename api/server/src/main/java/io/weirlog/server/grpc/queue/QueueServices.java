@@ -11,7 +11,8 @@ import io.weirlog.metadata.MetadataClient;
 import io.weirlog.metadata.MetadataListener;
 import io.weirlog.replication.ReplicaManager;
 import io.weirlog.server.Timers;
-import io.weirlog.server.config.NodeConfig;
+import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.config.LiveConfig;
 import io.weirlog.server.coordinator.CoordinatorCalls;
 import io.weirlog.server.coordinator.CoordinatorPartitions;
 import io.weirlog.server.coordinator.Coordinators;
@@ -80,12 +81,13 @@ public final class QueueServices implements AutoCloseable {
 
     /// @param unread limits the memory of responses that clients have not read
     public QueueServices(
-            NodeConfig config,
+            LiveConfig live,
             Broker broker,
             ConsumerApi consumer,
             GroupsApi groups,
             OpenStreams streams,
             RequestMemory unread) {
+        var config = live.started();
         var topics = broker.topics();
         var partitions = broker.partitions();
         var relay = broker.relay();
@@ -113,7 +115,8 @@ public final class QueueServices implements AutoCloseable {
                 routes,
                 listing,
                 new QueuePositions(topics, consumer::offsets, executor),
-                groups::describeGroup);
+                groups::describeGroup,
+                () -> live.get(ConfigKeys.QUEUE_LONG_RETRIES_ENABLE));
         this.records = new LeasedRecords(
                 new ReplicaRecords(topics, partitions, consumer, relay, leaders), CACHE_BYTES, System::nanoTime);
         this.retention = new QueueRetention(topics, queues, partitions, timers);

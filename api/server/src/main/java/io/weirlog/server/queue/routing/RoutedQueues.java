@@ -44,6 +44,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -54,18 +55,22 @@ public final class RoutedQueues implements Queues {
     private final QueueListing listing;
     private final QueuePositions positions;
     private final Function<DescribeGroupRequest, CompletableFuture<?>> describeGroup;
+    private final BooleanSupplier longRetries;
 
+    /// @param longRetries the present value of `queue.long.retries.enable`
     public RoutedQueues(
             TopicLookup topics,
             QueueCalls calls,
             QueueListing listing,
             QueuePositions positions,
-            Function<DescribeGroupRequest, CompletableFuture<?>> describeGroup) {
+            Function<DescribeGroupRequest, CompletableFuture<?>> describeGroup,
+            BooleanSupplier longRetries) {
         this.topics = topics;
         this.calls = calls;
         this.listing = listing;
         this.positions = positions;
         this.describeGroup = describeGroup;
+        this.longRetries = longRetries;
     }
 
     @Override
@@ -123,9 +128,10 @@ public final class RoutedQueues implements Queues {
                     if (request.hasRequestId()) {
                         message.setRequestId(Uuids.bytes(LeaseMessages.requestId(request.getRequestId())));
                     }
-                    var change = Feature.QUEUE_CONTROLS.isIn(topics.image().featureLevel())
-                            ? SettingsMessages.withPatience(given)
-                            : given;
+                    var change =
+                            Feature.QUEUE_CONTROLS.isIn(topics.image().featureLevel()) && longRetries.getAsBoolean()
+                                    ? SettingsMessages.withPatience(given)
+                                    : given;
                     message.setCreate(change);
                     var settings = changed(change, QueueSettings.DEFAULT);
                     var isConfigs = hasGroupConfigs()
