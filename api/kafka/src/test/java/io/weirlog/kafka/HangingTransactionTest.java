@@ -5,10 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.weirlog.client.AccessOperation;
+import io.weirlog.client.AccessRule;
+import io.weirlog.client.ResourceType;
 import io.weirlog.server.config.ConfigKeys;
 import io.weirlog.server.fixture.Shared;
 import io.weirlog.server.fixture.TestNode;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -20,6 +24,8 @@ import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.ClusterAuthorizationException;
+import org.apache.kafka.common.errors.ConcurrentTransactionsException;
 import org.apache.kafka.common.errors.InvalidProducerEpochException;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
@@ -117,6 +123,47 @@ class HangingTransactionTest {
 
     @Test
     @Tag("long")
+    void abortingAWholeTransactionNeedsTheRightToSeeItsId(@TempDir Path folder) throws Exception {
+        try (var node = KafkaSetup.enforcing(folder).start()) {
+            node.create("orders", 1);
+            var access = node.client().admin().access();
+            access.createUser("ann", "secret".toCharArray());
+            var write = AccessRule.allow("ann", AccessOperation.WRITE, ResourceType.TRANSACTIONAL_ID, "billing");
+            var see = AccessRule.allow("ann", AccessOperation.DESCRIBE, ResourceType.TRANSACTIONAL_ID, "billing");
+            var alter = AccessRule.allow("ann", AccessOperation.ALTER, ResourceType.CLUSTER, AccessRule.CLUSTER);
+            var use = AccessRule.allow("ann", AccessOperation.ALL, ResourceType.TOPIC, "orders");
+            access.alterRules(List.of(), List.of(use, write), true);
+            var configs = new HashMap<>(Logged.scram("SCRAM-SHA-256", "ann", "secret"));
+            configs.put("transactional.id", "billing");
+            try (var admin = Admins.of(node, configs);
+                    var producer = KafkaClients.producer(node, configs)) {
+                producer.initTransactions();
+                begin(producer, "orders", "open");
+                var open = openIn(admin, "orders");
+                Admins.refused(
+                        ClusterAuthorizationException.class,
+                        admin.abortTransaction(open).all());
+                access.alterRules(List.of(write), List.of(alter), true);
+                Admins.refused(
+                        ConcurrentTransactionsException.class,
+                        admin.abortTransaction(open).all());
+                access.alterRules(List.of(), List.of(see), true);
+                admin.abortTransaction(open).all().get();
+                awaitAborted(admin);
+            }
+        }
+    }
+
+    private static void awaitAborted(Admin admin) throws Exception {
+        await(() -> admin.describeTransactions(List.of("billing"))
+                        .description("billing")
+                        .get()
+                        .state()
+                == TransactionState.COMPLETE_ABORT);
+    }
+
+    @Test
+    @Tag("long")
     void theShellCommandEndsATransactionWhoseMarkerWasLost(@TempDir Path folder) throws Exception {
         try (var cluster = KafkaSetup.cluster(folder, 3).with(ConfigKeys.INTERNAL_TOPICS_CHECK_INTERVAL, "1h")) {
             cluster.start(1); // The coordinators stay on this node.
@@ -130,11 +177,7 @@ class HangingTransactionTest {
                 begin(producer, "orders", "hanging");
                 cluster.stop(3);
                 producer.abortTransaction();
-                await(() -> admin.describeTransactions(List.of("billing"))
-                                .description("billing")
-                                .get()
-                                .state()
-                        == TransactionState.COMPLETE_ABORT);
+                awaitAborted(admin);
             }
             cluster.stop(2);
             cluster.start(3);

@@ -115,7 +115,9 @@ class SharedConnectionsTest {
     void idleShareConsumersDoNotEndEachOthersWait() throws IOException {
         try (var one = ShareWire.joined(NODE.get(), topic);
                 var other = ShareWire.joined(NODE.get(), topic)) {
-            assertPipelineLasts(450, 6, i -> (i % 2 == 0 ? one : other).next(1).setMaxWaitMs(100));
+            one.ask(one.next(1).setMaxWaitMs(0)); // A slow first fetch would pass for a wait.
+            var fetches = List.of(one.next(1).setMaxWaitMs(700), other.next(1).setMaxWaitMs(0));
+            assertPipelineLasts(600, fetches.size(), fetches::get);
         }
     }
 
