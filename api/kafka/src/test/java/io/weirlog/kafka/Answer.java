@@ -16,7 +16,6 @@ import java.util.regex.Pattern;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.protocol.types.Struct;
-import org.apache.kafka.common.protocol.types.TaggedFields;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
@@ -54,6 +53,8 @@ final class Answer {
             "partition_index",
             "partition_id",
             "group_id",
+            "group_instance_id",
+            "instance_id",
             "key",
             "resource_name",
             "user",
@@ -141,18 +142,7 @@ final class Answer {
 
     private Map<String, Object> fields(Struct struct) {
         var result = new TreeMap<String, Object>();
-        for (var field : struct.schema().fields()) {
-            if (field.def.type instanceof TaggedFields tags) {
-                var present = (Map<?, ?>) struct.get(field);
-                tags.fields().forEach((tag, tagged) -> {
-                    if (present.containsKey(tag)) {
-                        put(result, tagged.name, present.get(tag));
-                    }
-                });
-            } else {
-                put(result, field.def.name, struct.get(field));
-            }
-        }
+        SchemaRequest.forEachField(struct, (name, value) -> put(result, name, value));
         return result;
     }
 

@@ -1,8 +1,10 @@
 package io.weirlog.kafka;
 
+import io.weirlog.kafka.Connections.Layout;
 import io.weirlog.kafka.KnownDifferences.Difference;
 import io.weirlog.kafka.SchemaRequest.Edge;
 import io.weirlog.kafka.Script.Step;
+import io.weirlog.kafka.Session.Outcome;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -29,6 +31,7 @@ final class Comparison {
     private final RealKafka kafka;
     private final IntUnaryOperator weirlogPorts;
     private final List<Step> cleanUp;
+    private final FilledFields filled;
     private final AtomicLong runs = new AtomicLong();
     private final AtomicLong requests = new AtomicLong();
     private final Set<String> covered = ConcurrentHashMap.newKeySet();
@@ -38,10 +41,11 @@ final class Comparison {
 
     /// @param weirlogPorts by node id
     /// @param cleanUp ends each run that has a topic of its own
-    Comparison(RealKafka kafka, IntUnaryOperator weirlogPorts, List<Step> cleanUp) {
+    Comparison(RealKafka kafka, IntUnaryOperator weirlogPorts, List<Step> cleanUp, FilledFields filled) {
         this.kafka = kafka;
         this.weirlogPorts = weirlogPorts;
         this.cleanUp = cleanUp;
+        this.filled = filled;
     }
 
     /// The number of requests whose answers were compared.
@@ -70,6 +74,17 @@ final class Comparison {
                 run.ordinary(
                         script.steps(),
                         step -> step.versions().get(rank % step.versions().size()));
+            }
+        }
+    }
+
+    /// Runs the script in its newest versions over pooled and separate connections. All other runs share one.
+    void inOtherLayouts(Script script) throws IOException {
+        for (var layout : List.of(Layout.POOLED, Layout.SEPARATE)) {
+            if (layout == Layout.POOLED ? !script.logsIn() : script.hasSeveralClients()) {
+                try (var run = new Run(script, layout)) {
+                    run.ordinary(script.steps(), step -> step.versions().getLast());
+                }
             }
         }
     }
@@ -142,24 +157,52 @@ final class Comparison {
     /// One run of a script against both brokers.
     final class Run implements AutoCloseable {
         private final Script script;
+        private final Layout layout;
+        private final Membership members = new Membership();
         private final Session ofKafka;
         private final Session ofWeirlog;
         private final boolean ownsTopic;
 
         Run(Script script) {
+            this(script, Layout.SHARED);
+        }
+
+        private Run(Script script, Layout layout) {
             this.script = script;
+            this.layout = layout;
             var own = "e" + runs.incrementAndGet();
-            var logsIn = script.name().endsWith("login");
             ownsTopic = script.steps().stream().anyMatch(step -> step.api().name.equals("CreateTopics"))
                     && !script.name().equals("set-up");
             var topic = ownsTopic ? own + "-topic" : "shared";
-            ofKafka = new Session(own, topic, node -> kafka.port(node, logsIn), kafka::awaitMetadata);
-            ofWeirlog = new Session(own, topic, weirlogPorts, () -> {});
+            ofKafka = new Session(
+                    new Variables(own, topic),
+                    new Connections(layout, node -> kafka.port(node, script.logsIn())),
+                    kafka::awaitMetadata);
+            ofWeirlog = new Session(new Variables(own, topic), new Connections(layout, weirlogPorts), () -> {});
         }
 
         void ordinary(List<Step> steps, ToIntFunction<Step> versions) throws IOException {
             for (var step : steps) {
-                compare(step, versions.applyAsInt(step), Optional.empty(), step.api().name, step.text());
+                var version = versions.applyAsInt(step);
+                if (step.waits()) {
+                    ofKafka.begin(step, version);
+                    ofWeirlog.begin(step, version);
+                } else {
+                    compareOrdinary(
+                            ofKafka.ask(step, version, Optional.empty()),
+                            ofWeirlog.ask(step, version, Optional.empty()));
+                }
+                while (step.wakes() && ofKafka.isWaiting()) {
+                    compareOrdinary(ofKafka.finish(), ofWeirlog.finish());
+                }
+            }
+        }
+
+        private void compareOrdinary(Outcome expected, Outcome actual) {
+            compare(expected, actual, expected.step().text());
+            // A single node always has its preferred leaders.
+            if (expected.answer().errors().matches("NONE|ELECTION_NOT_NEEDED")) {
+                filled.add(expected, members.apply(expected));
             }
         }
 
@@ -169,7 +212,7 @@ final class Comparison {
                 var all = written.versions();
                 for (var step : written.atEachNode()) {
                     for (int version : step.reads() || step.varied() ? all : List.of(all.getLast())) {
-                        compare(step, version, Optional.empty(), step.api().name, step.text());
+                        ordinary(List.of(step), _ -> version);
                     }
                 }
             }
@@ -178,7 +221,8 @@ final class Comparison {
         private boolean finds(int node, List<Step> lookups) throws IOException {
             for (var step : lookups) {
                 for (var side : List.of(ofKafka, ofWeirlog)) {
-                    var answer = side.ask(step, step.versions().getFirst(), Optional.empty());
+                    var answer = side.ask(step, step.versions().getFirst(), Optional.empty())
+                            .answer();
                     if (!Integer.toString(node).equals(answer.firstValues().get("node_id"))) {
                         return false;
                     }
@@ -190,15 +234,14 @@ final class Comparison {
         /// Returns whether both brokers are as they were.
         private boolean leavesNoTrace(Step step, Variant variant, Random random) throws IOException {
             var edge = variant.edge().toString();
-            var errors = compare(
-                    step, variant.version(), Optional.of(variant.edge()), step.api().name, step.text() + " " + edge);
+            var errors = compare(step, variant.version(), Optional.of(variant.edge()), step.text() + " " + edge);
             if (step.reads()) {
                 return true;
             }
             if (errors.equals(List.of("NONE", "NONE"))) {
                 for (var probe : script.probes()) {
                     var request = "after=" + step.api().name + " " + step.text() + " " + edge;
-                    compare(probe, any(random).applyAsInt(probe), Optional.empty(), probe.api().name, request);
+                    compare(probe, any(random).applyAsInt(probe), Optional.empty(), request);
                 }
             }
             return !step.api().name.matches("Sasl.*|ShareFetch|ShareAcknowledge")
@@ -206,17 +249,22 @@ final class Comparison {
         }
 
         /// Returns the errors of both brokers.
-        private List<String> compare(Step step, int version, Optional<Edge> edge, String api, String request)
-                throws IOException {
+        private List<String> compare(Step step, int version, Optional<Edge> edge, String request) throws IOException {
             var expected = ofKafka.ask(step, version, edge);
             var actual = ofWeirlog.ask(step, version, edge);
+            compare(expected, actual, request);
+            return List.of(expected.answer().errors(), actual.answer().errors());
+        }
+
+        private void compare(Outcome expected, Outcome actual, String request) {
+            var api = expected.step().api().name;
             requests.incrementAndGet();
-            covered.add(api + " " + version);
-            expected.differences(actual)
+            covered.add(api + " " + expected.version());
+            expected.answer()
+                    .differences(actual.answer())
                     .forEach((answer, example) -> differences.putIfAbsent(
                             new Difference(api, ("script=" + script.name() + " " + request).strip(), answer),
-                            "version " + version + " " + example));
-            return List.of(expected.errors(), actual.errors());
+                            "version " + expected.version() + " " + layout + " " + example));
         }
 
         void disconnect() throws IOException {

@@ -28,6 +28,10 @@ import org.junit.jupiter.api.io.TempDir;
 /// Sends the same requests to Apache Kafka and to Weirlog. Each difference between the answers must be in the table of
 /// `docs/kafka.md`. With `-Dweirlog.differential.requests=100000` it sends all edge values, and then random
 /// sequences until it has compared that many answers. `-Dweirlog.differential.seed` chooses the seed.
+/// `-Dweirlog.differential.scripts=filled-.*` leaves out the other scripts of the lanes, and the checks of coverage.
+///
+/// The scripts must fill every field of every served request with a valid value ([FilledFields]). They run over shared,
+/// separate and pooled connections.
 ///
 /// Edge values come from the message schemas; tagged fields get none. By default a fifth of those for requests that
 /// write is sent. Edge values go to one node a side. Three nodes a side get the scripts of the lane `cluster`.
@@ -35,12 +39,19 @@ import org.junit.jupiter.api.io.TempDir;
 class DifferentialTest {
     private static final long REQUESTS_MIN = Long.getLong("weirlog.differential.requests", 0);
     private static final long SEED = Long.getLong("weirlog.differential.seed", 1);
+    private static final String ALL = ".*";
+    private static final String SCRIPTS = System.getProperty("weirlog.differential.scripts", ALL);
     private static final double SHARE = REQUESTS_MIN > 0 ? 1 : 0.2;
     private static final int RANDOM_LANES = 6;
     private static final String CLUSTER = "cluster";
     private static final int NODES = 3;
     /// This node leads the partitions and coordinates the names of all scripts of the cluster, until it stops.
     private static final int FAILING = 2;
+    /// A broker of Kafka accepts only the default in these fields and versions.
+    private static final List<String> UNFILLABLE = List.of(
+            "DescribeCluster.endpoint_type [1, 2]",
+            "DescribeQuorum.topics.partitions.partition_index [0, 1, 2]",
+            "Metadata.topics.topic_id [10, 11]");
 
     @Test
     void answersAsKafkaDoes(@TempDir Path folder) throws Exception {
@@ -48,11 +59,13 @@ class DifferentialTest {
         var node = new AtomicReference<TestNode>(setup.start());
         var served = KafkaSide.of(node.get()).apis();
         var scripts = Script.load(served);
+        var filled = new FilledFields(served);
         try (var kafka = new RealKafka(folder.resolve("kafka"), 1)) {
             var comparison = new Comparison(
                     kafka,
                     _ -> KafkaSide.of(node.get()).port(),
-                    named(scripts, "clean-up").steps());
+                    named(scripts, "clean-up").steps(),
+                    filled);
             try {
                 once(comparison, named(scripts, "set-up"));
                 runScripts(comparison, scripts);
@@ -67,11 +80,16 @@ class DifferentialTest {
                     node.set(setup.start());
                     run.ordinary(named(scripts, "after-restart").steps(), versions);
                 }
+                comparison.inAllVersions(named(scripts, "restarted"));
                 comparison.withEdges(named(scripts, "restarted"), new Random(SEED), SHARE);
             } finally {
                 System.out.println(report(comparison, served));
+                System.out.println("Not filled:\n" + String.join("\n", filled.missing()));
             }
-            assertEquals(List.of(), uncovered(comparison, served), "served, but in no script of " + Script.FILE);
+            if (SCRIPTS.equals(ALL)) {
+                assertEquals(List.of(), uncovered(comparison, served), "served, but in no script of " + Script.FILES);
+                assertEquals(UNFILLABLE, filled.missing(), "no request that Kafka accepts fills these fields");
+            }
             assertExplained(comparison);
         } finally {
             node.get().close();
@@ -88,8 +106,8 @@ class DifferentialTest {
             weirlog.with(ConfigKeys.AUTO_LEADER_REBALANCE_ENABLE, "false").startAll();
             var served = KafkaSide.of(weirlog.node(1)).apis();
             var scripts = Script.load(served);
-            var comparison =
-                    new Comparison(kafka, id -> KafkaSide.of(weirlog.node(id)).port(), List.of());
+            var comparison = new Comparison(
+                    kafka, id -> KafkaSide.of(weirlog.node(id)).port(), List.of(), new FilledFields(served));
             var runs = new LinkedHashMap<String, Comparison.Run>();
             try {
                 for (var script : scripts) {
@@ -146,6 +164,7 @@ class DifferentialTest {
         var lanes = new ArrayList<Callable<Object>>();
         scripts.stream()
                 .filter(script -> !script.lane().equals("-") && !script.lane().equals(CLUSTER))
+                .filter(script -> script.name().matches(SCRIPTS))
                 .collect(groupingBy(Script::lane))
                 .forEach((lane, own) -> lanes.add(() -> {
                     assertAll(own.stream().map(script -> () -> {
@@ -153,6 +172,7 @@ class DifferentialTest {
                             once(comparison, script);
                         } else {
                             comparison.inAllVersions(script);
+                            comparison.inOtherLayouts(script);
                             comparison.withEdges(
                                     script, new Random(31 * SEED + script.name().hashCode()), SHARE);
                         }

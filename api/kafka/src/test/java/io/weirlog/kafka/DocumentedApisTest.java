@@ -8,12 +8,13 @@ import io.weirlog.server.NodeStartException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The table of APIs in the documentation is the one that is served.
+/// The table of APIs in the documentation is the one that is served, and that of differences justifies its refusals.
 class DocumentedApisTest {
     private static final Path PAGE = Path.of("../../docs/kafka.md");
     private static final String HEAD = "| Key | API | Versions | Needs |\n|---|---|---|---|\n";
@@ -30,6 +31,14 @@ class DocumentedApisTest {
                     .collect(Collectors.joining());
             assertEquals(served, table, () -> "write this into " + PAGE + ":\n" + served);
         }
+    }
+
+    @Test
+    void aRequestThatKafkaAcceptsIsRefusedOnlyToProtectDataRightsOrMemory() throws IOException {
+        var unjustified = KnownDifferences.load().stream()
+                .filter(row -> row.isRefusal() && !row.reason().matches(".*protects (data|rights|memory).*"))
+                .toList();
+        assertEquals(List.of(), unjustified);
     }
 
     private static String permissions(ApiHandler<?, ?> api) {

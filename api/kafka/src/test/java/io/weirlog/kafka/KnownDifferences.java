@@ -17,7 +17,12 @@ final class KnownDifferences {
     record Difference(String api, String request, String answer) {}
 
     /// @param requests empty if the difference does not depend on the request
-    record Row(List<String> apis, List<String> requests, List<String> answers) {
+    record Row(List<String> apis, List<String> requests, List<String> answers, String reason) {
+        /// Whether Kafka succeeds where Weirlog answers with an error.
+        boolean isRefusal() {
+            return answers.stream().anyMatch(answer -> answer.startsWith("NONE/"));
+        }
+
         boolean explains(Difference difference) {
             return apis.contains(difference.api())
                     && (requests.isEmpty() || requests.stream().anyMatch(one -> isPart(one, difference.request())))
@@ -38,7 +43,8 @@ final class KnownDifferences {
                 .lines()
                 .takeWhile(line -> line.startsWith("|"))
                 .map(line -> line.split("\\|", -1))
-                .map(cells -> new Row(List.of(cells[1].strip().split(", ", -1)), codes(cells[2]), codes(cells[3])))
+                .map(cells -> new Row(
+                        List.of(cells[1].strip().split(", ", -1)), codes(cells[2]), codes(cells[3]), cells[4].strip()))
                 .toList();
     }
 

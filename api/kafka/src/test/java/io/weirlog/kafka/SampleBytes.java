@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Optional;
 import org.apache.kafka.clients.consumer.ConsumerPartitionAssignor.Assignment;
 import org.apache.kafka.clients.consumer.ConsumerPartitionAssignor.Subscription;
 import org.apache.kafka.clients.consumer.internals.ConsumerProtocol;
@@ -21,13 +22,22 @@ final class SampleBytes {
 
     private SampleBytes() {}
 
-    static byte[] of(String name, String topic) {
+    static byte[] of(String name, String topic, int generation) {
+        var second = List.of(new TopicPartition(topic, 1));
         return switch (name) {
             case "subscription" ->
                 Utils.toArray(ConsumerProtocol.serializeSubscription(new Subscription(List.of(topic))));
             case "assignment" ->
                 Utils.toArray(
                         ConsumerProtocol.serializeAssignment(new Assignment(List.of(new TopicPartition(topic, 0)))));
+            case "filled-subscription" ->
+                Utils.toArray(ConsumerProtocol.serializeSubscription(new Subscription(
+                        List.of(topic),
+                        UTF_8.encode("user data"),
+                        generation > 0 ? second : List.of(),
+                        generation,
+                        Optional.of("rack-1"))));
+            case "second-partition" -> Utils.toArray(ConsumerProtocol.serializeAssignment(new Assignment(second)));
             default -> name.getBytes(UTF_8);
         };
     }

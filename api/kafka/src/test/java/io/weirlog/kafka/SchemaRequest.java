@@ -3,12 +3,14 @@ package io.weirlog.kafka;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.kafka.common.Uuid;
@@ -63,8 +65,24 @@ final class SchemaRequest {
         return edges;
     }
 
-    private static Schema schema(ApiKeys api, int version) {
+    static Schema schema(ApiKeys api, int version) {
         return api.messageType.requestSchemas()[version];
+    }
+
+    /// Visits the fields of a message, and those of its tagged fields that are present.
+    static void forEachField(Struct struct, BiConsumer<String, @Nullable Object> visitor) {
+        for (var field : struct.schema().fields()) {
+            if (field.def.type instanceof TaggedFields tags) {
+                var present = (Map<?, ?>) struct.get(field);
+                tags.fields().forEach((tag, tagged) -> {
+                    if (present.containsKey(tag)) {
+                        visitor.accept(tagged.name, present.get(tag));
+                    }
+                });
+            } else {
+                visitor.accept(field.def.name, struct.get(field));
+            }
+        }
     }
 
     private void collect(Schema schema, String parent, List<Edge> edges) {
@@ -103,7 +121,7 @@ final class SchemaRequest {
     }
 
     private static String kind(Type type) {
-        return type instanceof TaggedFields ? "TAGS" : type.toString().replaceAll("COMPACT_|NULLABLE_", "");
+        return type.toString().replaceAll("COMPACT_|NULLABLE_", "");
     }
 
     private String ordinary(String parent, String name, Type type) {
@@ -113,11 +131,8 @@ final class SchemaRequest {
         return values.getOrDefault(parent + "." + name, values.getOrDefault(name, plain));
     }
 
-    ByteBuffer body(ApiKeys api, int version) {
-        var struct = struct(schema(api, version), "");
-        var bytes = ByteBuffer.allocate(struct.sizeOf());
-        struct.writeTo(bytes);
-        return bytes.flip();
+    Struct body(ApiKeys api, int version) {
+        return struct(schema(api, version), "");
     }
 
     private Struct struct(Schema schema, String parent) {
@@ -128,9 +143,25 @@ final class SchemaRequest {
                             one -> one.parent().equals(parent) && one.field().equals(name))
                     .map(Edge::value)
                     .orElseGet(() -> ordinary(parent, name, field.def.type));
-            struct.set(field, value(name, field.def.type, text));
+            struct.set(
+                    field,
+                    field.def.type instanceof TaggedFields tags
+                            ? tagged(tags, parent)
+                            : value(name, field.def.type, text));
         }
         return struct;
+    }
+
+    /// Returns the tagged fields that the step lists under `tags`.
+    private Map<Integer, @Nullable Object> tagged(TaggedFields tags, String parent) {
+        var wanted = List.of(values.getOrDefault("tags", "").split(",", -1));
+        var present = new TreeMap<Integer, @Nullable Object>();
+        tags.fields().forEach((tag, field) -> {
+            if (wanted.contains(field.name)) {
+                present.put(tag, value(field.name, field.type, ordinary(parent, field.name, field.type)));
+            }
+        });
+        return present;
     }
 
     private @Nullable Object value(String name, Type type, String text) {
@@ -145,12 +176,17 @@ final class SchemaRequest {
                             .map(one -> value(name, element, one))
                             .toArray();
         }
-        return type instanceof Schema schema ? struct(schema, name) : scalar(kind(type), expand(text));
+        return type instanceof Schema schema ? forElement(text).struct(schema, name) : scalar(kind(type), expand(text));
+    }
+
+    private SchemaRequest forElement(String element) {
+        var inner = new HashMap<>(variables);
+        inner.put("element", element);
+        return new SchemaRequest(values, inner, edge);
     }
 
     private Object scalar(String kind, String text) {
         return switch (kind) {
-            case "TAGS" -> new TreeMap<Integer, Object>();
             case "BOOLEAN" -> Boolean.parseBoolean(text);
             case "INT8" -> (byte) number(text, Byte.MAX_VALUE);
             case "INT16" -> (short) number(text, Short.MAX_VALUE);
@@ -158,7 +194,9 @@ final class SchemaRequest {
             case "INT64" -> number(text, Long.MAX_VALUE);
             case "FLOAT64" -> (double) number(text, Long.MAX_VALUE);
             case "STRING" -> string(text);
-            case "BYTES" -> ByteBuffer.wrap(SampleBytes.of(string(text), expand("$topic")));
+            case "BYTES" ->
+                ByteBuffer.wrap(
+                        SampleBytes.of(string(text), expand("$topic"), Integer.parseInt(expand("$generation_id"))));
             case "UUID" ->
                 text.equals("empty") ? Uuid.ZERO_UUID : text.equals("unknown") ? new Uuid(7, 7) : Uuid.fromString(text);
             case "RECORDS" ->

@@ -16,13 +16,14 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.protocol.ApiKeys;
 
-/// A sequence of ordinary requests of [DifferentialTest]. The head of [#FILE] explains the notation.
+/// A sequence of ordinary requests of [DifferentialTest]. The heads of [#FILES] explain the notation.
 ///
 /// @param lane scripts of one lane may share state, and run one after another
 /// @param probes the requests that show what an accepted edge value has changed
 /// @param draws the requests of which a random sequence follows the steps
 record Script(String name, String lane, List<Step> steps, List<Step> probes, List<Step> draws) {
-    static final Path FILE = Path.of("src/test/resources/differential.txt");
+    static final List<Path> FILES = List.of(
+            Path.of("src/test/resources/differential.txt"), Path.of("src/test/resources/differential-filled.txt"));
 
     private static final Pattern REQUEST = Pattern.compile("(\\w+)(?:@(\\d+)-(\\d+))?(\\*)?");
     private static final Pattern RANGE = Pattern.compile("(\\w+)=(-?\\d+)\\.\\.(\\d+)");
@@ -68,6 +69,20 @@ record Script(String name, String lane, List<Step> steps, List<Step> probes, Lis
                     .toList();
         }
 
+        /// The client that sends the request.
+        String client() {
+            return values.getOrDefault("as", "a");
+        }
+
+        /// Whether the broker holds the answer back until a step that [#wakes] it.
+        boolean waits() {
+            return "yes".equals(values.get("waits"));
+        }
+
+        boolean wakes() {
+            return "yes".equals(values.get("wakes"));
+        }
+
         boolean mayBeRefused() {
             return "no".equals(values.get("retry"));
         }
@@ -85,7 +100,11 @@ record Script(String name, String lane, List<Step> steps, List<Step> probes, Lis
         var scripts = new LinkedHashMap<String, Script>();
         var defaults = new HashMap<String, String>();
         var current = new Script("", "", new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
-        for (var line : Files.readAllLines(FILE)) {
+        var lines = new ArrayList<String>();
+        for (var file : FILES) {
+            lines.addAll(Files.readAllLines(file));
+        }
+        for (var line : lines) {
             var words = List.of(line.strip().split(" +", -1));
             var rest = words.subList(1, words.size());
             switch (words.getFirst()) {
@@ -96,7 +115,9 @@ record Script(String name, String lane, List<Step> steps, List<Step> probes, Lis
                             rest.getFirst(), rest.getLast(), new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
                     scripts.put(current.name(), current);
                 }
-                case "use" -> current.include(Objects.requireNonNull(scripts.get(rest.getFirst()), line));
+                case "use" ->
+                    current.include(
+                            Objects.requireNonNull(scripts.get(rest.getFirst()), line), rest.subList(1, rest.size()));
                 case "probe" -> current.probes().add(step(rest, defaults, served));
                 case "draw" -> current.draws().add(step(rest, defaults, served));
                 default -> current.steps().add(step(words, defaults, served));
@@ -105,9 +126,21 @@ record Script(String name, String lane, List<Step> steps, List<Step> probes, Lis
         return List.copyOf(scripts.values());
     }
 
-    private void include(Script other) {
+    /// A login belongs to its connection.
+    boolean logsIn() {
+        return name.endsWith("login");
+    }
+
+    boolean hasSeveralClients() {
+        return steps.stream().map(Step::client).distinct().count() > 1;
+    }
+
+    private void include(Script other, List<String> overrides) {
         for (var step : other.steps()) {
-            steps.add(new Step(step.api(), step.versions(), step.values(), step.text(), false, step.until()));
+            var values = new HashMap<>(step.values());
+            values.putAll(values(overrides));
+            var text = (step.text() + " " + String.join(" ", overrides)).strip();
+            steps.add(new Step(step.api(), step.versions(), values, text, false, step.until()));
         }
     }
 
