@@ -20,6 +20,8 @@ class GroupSimTest {
     private static final int QUICK_SEEDS = 100;
     /// Seeds that once failed. 5121 (G4): a group with a static member that kept its member id did not become stable.
     private static final long[] FAILED_SEEDS = {5121};
+    /// In these seeds a classic member names an old generation, which is too rare for a few other seeds to show.
+    private static final long[] STALE_GENERATION_SEEDS = {147, 156};
 
     /// What became of one seed.
     private sealed interface Outcome {
@@ -59,13 +61,13 @@ class GroupSimTest {
     /// Kafka's clients, whose leader assigns.
     @Test
     void classicGroupsComeToRest() {
-        runClassicGroups(withFailedSeeds(QUICK_SEEDS / 5));
+        runClassicGroups(LongStream.concat(withFailedSeeds(QUICK_SEEDS / 5), LongStream.of(STALE_GENERATION_SEEDS)));
     }
 
     @Test
     @Tag("long")
     void classicGroupsComeToRestWithAllSeeds() {
-        runClassicGroups(Seeds.first(SEEDS / 5));
+        runClassicGroups(LongStream.concat(Seeds.first(SEEDS / 5), LongStream.of(STALE_GENERATION_SEEDS)));
     }
 
     private void runClassicGroups(LongStream seeds) {
