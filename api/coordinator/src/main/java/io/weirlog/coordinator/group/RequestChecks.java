@@ -2,6 +2,7 @@ package io.weirlog.coordinator.group;
 
 import io.weirlog.common.TopicPartition;
 import io.weirlog.coordinator.assignment.MemberId;
+import io.weirlog.coordinator.pattern.TopicPattern;
 import java.nio.charset.StandardCharsets;
 import java.util.HashSet;
 import java.util.List;

@@ -1,6 +1,7 @@
 package io.weirlog.coordinator.group;
 
 import io.weirlog.common.TopicId;
+import io.weirlog.coordinator.pattern.TopicPattern;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;

@@ -1,6 +1,6 @@
 package io.weirlog.kafka.transaction;
 
-import io.weirlog.coordinator.group.TopicPattern;
+import io.weirlog.coordinator.pattern.TopicPattern;
 import io.weirlog.coordinator.transaction.TransactionConfig;
 import io.weirlog.coordinator.transaction.TransactionReply;
 import io.weirlog.coordinator.transaction.TransactionRequest;

@@ -1,4 +1,4 @@
-package io.weirlog.coordinator.group;
+package io.weirlog.coordinator.pattern;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;

@@ -1,4 +1,4 @@
-package io.weirlog.coordinator.group;
+package io.weirlog.coordinator.pattern;
 
 import com.google.re2j.Pattern;
 import com.google.re2j.PatternSyntaxException;

@@ -1,5 +1,6 @@
-package io.weirlog.coordinator.group;
+package io.weirlog.coordinator.pattern;
 
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.regex.Matcher;
@@ -118,7 +119,7 @@ final class PatternCost {
     /// because
     /// the parser's time grows with the square of the length.
     long bytes() {
-        long instructions = Math.max(current.whole().instructions(), RequestChecks.bytes(text));
+        long instructions = Math.max(current.whole().instructions(), text.getBytes(StandardCharsets.UTF_8).length);
         return instructions * (INSTRUCTION_BYTES + captures * CAPTURE_BYTES)
                 + UNICODE_CLASS.matcher(text).results().count() * UNICODE_CLASS_BYTES;
     }
