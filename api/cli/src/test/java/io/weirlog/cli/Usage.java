@@ -2,6 +2,7 @@ package io.weirlog.cli;
 
 import io.weirlog.cli.support.Streams;
 import io.weirlog.metadata.core.TopicConfigs;
+import io.weirlog.server.BuildInfo;
 import io.weirlog.server.config.ConfigKey;
 import io.weirlog.server.config.ConfigKeys;
 import io.weirlog.server.config.ConfigType.Parsed;
@@ -129,7 +130,7 @@ final class Usage {
     private void argument(String name, ArgSpec argument) {
         var byDefault = Objects.requireNonNullElse(argument.defaultValue(), shown(argument.initialValue()));
         lines.add(name + ": " + argument.arity() + " values" + (argument.isMultiValue() ? ", repeatable" : "")
-                + ", default " + byDefault);
+                + ", default " + (byDefault.equals(BuildInfo.VERSION) ? "its own version" : byDefault));
         if (argument.completionCandidates() != null) {
             argument.completionCandidates().forEach(choice -> lines.add(name + " takes " + choice));
         }

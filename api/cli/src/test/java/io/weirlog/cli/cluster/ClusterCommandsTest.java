@@ -13,6 +13,7 @@ import io.weirlog.client.ProducerRecord;
 import io.weirlog.client.StartAt;
 import io.weirlog.client.WeirlogClient;
 import io.weirlog.client.WeirlogException;
+import io.weirlog.metadata.image.FeatureRange;
 import io.weirlog.server.BuildInfo;
 import io.weirlog.server.NodeStartException;
 import io.weirlog.server.fixture.TestNode;
@@ -180,27 +181,27 @@ class ClusterCommandsTest {
 
     @Test
     void theFeatureLevelRisesOnlyToWhatAllNodesSupport() {
+        int level = FeatureRange.SUPPORTED.max();
         var text = done("cluster info");
-        assertTrue(text.contains("it works at feature level 4"), text);
+        assertTrue(text.contains("it works at feature level " + level), text);
         var info = json("cluster info -o json");
-        assertEquals(4, info.get("feature_level").getAsInt());
+        assertEquals(level, info.get("feature_level").getAsInt());
         for (var role : List.of("brokers", "controllers")) {
             var node = info.getAsJsonArray(role).get(0).getAsJsonObject();
             assertEquals(BuildInfo.VERSION, node.get("version").getAsString(), role);
         }
         assertEquals(
-                "the cluster works at feature level 4 already, the highest that all nodes support",
+                "the cluster works at feature level " + level + " already, the highest that all nodes support",
                 done("cluster upgrade"));
         assertEquals(
-                "{\"feature_level_before\":4,\"feature_level\":4,\"dry_run\":true,\"nodes\":[{\"node_id\":1,\"version\":\""
-                        + BuildInfo.VERSION + "\",\"feature_level_max\":4}],\"newer_levels\":[]}",
-                done("cluster upgrade --dry-run --level 4 -o json"));
+                "{\"feature_level_before\":" + level + ",\"feature_level\":" + level
+                        + ",\"dry_run\":true,\"nodes\":[{\"node_id\":1,\"version\":\"" + BuildInfo.VERSION
+                        + "\",\"feature_level_max\":" + level + "}],\"newer_levels\":[]}",
+                done("cluster upgrade --dry-run --level " + level + " -o json"));
+        var refusal = " supports feature level 1 to %d, not %d: upgrade or unregister it".formatted(level, level + 1);
         assertEquals(
-                Console.failure(
-                        1,
-                        "broker 1 supports feature level 1 to 4, not 5: upgrade or unregister it; "
-                                + "controller 1 supports feature level 1 to 4, not 5: upgrade or unregister it"),
-                run("cluster upgrade --level 5 --yes"));
+                Console.failure(1, "broker 1" + refusal + "; controller 1" + refusal),
+                run("cluster upgrade --level " + (level + 1) + " --yes"));
     }
 
     @Test
