@@ -22,6 +22,7 @@ record Exchange(String request, String answer) {
             "address",
             "bytes",
             "cluster_id",
+            "cluster_identity",
             "commit_end",
             "feature_level",
             "feature_level_max",
@@ -88,6 +89,10 @@ record Exchange(String request, String answer) {
                                             && field.getValue().isJsonPrimitive()
                                     ? ANY
                                     : withoutChanging(field.getValue())));
+            // Notices are sentences too, and depend on the caller's rights.
+            if (copy.get("notices") instanceof JsonArray) {
+                copy.add("notices", new JsonArray());
+            }
             return copy;
         }
         if (element instanceof JsonArray array) {

@@ -24,6 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalDouble;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -74,6 +75,8 @@ final class KeptAccess {
         access.alterRules(List.of(), withdrawn, false);
         access.alterRules(withdrawn, RULES, false);
         QUOTAS.forEach(quota -> access.alterQuota(quota.subject(), quota.limits(), Set.of()));
+        access.setRequestPercentage(
+                new QuotaSubject(Optional.of(Part.named("ann")), Optional.empty()), OptionalDouble.of(150));
     }
 
     /// A line for each user and token.
@@ -85,6 +88,21 @@ final class KeptAccess {
             lines.add("token %s of %s until %s: %s"
                     .formatted(token.id(), token.user(), token.expiresAt(), token.description()));
         }
+        return lines;
+    }
+
+    /// Returns a line for the time of each password, and for each quota `request_percentage`.
+    static List<String> readDetails(WeirlogClient client) {
+        var access = client.admin().access();
+        var lines = new ArrayList<String>();
+        for (var password : access.listPasswords()) {
+            lines.add("%s of %s was set at %s"
+                    .formatted(
+                            password.mechanism(),
+                            password.user(),
+                            password.setAt().orElseThrow()));
+        }
+        access.listRequestPercentages().values().forEach(percent -> lines.add("request percentage " + percent));
         return lines;
     }
 

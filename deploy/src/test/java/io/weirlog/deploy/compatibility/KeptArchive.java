@@ -7,12 +7,14 @@ import io.weirlog.client.GroupPosition;
 import io.weirlog.client.PartitionRef;
 import io.weirlog.client.ProducerRecord;
 import io.weirlog.client.RestoreOptions;
+import io.weirlog.client.RestoreSettings;
 import io.weirlog.client.WeirlogClient;
 import io.weirlog.deploy.archive.Checkpoints;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -23,6 +25,7 @@ import java.util.stream.Stream;
 /// Archived topics: one that has left the disks, a compacted one and a deleted one. A group has offsets in them.
 final class KeptArchive {
     private static final String TIERED = "history";
+    private static final String COPY = "history-copy";
     private static final String COMPACTED = "prices";
     private static final String DELETED = "mistake";
     private static final String GROUP = "historians";
@@ -72,7 +75,13 @@ final class KeptArchive {
                 "only the archive has the first records",
                 () -> nodes.stream().noneMatch(node -> Files.exists(KeptData.firstSegment(node, TIERED))));
         Checkpoints.awaitCurrent(client);
+        restore(client, RestoreOptions.copyOf(TIERED, COPY), RestoreSettings.DEFAULT.at(Instant.now()));
         client.admin().deleteTopic(DELETED);
+    }
+
+    /// Reads a restored topic that names the objects of another one, as it may from feature level 4 on.
+    static void checkCopy(WeirlogClient client) {
+        assertEquals(VALUES, KeptData.committedValues(client, COPY));
     }
 
     /// Reads the archive, restores the deleted topic, and adds an upload to the release's manifest.
@@ -116,11 +125,15 @@ final class KeptArchive {
     }
 
     private static void restore(WeirlogClient client, RestoreOptions options) {
+        restore(client, options, RestoreSettings.DEFAULT);
+    }
+
+    private static void restore(WeirlogClient client, RestoreOptions options, RestoreSettings settings) {
         Checkpoints.awaitStore(client);
         assertEquals(
                 List.of(),
                 client.backups()
-                        .restore(options, Duration.ofMinutes(2), _ -> {})
+                        .restore(options, settings, Duration.ofMinutes(2), _ -> {})
                         .problems());
     }
 

@@ -1,5 +1,7 @@
 package io.weirlog.deploy.compatibility;
 
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import com.google.protobuf.ByteString;
 import io.weirlog.client.ConsumerOptions;
 import io.weirlog.client.ConsumerRecord;
@@ -183,6 +185,12 @@ final class KeptData {
 
     static Path firstSegment(Path node, String topic) {
         return node.resolve("partitions/" + topic + "-0/00000000000000000000.log");
+    }
+
+    /// A start then takes the indexes and the producers of a segment's first part from that file.
+    static void assertHasRecoveryPoints(Path node) {
+        var points = firstSegment(node, ORDERS).resolveSibling("synced-offset.cleaned");
+        assertTrue(points.toFile().length() > 0, points::toString);
     }
 
     /// Returns the values in the order of partitions and offsets.

@@ -98,6 +98,9 @@ class KeptDataTest {
                 KeptJournal.assertNeedsReplay(node);
             }
         }
+        if (has(Feature.RECOVERY_POINTS)) {
+            nodeFolders().forEach(KeptData::assertHasRecoveryPoints);
+        }
         if (count == 1 && has(Feature.ARCHIVE)) {
             restoreIntoNewCluster();
         }
@@ -119,10 +122,15 @@ class KeptDataTest {
             KeptAccess.goOn(client, address, folder);
             KeptAdministration.checkClusterWide(client, address);
             KeptQueue.checkSettings(client);
+            if (release.compareTo(Released.V0_4_0) >= 0) {
+                KeptArchive.checkCopy(client);
+                KeptQueueControls.checkSettings(client);
+                KeptSchemas.check(client, folder);
+            }
         }
     }
 
-    private void check(List<String> addresses) throws IOException {
+    private void check(List<String> addresses) throws Exception {
         var expected = Files.readAllLines(folder.resolve(EXPECTED));
         assertTrue(expected.size() > 500, "there is something to be read");
         try (var session = new AdminSession(addresses)) {
@@ -144,11 +152,15 @@ class KeptDataTest {
             if (has(Feature.ACCESS)) {
                 KeptAccess.goOn(client, addresses.getLast(), folder);
             }
+            if (release.compareTo(Released.V0_4_0) >= 0) {
+                KeptArchive.checkCopy(client);
+                KeptSchemas.check(client, folder);
+            }
             if (release.compareTo(Released.V0_3_0) >= 0) {
                 KeptJournal.check(client);
                 KeptAdministration.goOn(client, addresses.getLast());
                 KeptArchive.goOn(client);
-                // Three nodes work the queue off at the release's level.
+                // Three nodes do the remaining work at the release's level.
                 if (count == 1) {
                     KeptQueue.raiseLevel(client);
                 }
@@ -159,6 +171,11 @@ class KeptDataTest {
                 }
             } else if (count == 1) {
                 laterNamesAreStillFree(client);
+            }
+            if (release.compareTo(Released.V0_4_0) >= 0) {
+                KeptQueueControls.goOn(client);
+                KeptSchemas.goOn(client, addresses.getLast());
+                new KeptKafkaGroups(host(count)).goOn();
             }
         }
     }
@@ -182,6 +199,9 @@ class KeptDataTest {
         }
         if (has(Feature.ACCESS)) {
             lines.addAll(KeptAccess.read(client));
+        }
+        if (has(Feature.PASSWORD_DETAILS)) {
+            lines.addAll(KeptAccess.readDetails(client));
         }
         return lines;
     }
@@ -218,7 +238,7 @@ class KeptDataTest {
                 .allMatch(partition -> partition.inSyncReplicas().size() == count);
     }
 
-    private void write() throws IOException, InterruptedException {
+    private void write() throws Exception {
         var prefix = new ArrayList<>(onAnotherMachine());
         prefix.addAll(release.prefix());
         try (var servers = new ServerProcesses(MOUNTED, count, this::host, _ -> prefix, settings(MOUNTED))) {
@@ -228,6 +248,9 @@ class KeptDataTest {
                 KeptData.write(session, count);
                 KeptTransactions.write(session, count);
                 KeptAccess.write(client, folder);
+                KeptSchemas.write(client, count, folder);
+                KeptQueueControls.write(session, count);
+                new KeptKafkaGroups(host(1)).write(client, count);
                 KeptArchive.write(client, nodeFolders());
                 KeptJournal.write(client, nodeFolders());
                 KeptQueue.write(session, count, folder);
@@ -277,6 +300,12 @@ class KeptDataTest {
         }
         if (has(Feature.ARCHIVE)) {
             settings.addAll(KeptArchive.settings(root));
+        }
+        if (has(Feature.SCHEMAS)) {
+            settings.add("schemas.port=8081");
+        }
+        if (has(Feature.KAFKA_GROUPS)) {
+            settings.addAll(KeptKafkaGroups.SETTINGS);
         }
         return settings;
     }

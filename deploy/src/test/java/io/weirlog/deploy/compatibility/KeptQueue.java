@@ -78,7 +78,7 @@ final class KeptQueue {
                     lease(queues, producer, job("dying").withHeader("noise", noise)), JobResult.bury("too large"));
 
             producer.send(job(LEASED)).join();
-            var receipt = HexFormat.of().formatHex(takeReceipt(session).toByteArray());
+            var receipt = HexFormat.of().formatHex(takeReceipt(session, QUEUE).toByteArray());
             Files.write(folder.resolve(NOTES), List.of(receipt, Instant.now().toString()));
             RETRIES.forEach(
                     (name, wait) -> queues.settle(lease(queues, producer, job(name)), JobResult.retry("busy", wait)));
@@ -119,8 +119,8 @@ final class KeptQueue {
     }
 
     /// The Java client does not show receipts.
-    private static ByteString takeReceipt(AdminSession session) {
-        var take = TakeRequest.newBuilder().setQueue(QUEUE).setMaxJobs(1);
+    static ByteString takeReceipt(AdminSession session, String queue) {
+        var take = TakeRequest.newBuilder().setQueue(queue).setMaxJobs(1);
         take.getMaxWaitBuilder().setSeconds(30);
         return session.call(channel -> QueueServiceGrpc.newBlockingStub(channel).take(take.build()))
                 .getJobs(0)

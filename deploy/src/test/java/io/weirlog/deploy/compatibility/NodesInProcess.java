@@ -7,12 +7,14 @@ import io.weirlog.server.config.ConfigResult;
 import io.weirlog.server.config.ConfigSources;
 import io.weirlog.server.config.NodeConfig;
 import io.weirlog.server.config.NodeConfigLoader;
+import io.weirlog.server.listener.ClientPort;
 import io.weirlog.server.node.Node;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.ServiceLoader;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
@@ -64,7 +66,8 @@ final class NodesInProcess implements AutoCloseable {
 
     private static Node start(NodeConfig config) {
         try {
-            return Node.start(config);
+            var ports = ServiceLoader.load(ClientPort.class).stream().map(ServiceLoader.Provider::get);
+            return Node.start(config, ports.toList());
         } catch (NodeStartException e) {
             throw new CompletionException(e);
         }

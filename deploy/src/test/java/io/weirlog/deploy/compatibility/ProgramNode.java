@@ -9,6 +9,7 @@ import io.weirlog.client.ResourceType;
 import io.weirlog.client.WeirlogClient;
 import io.weirlog.deploy.Released;
 import io.weirlog.deploy.Run;
+import io.weirlog.metadata.core.Feature;
 import io.weirlog.testing.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -27,6 +28,7 @@ final class ProgramNode implements AutoCloseable {
     private static final String USER = "program";
 
     final int httpPort = FreePorts.next();
+    final int schemasPort = FreePorts.next();
     final String address;
     /// The token of the user `program`. A program that cannot log in ignores it, and is the user `ANONYMOUS`.
     final String token;
@@ -45,6 +47,9 @@ final class ProgramNode implements AutoCloseable {
         var builder =
                 Run.weirlogBuilder("dev", "--data-dir", home.resolve("data").toString(), "--port", "0");
         builder.environment().put("WEIRLOG_HTTP_PORT", Integer.toString(httpPort));
+        if (Feature.SCHEMAS.isIn(release.featureLevel())) {
+            builder.environment().put("WEIRLOG_SCHEMAS_PORT", Integer.toString(schemasPort));
+        }
         if (enforcing) {
             var file = Files.writeString(home.resolve("admin-token"), adminToken);
             builder.environment().put("WEIRLOG_AUTH_MODE", mode);

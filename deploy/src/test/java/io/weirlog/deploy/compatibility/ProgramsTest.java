@@ -48,6 +48,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class ProgramsTest {
     private static final Path NODE_MODULES = Repository.ROOT.resolve("api/examples/node/node_modules");
     private static final Path SOURCES = Repository.ROOT.resolve("deploy/src/test/released");
+    private static final String REGISTRY_ROUTES = "/(subjects|schemas|compatibility|config|mode)\\b.*";
 
     private final List<ProgramNode> nodes = new ArrayList<>();
 
@@ -90,7 +91,8 @@ class ProgramsTest {
     private Exchange overHttp(ProgramNode node, HttpClient client, String request)
             throws IOException, InterruptedException {
         var parts = request.split(" ", 3);
-        var asked = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + node.httpPort + parts[1]))
+        int port = parts[1].matches(REGISTRY_ROUTES) ? node.schemasPort : node.httpPort;
+        var asked = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + parts[1]))
                 .timeout(Duration.ofSeconds(60))
                 .header("Content-Type", "application/json")
                 .method(parts[0], parts.length < 3 ? BodyPublishers.noBody() : BodyPublishers.ofString(parts[2]));

@@ -76,7 +76,7 @@ class ReleasedCopiesTest {
     }
 
     @Test
-    void copiesOfTheLastReleaseAreFinished() throws Exception {
+    void copiesWithoutProofsAreFinished() throws Exception {
         var released = Released.V0_3_0.prefix();
         var begun = List.of("old", "three", "four");
         try (var source = server(TODAY, sourcePort, "-c raft.port=0 -c kafka.port=" + kafkaPort);
