@@ -37,20 +37,12 @@ final class ChaosRun {
     Evidence run(Duration duration, Path results, List<String> skipped) throws Exception {
         try (var loads = Loads.start(stage.start(), results, this::now);
                 var watch = new Watch(stage, this::now)) {
-            // The release has no registry.
-            var upgrades = schedule.upgradesNext();
-            if (!upgrades) {
-                loads.startSchemas();
-            }
-            say(schedule.nodes() + " nodes and their workloads run");
+            say(schedule.nodes() + " nodes and all workloads run");
             watch.sampleResources();
             long endMillis = now() + duration.toMillis();
             var healed = true;
             for (var number = 1; healed && (number == 1 || now() < endMillis); number++) {
                 healed = take(schedule.next()) && awaitHealing(loads);
-                if (healed && upgrades && number == 1) {
-                    loads.startSchemas();
-                }
                 if (healed && (number % STEPS_PER_RESOURCE_SAMPLE == 0 || now() >= endMillis)) {
                     watch.sampleResources();
                 }

@@ -39,7 +39,7 @@ enum Fault implements Kind {
         };
     }
 
-    /// Returns whether it may strike a node of the latest release, which loses data in some other faults.
+    /// Returns whether it may strike a node of the latest release. Other faults could find bugs that are mended since.
     boolean suitsRelease() {
         return this == KILL || this == PAUSE || this == ISOLATION;
     }

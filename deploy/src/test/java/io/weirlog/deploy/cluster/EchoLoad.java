@@ -126,6 +126,10 @@ final class EchoLoad implements AutoCloseable {
         assertEquals(place, read.computeIfAbsent(Integer.valueOf(value), _ -> place), "the place of " + value);
     }
 
+    int acknowledged() {
+        return acknowledged.get();
+    }
+
     /// Waits until a new record was written to every partition and read again.
     void awaitProgress() {
         int goal = acknowledged.get() + partitions + 1;

@@ -102,6 +102,7 @@ public final class FullCluster implements AutoCloseable {
                 "auth.mode=on",
                 "auth.admin.token.file=" + file("admin-token"),
                 "kafka.port=" + KAFKA_PORT,
+                "schemas.port=8081",
                 "group.initial.rebalance.delay.ms=0",
                 "log.cleaner.backoff.ms=1000",
                 "archive.interval.ms=5000",
@@ -120,10 +121,7 @@ public final class FullCluster implements AutoCloseable {
                                 .filter(disk -> !leftOut.contains(disk))
                                 .map(Path::toString)
                                 .collect(Collectors.joining(","))));
-        if (releasePrefix.isEmpty() || upgraded.contains(id)) {
-            // The releases do not know this key.
-            prefix.add("WEIRLOG_SCHEMAS_PORT=8081");
-        } else {
+        if (!upgraded.contains(id)) {
             prefix.addAll(releasePrefix);
         }
         return prefix;

@@ -2,6 +2,7 @@ package io.weirlog.deploy.cluster;
 
 import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.client.Job;
 import io.weirlog.client.JobResult;
@@ -14,8 +15,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/// A queue that a release fills, and that has no worker until the feature level has risen. Each job has its state as
-/// its value.
+/// A queue that a release fills and pauses, and that has no worker until the feature level has risen. Each job has its
+/// state as its value.
 final class IdleQueue {
     private static final String QUEUE = "idle";
     private static final String DEAD_TOPIC = "idle.dead";
@@ -38,10 +39,13 @@ final class IdleQueue {
         }
         assertEquals(2, queues.kick(QUEUE, 2));
         queues.settle(take("done"), JobResult.done());
+        queues.pause(QUEUE);
     }
 
     /// Lets the jobs run, one cause at a time.
     void workOff() {
+        assertTrue(queues.status(QUEUE).paused());
+        queues.resume(QUEUE);
         queues.settle(take("kicked"), JobResult.done());
         queues.settle(leased, JobResult.done());
         queues.settle(take("blocked"), JobResult.done());

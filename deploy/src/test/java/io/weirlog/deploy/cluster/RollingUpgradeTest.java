@@ -66,11 +66,12 @@ class RollingUpgradeTest {
     private static final Duration PAUSE = Duration.ofMillis(400);
 
     private final FullCluster cluster;
-    private final EchoLoad kafka = new EchoLoad("payments", PARTITIONS, PAUSE);
+    private final KafkaGroupsLoad kafka;
     private final List<SteppedLoad> loads = new ArrayList<>();
 
     RollingUpgradeTest(@TempDir Path folder) throws IOException, InterruptedException {
         cluster = new FullCluster(folder, RELEASE);
+        kafka = new KafkaGroupsLoad(cluster, PAUSE);
     }
 
     @AfterEach
@@ -83,21 +84,21 @@ class RollingUpgradeTest {
     @Test
     void goesForwardBackAndForwardAgainUnderLoad() throws Exception {
         cluster.start();
+        kafka.create();
         var administration = cluster.administration();
         // The final read of this topic comes from objects that both versions have uploaded.
         cluster.createTopic(TOPIC, PARTITIONS, Map.of("remote.storage.enable", "true", "local.retention.bytes", "0"));
-        cluster.createTopic("payments", PARTITIONS, Map.of());
         var idleQueue = new IdleQueue(cluster);
         loads.addAll(List.of(
                 new TopicMaker(cluster),
                 new TransactionLoad(cluster),
                 new CompactionLoad(cluster),
-                new QueueLoad(cluster)));
+                new QueueLoad(cluster),
+                new RegistryLoad(cluster)));
         try (var workload = new Workload(TOPIC, PARTITIONS, cluster::program, PATIENCE, PAUSE);
                 var readers = new CaughtUpReaders(TOPIC, PARTITIONS)) {
             readers.group("earliest", StartAt.earliest(), cluster.program());
-            kafka.startKafka(cluster.kafkaProgram(), "bank");
-            kafka.awaitProgress();
+            kafka.start();
             loads.forEach(SteppedLoad::start);
             awaitProgress();
             workload.start();

@@ -27,7 +27,7 @@ public final class Judge {
                 case SHARES -> QueueRules.checkShared(recording, findings);
                 case SCHEMAS -> SchemaRules.check(recording, findings);
             }
-            ProgressRules.check(recording, evidence, findings);
+            ProgressRules.check(recording, evidence.calmMillis(), findings);
         }
         ClusterRules.check(evidence, new Findings("the cluster", all, counts));
         return new Verdict(all, counts, Outage.of(evidence), evidence.skipped());

@@ -97,19 +97,6 @@ class JudgeTest {
     }
 
     @Test
-    void aWorkloadThatBeganLateMayMeetOnlyAnOutageUnlessItRanLong() {
-        var run = new SoundRun().in(SCHEMAS);
-        run.events().removeIf(timed -> timed.event() instanceof Event.Succeeded || timed.atMillis() < 60_000);
-        run.add(new Event.Opened(LANE));
-        IntStream.range(0, COUNT).forEach(_ -> run.add(new Event.Succeeded(LANE, 5)));
-        assertEquals(List.of(), Judge.judge(run.evidence()).findings());
-        run.spans.add(new Span(Span.Type.FAULT, "pause", "node 1", 300_000, 400_000, 0, ""));
-        assertTrue(Judge.judge(run.evidence()).findings().stream()
-                .anyMatch(finding ->
-                        finding.kind() == Kind.VACUOUS && finding.subject().equals(SCHEMAS.label())));
-    }
-
-    @Test
     void anOutageCountsInFullForTheFaultInWhichItBegan() {
         var run = new SoundRun().at(130_000).add(new Event.Succeeded(LANE, 100_000));
         assertEquals(

@@ -11,13 +11,9 @@ final class ProgressRules {
     /// A client must succeed in a third of the periods of this length up to the end of the last fault.
     private static final long PERIOD_MILLIS = 10_000;
 
-    /// A workload that began after the first step must have run this long before its periods count.
-    private static final long LATE_MILLIS_MIN = 300_000;
-
     private ProgressRules() {}
 
-    static void check(Recording recording, Evidence evidence, Findings findings) {
-        long calmMillis = evidence.calmMillis();
+    static void check(Recording recording, long calmMillis, Findings findings) {
         recording
                 .all(Event.Crashed.class)
                 .distinct()
@@ -32,7 +28,7 @@ final class ProgressRules {
         lanes.stream()
                 .map(Lane::client)
                 .distinct()
-                .forEach(client -> checkAmount(recording, client, evidence, findings));
+                .forEach(client -> checkAmount(recording, client, calmMillis, findings));
         var healed = recording
                 .successes()
                 .filter(success -> success.atMillis() >= calmMillis)
@@ -50,17 +46,14 @@ final class ProgressRules {
         }
     }
 
-    private static void checkAmount(Recording recording, String client, Evidence evidence, Findings findings) {
+    private static void checkAmount(Recording recording, String client, long calmMillis, Findings findings) {
         long startMillis = recording.events().getFirst().atMillis();
         var times = recording
                 .successes()
                 .filter(success -> success.lane().client().equals(client))
                 .map(Recording.Success::atMillis)
                 .toList();
-        long faultsMillis = evidence.calmMillis() - startMillis;
-        // One outage can fill the short time that an upgrade leaves to the workloads that have waited for it.
-        boolean beganLate = evidence.spans().stream().anyMatch(span -> span.endMillis() <= startMillis);
-        long periods = beganLate && faultsMillis < LATE_MILLIS_MIN ? 0 : Math.max(0, faultsMillis) / PERIOD_MILLIS;
+        long periods = Math.max(0, calmMillis - startMillis) / PERIOD_MILLIS;
         long active = times.stream()
                 .map(at -> (at - startMillis) / PERIOD_MILLIS)
                 .filter(period -> period < periods)

@@ -14,8 +14,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
 
-/// All workloads at once, with about 15 writes a second together. They need feature level 3, and that of
-/// schemas level 4.
+/// All workloads at once, with about 15 writes a second together. They need feature level 4.
 public final class Loads implements AutoCloseable {
     /// The only topic of the workloads that may get more partitions.
     public static final String GROWING_TOPIC = StreamLoad.TOPIC;
@@ -23,34 +22,31 @@ public final class Loads implements AutoCloseable {
     private final List<Load> loads = new ArrayList<>();
     private final List<String> skipped = new ArrayList<>();
 
-    private final Target target;
-    private final Path folder;
-    private final LongSupplier clock;
+    private Loads() {}
 
-    private Loads(Target target, Path folder, LongSupplier clock) {
-        this.target = target;
-        this.folder = folder;
-        this.clock = clock;
-    }
-
-    /// Starts all workloads but that of schemas, and returns once every client has succeeded.
+    /// Returns once every client has succeeded.
     ///
     /// @param folder gets one history for each workload
     /// @param clock the monotonic milliseconds since the start of the run
     public static Loads start(Target target, Path folder, LongSupplier clock) throws IOException {
         Files.createDirectories(folder);
-        var all = new Loads(target, folder, clock);
+        var all = new Loads();
         try {
             for (var workload : Workload.values()) {
                 if (workload == Workload.ARCHIVE && !target.archive()) {
                     all.skipped.add("readers of archived records: the cluster has no store");
-                } else if (workload != Workload.SCHEMAS) {
-                    all.add(workload);
+                } else {
+                    all.add(target, new Recorder(workload, folder, clock));
                 }
             }
             // Starting clients keep a small machine so busy that creations and other clients' logins could time out.
             for (var load : all.loads) {
-                all.start(load);
+                load.start();
+                var stalled = awaitProgress(List.of(load), Load.PATIENCE);
+                if (!stalled.isEmpty()) {
+                    throw new IllegalStateException(
+                            stalled + " made no progress; the histories in " + folder + " have their errors");
+                }
             }
             return all;
         } catch (IOException | RuntimeException e) {
@@ -59,24 +55,8 @@ public final class Loads implements AutoCloseable {
         }
     }
 
-    /// Starts the workload of schemas, and returns once its clients have succeeded. The cluster must be healthy.
-    public void startSchemas() throws IOException {
-        add(Workload.SCHEMAS);
-        start(loads.getLast());
-    }
-
-    private void start(Load load) {
-        load.start();
-        var stalled = awaitProgress(List.of(load), Load.PATIENCE);
-        if (!stalled.isEmpty()) {
-            throw new IllegalStateException(
-                    stalled + " made no progress; the histories in " + folder + " have their errors");
-        }
-    }
-
-    private void add(Workload workload) throws IOException {
-        var recorder = new Recorder(workload, folder, clock);
-        var load = switch (workload) {
+    private void add(Target target, Recorder recorder) {
+        var load = switch (recorder.workload()) {
             case STREAM -> new StreamLoad(target, recorder, installedLibraries());
             case ARCHIVE -> new ArchiveLoad(target, recorder);
             case TRANSFERS -> new TransferLoad(target, recorder);

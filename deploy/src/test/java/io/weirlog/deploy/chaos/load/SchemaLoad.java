@@ -28,7 +28,7 @@ final class SchemaLoad extends Load {
     /// A very long run begins the series again, because a subject's share of a small heap holds about 4,500 versions.
     private static final int SCHEMAS_MAX = 3_000;
 
-    /// The first calls are quick. A run may end just after its upgrade, and the judge wants ten successes.
+    /// The first calls are quick. A run may end after one short step, and the judge wants ten successes.
     private static final int QUICK_CALLS = 10;
     private static final Duration QUICK_PERIOD = Duration.ofMillis(100);
 
