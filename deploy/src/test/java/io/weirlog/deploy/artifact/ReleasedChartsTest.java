@@ -53,7 +53,17 @@ class ReleasedChartsTest {
                     MONITORED + OWN_ADMIN + " --set image.tag=0.3.0",
                     MONITORED + OWN_ADMIN + " --set auth.existingMetricsSecret=scrape",
                     MONITORED + CERTIFIED + " --set metrics.serviceMonitor.clientCertificateSecret=client",
-                    MONITORED + ELSEWHERE + " --set tls.authorities.configMap=roots"));
+                    MONITORED + ELSEWHERE + " --set tls.authorities.configMap=roots"),
+            "0.4.0",
+            List.of(
+                    MONITORED,
+                    MONITORED + ELSEWHERE,
+                    MONITORED + OWN_ADMIN + " --set image.tag=0.4.0",
+                    MONITORED + " --set tls.http=true --set metrics.plaintext=true",
+                    MONITORED + " --set schemas.enabled=true --set kafka.enabled=true",
+                    CANARY,
+                    "--set auth.enabled=true --set rbac.create=false",
+                    "--set check.enabled=false"));
 
     @TempDir
     private Path folder;
@@ -153,6 +163,7 @@ class ReleasedChartsTest {
                 switch (words.next()) {
                     case "-f" -> files.add(valuesFolder.resolve(words.next()));
                     case "--set", "--set-string" -> values.add(words.next());
+                    case "--history-max" -> words.next();
                     case "--reuse-values", "--wait" -> {}
                     case String other -> throw new AssertionError("unknown option " + other + " in " + options);
                 }

@@ -16,30 +16,41 @@ import org.junit.jupiter.api.io.TempDir;
 @Needs({Tool.KUBERNETES, Tool.RELEASED_VERSION})
 class HelmReleasedTest extends OnKubernetes {
 
+    Released version() {
+        return Released.LATEST;
+    }
+
+    /// Returns the version of a loaded image, to which the nodes are upgraded.
+    String nextImage() throws InterruptedException {
+        return BuiltImage.NAME.substring("weirlog:".length());
+    }
+
     @Test
     void noWriteFails(@TempDir Path folder) throws Exception {
-        var released = releasedChart(folder);
+        var released = releasedChart(version(), folder);
         release.install(released, "-f '" + released + "/values-production.yaml' " + release.withTls(folder));
         var load = Load.start(release);
         var token = release.token();
 
-        release.upgrade("");
-        assertEquals(BuiltImage.NAME.replace(':', ' '), release.weirlog("--version"));
+        var next = nextImage();
+        var image = BuiltImage.NAME.endsWith(next) ? "" : "--set image.tag=" + next;
+        release.upgrade(image);
+        assertEquals("weirlog " + next, release.weirlog("--version"));
         load.verify();
 
         release.apply("helm rollback weirlog");
-        assertEquals("weirlog " + Released.LATEST.version(), release.weirlog("--version"));
+        assertEquals("weirlog " + version().version(), release.weirlog("--version"));
         assertEquals(token, release.token());
         load.verify();
 
-        aReplacedTokenStaysReplaced();
+        aReplacedTokenStaysReplaced(image);
         load.verify();
     }
 
     /// The released chart has put the token into its manifests. The pods need not restart for this history.
-    private void aReplacedTokenStaysReplaced() throws InterruptedException {
+    private void aReplacedTokenStaysReplaced(String image) throws InterruptedException {
         var token = "0123456789abcdef".repeat(4);
-        release.sh(release.upgradeCommand("--set updateStrategy.partition=3"));
+        release.sh(release.upgradeCommand(image + " --set updateStrategy.partition=3"));
         release.replaceToken(token);
         release.clearHistory();
         assertRefused("helm rollback weirlog 1", "no 1 version");

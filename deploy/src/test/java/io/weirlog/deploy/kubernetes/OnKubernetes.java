@@ -39,7 +39,7 @@ abstract class OnKubernetes {
         kubernetes = Kubernetes.open();
         kubernetes.loadImage();
         var isReleased = Boolean.getBoolean("weirlog.chart.released");
-        release = new Release(kubernetes, isReleased ? releasedChart(folder) : Release.CHART);
+        release = new Release(kubernetes, isReleased ? releasedChart(Released.LATEST, folder) : Release.CHART);
     }
 
     @BeforeEach
@@ -61,10 +61,10 @@ abstract class OnKubernetes {
         System.out.println(release.describe());
     }
 
-    /// Loads the image of the latest release, and returns the path of its chart.
-    String releasedChart(Path folder) throws InterruptedException {
-        kubernetes.loadImage(Released.LATEST);
-        return Released.LATEST.extract("deploy", folder).resolve("helm/weirlog").toString();
+    /// Loads the image of a release, and returns the path of its chart.
+    String releasedChart(Released version, Path folder) throws InterruptedException {
+        kubernetes.loadImage(version);
+        return version.extract("deploy", folder).resolve("helm/weirlog").toString();
     }
 
     /// The command must fail with these texts in its own output, before it changes a StatefulSet or stops a pod.
