@@ -43,9 +43,14 @@ final class AclListCommand extends ClientCommand {
                     rule.allow() ? "allow" : "deny",
                     AclOptions.word(rule.operation()),
                     AclOptions.word(rule.type()),
-                    rule.pattern(),
+                    name(rule),
                     rule.host());
         }
         return table.toString();
+    }
+
+    private static String name(AccessRule rule) {
+        var name = rule.pattern();
+        return !rule.prefix() && name.length() > 1 && name.endsWith(AccessRule.ANY) ? name + " (literal)" : name;
     }
 }

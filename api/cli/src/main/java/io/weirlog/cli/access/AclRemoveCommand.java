@@ -6,6 +6,7 @@ import io.weirlog.cli.support.Json;
 import io.weirlog.cli.support.Quantities;
 import io.weirlog.client.Access;
 import io.weirlog.client.AccessRule;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -49,17 +50,29 @@ final class AclRemoveCommand extends ClientCommand {
 
     /// Fails if a named rule does not exist, because it is probably mistyped.
     private List<AccessRule> existing(Access access, List<AccessRule> named) throws CommandFailed {
-        var missing = new HashSet<>(named);
-        options.stored(access).forEach(missing::remove);
-        if (!missing.isEmpty()) {
-            throw new CommandFailed("there is no such rule: "
-                    + missing.stream()
-                            .map(AccessRule::toString)
-                            .sorted()
-                            .findFirst()
-                            .orElseThrow()
-                    + "; see `weirlog acl list`. Nothing was removed");
+        var stored = new HashSet<>(options.stored(access));
+        var found = new ArrayList<AccessRule>();
+        for (var rule : named) {
+            var meant = stored.contains(rule) ? rule : literal(rule);
+            if (!stored.contains(meant)) {
+                throw new CommandFailed(
+                        "there is no such rule: " + rule + "; see `weirlog acl list`. Nothing was removed");
+            }
+            found.add(meant);
         }
-        return named;
+        return found;
+    }
+
+    /// Kafka's tools can store a name that ends with `*` and is no prefix.
+    private static AccessRule literal(AccessRule rule) {
+        return new AccessRule(
+                rule.type(),
+                rule.pattern(),
+                false,
+                rule.principal(),
+                rule.host(),
+                rule.operation(),
+                rule.allow(),
+                rule.role());
     }
 }

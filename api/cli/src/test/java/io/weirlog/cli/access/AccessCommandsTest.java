@@ -7,6 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.gson.JsonParser;
 import io.weirlog.cli.Console;
 import io.weirlog.server.fixture.TestNode;
+import io.weirlog.v1.AccessServiceGrpc;
+import io.weirlog.v1.AlterRulesRequest;
+import io.weirlog.v1.ListRulesRequest;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -182,6 +185,26 @@ class AccessCommandsTest {
         fails("acl add op", "nothing to add");
         done("acl remove op --all");
         assertEquals(1, done("acl list op").size());
+    }
+
+    /// Kafka's tools store such a name.
+    @Test
+    void aLiteralNameThatLooksLikeAPrefixIsMarkedAndCanBeRemoved() {
+        done("acl add star --read orders*");
+        var service = AccessServiceGrpc.newBlockingStub(node.channel);
+        var prefixed = service.listRules(
+                        ListRulesRequest.newBuilder().setPrincipal("star").build())
+                .getRules(0);
+        var _ = service.alterRules(AlterRulesRequest.newBuilder()
+                .addAdd(prefixed.toBuilder().setPrefix(false).setResource("orders*"))
+                .setLenient(true)
+                .build());
+
+        done("acl remove star --read orders*");
+        var listed = done("acl list star");
+        done("acl remove star --read orders*");
+        assertTrue(listed.getLast().contains("orders* (literal)"), listed.toString());
+        assertEquals(1, done("acl list star").size());
     }
 
     @Test
