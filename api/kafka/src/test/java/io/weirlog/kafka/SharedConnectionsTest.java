@@ -151,6 +151,18 @@ class SharedConnectionsTest {
     }
 
     @Test
+    void readyRecordsThatNobodyTakesDoNotKeepAShareConsumerPolling() throws IOException {
+        var stalled = NODE.name("stalled");
+        NODE.get().create(stalled, 2, Map.of("durability", "page-cache"));
+        try (var member = ShareWire.joined(NODE.get(), stalled)) {
+            NODE.get().append(stalled, 1, "outside the session");
+            // The broker's view of the group is up to a second old.
+            assertPipelineLasts(0, 60, _ -> member.next(1).setMaxWaitMs(20));
+            assertPipelineLasts(29 * 20, 30, _ -> member.next(1).setMaxWaitMs(20));
+        }
+    }
+
+    @Test
     void aFetchSessionOutlivesItsConnections() throws IOException {
         var opened = (FetchResponse) pooled(ApiKeys.FETCH, VERSION, fetch(0, 0).setSessionEpoch(0));
         var next = fetch(0, 0).setTopics(List.of()).setSessionId(opened.sessionId());

@@ -177,8 +177,11 @@ public final class ShareFetchHandler extends BrokerHandler<ShareFetchRequestData
         if (readable.size() < session.partitions().size()) {
             waitMillis = Math.min(waitMillis, ERROR_WAIT_MILLIS);
         } else if (request.shareAcquireMode() == RECORD_LIMIT && mayBeReadyElsewhere(session.group(), readable)) {
-            waitMillis = PASSING_WAIT_MILLIS;
-            pacing.active();
+            // Ready records may stay for ever, as behind a blocked key. Such a group is paced like an idle one.
+            if (groups.queues().isProgressing(session.group())) {
+                pacing.active();
+            }
+            waitMillis = Math.max(PASSING_WAIT_MILLIS, pacing.waitMillisMin());
         }
         long bytesMax = Math.min(
                 Math.min(request.maxBytes(), broker.config().limits().maxFetchBytes()),

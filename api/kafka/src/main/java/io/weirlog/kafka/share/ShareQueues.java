@@ -51,6 +51,12 @@ final class ShareQueues {
             .expireAfterWrite(RECENT)
             .maximumSize(RECENT_MAX)
             .build();
+    private final Cache<String, Long> finishedJobs =
+            CacheBuilder.newBuilder().maximumSize(RECENT_MAX).build();
+    private final Cache<String, Boolean> progressing = CacheBuilder.newBuilder()
+            .expireAfterWrite(RECENT.multipliedBy(3))
+            .maximumSize(RECENT_MAX)
+            .build();
 
     ShareQueues(Queues queues, TopicLookup topics) {
         this.queues = queues;
@@ -72,6 +78,21 @@ final class ShareQueues {
         return known != null ? known : load(group);
     }
 
+    /// Returns whether the views of the last few seconds show that the group finishes records.
+    boolean isProgressing(String group) {
+        return progressing.getIfPresent(group) != null;
+    }
+
+    private QueueView observe(String group, DescribeQueueResponse queue) {
+        var figures = queue.getSummary().getFigures();
+        long finished = figures.getDone() + figures.getDead();
+        var before = finishedJobs.asMap().put(group, finished);
+        if (before != null && before != finished) {
+            progressing.put(group, true);
+        }
+        return QueueView.of(queue, topics.image());
+    }
+
     boolean servesConsumerGroups() {
         return Feature.KAFKA_GROUPS.isIn(topics.image().featureLevel());
     }
@@ -88,8 +109,7 @@ final class ShareQueues {
 
     CompletableFuture<QueueView> load(String group) {
         var view = find(group, queues::describe)
-                .thenApply(found ->
-                        found.map(queue -> QueueView.of(queue, topics.image())).orElse(QueueView.MISSING));
+                .thenApply(found -> found.map(queue -> observe(group, queue)).orElse(QueueView.MISSING));
         if (isName(group)) {
             recent.put(group, view);
         }
