@@ -5,12 +5,16 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.grpc.StatusRuntimeException;
 import io.weirlog.client.AccessOperation;
 import io.weirlog.client.AccessRule;
 import io.weirlog.client.ResourceType;
 import io.weirlog.server.config.ConfigKeys;
 import io.weirlog.server.fixture.Shared;
 import io.weirlog.server.fixture.TestNode;
+import io.weirlog.v1.AbortTransactionRequest;
+import io.weirlog.v1.ErrorReason;
+import io.weirlog.wire.Problems;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -105,6 +109,16 @@ class HangingTransactionTest {
             Admins.refused(
                     InvalidProducerEpochException.class,
                     admin.abortTransaction(former).all());
+            // The handler makes this call if the transaction ends just after the leader's check.
+            var overtaken = AbortTransactionRequest.newBuilder()
+                    .setTransactionalId(topic)
+                    .setProducerEpoch(former.producerEpoch())
+                    .build();
+            var refusal = assertThrows(
+                    StatusRuntimeException.class, () -> node.transactions().abortTransaction(overtaken));
+            assertEquals(
+                    ErrorReason.ERROR_REASON_TRANSACTION_NOT_OPEN,
+                    Problems.fromThrowable(refusal).getReason());
 
             var current = openIn(admin, topic);
             var commit = TransactionSamples.abort(topic, current.producerId());

@@ -4,6 +4,7 @@ import io.weirlog.coordinator.MemoryShares;
 import io.weirlog.coordinator.transaction.TransactionReply.Ended;
 import io.weirlog.record.TransactionMarker.Outcome;
 import java.util.Optional;
+import java.util.OptionalInt;
 
 /// Handles producers' requests to initialize, add partitions, commit and abort. An empty answer means that the request
 /// has to wait for the end of the id's transaction.
@@ -201,12 +202,14 @@ final class Producers {
     }
 
     /// Aborts the open transaction for an operator, or after its timeout.
-    TransactionReply abort(TransactionalId id, EndCause cause, Changes changes) {
+    TransactionReply abort(TransactionalId id, OptionalInt epoch, EndCause cause, Changes changes) {
         var found = store.find(id);
         if (found.isEmpty()) {
             return TransactionRefusals.unknown(id);
         }
-        if (!(found.get().phase() instanceof Phase.Open)) {
+        if (!(found.get().phase() instanceof Phase.Open)
+                || (epoch.isPresent()
+                        && epoch.getAsInt() != found.get().producer().epoch())) {
             return TransactionRefusals.notOpen(id);
         }
         return transitions.end(id, found.get(), Outcome.ABORT, cause, true, changes)

@@ -26,7 +26,7 @@ final class RequestChecks {
             case TransactionRequest.BeginWrite begin ->
                 timeout(begin.timeoutMillis()).or(() -> partitions(begin.partitions()));
             case TransactionRequest.Describe(var id) -> id(id);
-            case TransactionRequest.Abort(var id) -> id(id);
+            case TransactionRequest.Abort(var id, var _) -> id(id);
             case TransactionRequest.Delete(var id) -> id(id).or(() -> reserved(id));
             case TransactionRequest.CommitWrite _,
                     TransactionRequest.FindWrite _,

@@ -8,6 +8,7 @@ import io.weirlog.coordinator.Timetable;
 import io.weirlog.coordinator.transaction.TransactionRequest.Patient;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.OptionalLong;
 
 /// All transactional ids of one partition of `__transactions`: a pure state machine (KIP-98, with the epochs of
@@ -134,7 +135,7 @@ public final class TransactionMachine {
         }
         for (var id : timeouts.due(nowMillis)) {
             timeouts.set(id, nowMillis + RETRY_MILLIS);
-            var _ = producers.abort(id, EndCause.TIMEOUT, changes);
+            var _ = producers.abort(id, OptionalInt.empty(), EndCause.TIMEOUT, changes);
             changes.endPart();
         }
         waiting.due(nowMillis).forEach(one -> ask(one.number(), one.request(), changes));
@@ -199,7 +200,8 @@ public final class TransactionMachine {
             case TransactionRequest.MarkersOverdue overdue -> Optional.of(endings.overdue(overdue));
             case TransactionRequest.Describe(var id) -> Optional.of(descriptions.describe(id, abortMillis(id)));
             case TransactionRequest.ListIds(var after, var countMax) -> Optional.of(descriptions.list(after, countMax));
-            case TransactionRequest.Abort(var id) -> Optional.of(producers.abort(id, EndCause.OPERATOR, changes));
+            case TransactionRequest.Abort(var id, var epoch) ->
+                Optional.of(producers.abort(id, epoch, EndCause.OPERATOR, changes));
             case TransactionRequest.Delete(var id) -> Optional.of(producers.delete(id, changes));
             case TransactionRequest.Release release -> Optional.of(producers.release(release, changes));
         };

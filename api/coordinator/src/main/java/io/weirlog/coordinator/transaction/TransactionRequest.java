@@ -6,6 +6,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.TreeSet;
 import java.util.UUID;
 
@@ -140,7 +141,9 @@ public sealed interface TransactionRequest {
     record ListIds(String after, int countMax) implements TransactionRequest {}
 
     /// Aborts the id's open transaction. The caller need not be its producer.
-    record Abort(TransactionalId id) implements TransactionRequest {}
+    ///
+    /// @param epoch if present, a transaction with another epoch stays open
+    record Abort(TransactionalId id, OptionalInt epoch) implements TransactionRequest {}
 
     /// Forgets an idle id, as its expiry would.
     record Delete(TransactionalId id) implements TransactionRequest {}

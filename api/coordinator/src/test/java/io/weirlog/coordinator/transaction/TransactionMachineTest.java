@@ -14,6 +14,7 @@ import io.weirlog.coordinator.transaction.TransactionReply.State;
 import io.weirlog.record.TransactionMarker.Outcome;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
@@ -293,9 +294,9 @@ class TransactionMachineTest {
     @Test
     void anOperatorEndsWhatIsOpen() {
         var producer = bench.init();
-        assertEquals(TransactionError.NOT_OPEN, bench.refusal(new TransactionRequest.Abort(ID)));
+        assertEquals(TransactionError.NOT_OPEN, bench.refusal(new TransactionRequest.Abort(ID, OptionalInt.empty())));
         bench.write(producer, 1);
-        var _ = bench.ask(TransactionReply.Done.class, new TransactionRequest.Abort(ID));
+        var _ = bench.ask(TransactionReply.Done.class, new TransactionRequest.Abort(ID, OptionalInt.empty()));
         assertEquals(TransactionError.ABORTED, bench.refusal(end(producer, Outcome.COMMIT)));
         assertEquals(State.ABORTING, bench.state());
     }

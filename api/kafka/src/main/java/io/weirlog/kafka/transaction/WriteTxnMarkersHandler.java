@@ -19,6 +19,7 @@ import io.weirlog.v1.TransactionServiceGrpc.TransactionServiceBlockingStub;
 import io.weirlog.wire.Problems;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.errors.ApiException;
@@ -80,14 +81,16 @@ public final class WriteTxnMarkersHandler
             if (marker.transactionResult()) {
                 throw Errors.INVALID_REQUEST.exception("only its coordinator can commit a transaction");
             }
-            if (isOpen(marker, topic, number, deadline)) {
+            var epoch = openEpoch(marker, topic, number, deadline);
+            if (epoch.isPresent()) {
                 abort(
                         TransactionServiceGrpc.newBlockingStub(broker.entries().servicesFor(context.client()))
                                 .withDeadline(deadline),
                         AbortTransactionRequest.newBuilder()
                                 .setTopic(topic)
                                 .setPartition(number)
-                                .setProducerId(marker.producerId()));
+                                .setProducerId(marker.producerId()),
+                        epoch.getAsInt());
             }
             return Errors.NONE;
         } catch (ApiException e) {
@@ -105,8 +108,9 @@ public final class WriteTxnMarkersHandler
         }
     }
 
-    /// Refuses a marker with an older epoch, because it is meant for a transaction that has ended.
-    private boolean isOpen(WritableTxnMarker marker, String topic, int number, Deadline deadline) {
+    /// Returns the epoch of the producer's open transaction. Refuses a marker with an older epoch, because it is meant
+    /// for a transaction that has ended.
+    private OptionalInt openEpoch(WritableTxnMarker marker, String topic, int number, Deadline deadline) {
         var id = partitions.find(topic, number).orElseThrow(Errors.UNKNOWN_TOPIC_OR_PARTITION::exception);
         if (!(partitions.view(id) instanceof PartitionView.Leading leading)) {
             throw Errors.NOT_LEADER_OR_FOLLOWER.exception();
@@ -130,15 +134,16 @@ public final class WriteTxnMarkersHandler
                     throw Errors.INVALID_PRODUCER_EPOCH.exception(
                             "the producer has epoch " + producer.epoch() + ", not " + marker.producerEpoch());
                 }
-                return producer.transactionStart().isPresent();
+                return producer.transactionStart().isPresent() ? OptionalInt.of(producer.epoch()) : OptionalInt.empty();
             }
         }
-        return false;
+        return OptionalInt.empty();
     }
 
     /// A transaction that its coordinator still has is aborted whole. After a marker in one partition, its producer
-    /// could commit the rest.
-    private static void abort(TransactionServiceBlockingStub service, AbortTransactionRequest.Builder inPartition) {
+    /// could commit the rest. The epoch protects the next transaction of a producer that commits meanwhile.
+    private static void abort(
+            TransactionServiceBlockingStub service, AbortTransactionRequest.Builder inPartition, int epoch) {
         var refusal = ask(service, inPartition);
         // The refusal names the id only to a caller who may see it. A shortened id could be that of another producer.
         var id = refusal.filter(WriteTxnMarkersHandler::isInProgress)
@@ -146,7 +151,11 @@ public final class WriteTxnMarkersHandler
                 .filter(name -> !name.endsWith("…"));
         if (id.isPresent()) {
             // The coordinator's transaction may have been a later one, which lacks this partition.
-            refusal = ask(service, AbortTransactionRequest.newBuilder().setTransactionalId(id.get()))
+            refusal = ask(
+                            service,
+                            AbortTransactionRequest.newBuilder()
+                                    .setTransactionalId(id.get())
+                                    .setProducerEpoch(epoch))
                     .or(() -> ask(service, inPartition)
                             .filter(problem -> !isInProgress(problem)
                                     && problem.getReason() != ErrorReason.ERROR_REASON_TRANSACTION_NOT_OPEN));

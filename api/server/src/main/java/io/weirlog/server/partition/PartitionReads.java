@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
 /// Answers that a client treats as final, such as a truncation or the log end, are given only after this broker has
 /// confirmed that it still leads. Otherwise the answer is [ReadRefusal.NotLeader].
 ///
-/// A reader that gave its rack may read from a follower, too (KIP-392): from one that is in sync, up to the watermark
+/// A reader that allows it may read from a follower, too (KIP-392): from one that is in sync, up to the watermark
 /// that it knows. Cases that this follower cannot decide go to the leader.
 ///
 /// The owner may close a log that a reader has just found. The partition has another role or another log by then,

@@ -68,6 +68,10 @@ public final class LostMarkers {
             return ProblemException.failed(ServerProblems.invalidRequest(
                     "give either `transactional_id`, or `topic`, `partition` and `producer_id`"));
         }
+        if (request.hasProducerEpoch()) {
+            return ProblemException.failed(
+                    ServerProblems.invalidRequest("`producer_epoch` needs a `transactional_id`"));
+        }
         if (request.getPartition() < 0 || request.getProducerId() < 0) {
             return ProblemException.failed(
                     ServerProblems.invalidRequest("`partition` and `producer_id` must not be negative"));

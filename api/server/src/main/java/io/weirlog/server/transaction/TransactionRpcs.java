@@ -38,6 +38,7 @@ import io.weirlog.v1.InitTransactionsResponse;
 import io.weirlog.v1.Routing;
 import io.weirlog.v1.TransactionServiceGrpc;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.function.Function;
 
 /// The RPCs that a transaction's coordinator answers.
@@ -96,8 +97,11 @@ public final class TransactionRpcs {
                             TransactionServiceGrpc.getAbortTransactionMethod(),
                             AbortTransactionRequest::getTransactionalId,
                             AbortTransactionRequest::getRouting,
-                            (request, _) -> new Read.Request<TransactionRequest>(
-                                    new TransactionRequest.Abort(new TransactionalId(request.getTransactionalId()))),
+                            (request, _) -> new Read.Request<TransactionRequest>(new TransactionRequest.Abort(
+                                    new TransactionalId(request.getTransactionalId()),
+                                    request.hasProducerEpoch()
+                                            ? OptionalInt.of(request.getProducerEpoch())
+                                            : OptionalInt.empty())),
                             (_, _, coordinator, _) -> AbortTransactionResponse.newBuilder()
                                     .setCoordinator(coordinator)
                                     .build())
