@@ -1,10 +1,10 @@
 package io.weirlog.server.http;
 
 import com.google.gson.JsonObject;
-import com.google.protobuf.ByteString;
 import io.weirlog.schemas.SchemaException;
 import io.weirlog.server.http.ShownRecord.Decoded;
 import io.weirlog.v1.ConsumedRecord;
+import io.weirlog.v1.SchemaType;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.LongConsumer;
@@ -15,7 +15,8 @@ import java.util.function.LongConsumer;
 /// |---|---|
 /// | JSON with a masked field | are hidden, because they contain its value |
 /// | JSON that leaves fields out | are hidden, because a masked field may be among those |
-/// | no JSON, in a cluster with a registry | are hidden, or an outage, a deletion or a refusal would reveal them |
+/// | eight bytes whose schema does not exist, or does not fit and is not Protobuf | are shown, as a number |
+/// | no JSON otherwise, with a registry | are hidden, or an outage, a deletion or a refusal would reveal them |
 /// | any other | are treated as without decoding |
 final class DecodingView implements RecordView {
     /// The limit on a record's JSON grows with the record, so that small records need little memory.
@@ -66,13 +67,16 @@ final class DecodingView implements RecordView {
 
     private Decoded decoded(SchemaFrame frame) {
         return switch (schemas.find(frame)) {
-            case SchemaLookups.Found found -> decoded(found, frame.payload());
-            case SchemaLookups.Missing missing ->
-                failed(frame.id(), missing.reason(), hasMasks() && schemas.hasRegistry());
+            case SchemaLookups.Found found -> decoded(found, frame);
+            case SchemaLookups.Missing missing -> {
+                boolean isNumber = frame.mayBeNumber() && missing.isUnknown();
+                yield failed(frame.id(), missing.reason(), hasMasks() && schemas.hasRegistry() && !isNumber);
+            }
         };
     }
 
-    private Decoded decoded(SchemaLookups.Found found, ByteString payload) {
+    private Decoded decoded(SchemaLookups.Found found, SchemaFrame frame) {
+        var payload = frame.payload();
         var id = OptionalInt.of(found.id());
         int charsMax = (int) Math.min(CHARS_MAX, CHARS_MIN + (long) CHARS_PER_BYTE * payload.size());
         charge(HEAP_PER_CHAR * charsMax + HEAP_PER_BYTE * payload.size());
@@ -87,7 +91,9 @@ final class DecodingView implements RecordView {
             var reason = hasMasks()
                     ? "the bytes do not fit the schema, or exceed a limit; http.records.mask hides the details"
                     : String.valueOf(e.getMessage());
-            return failed(id, reason, hasMasks());
+            // Some serializers omit Protobuf's message index, so their real records do not fit either.
+            boolean isNumber = frame.mayBeNumber() && found.type() != SchemaType.SCHEMA_TYPE_PROTOBUF;
+            return failed(id, reason, hasMasks() && !isNumber);
         }
     }
 

@@ -6,6 +6,7 @@ import io.weirlog.server.schema.SchemaCache;
 import io.weirlog.v1.ConsumedRecord;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.wire.Problems;
+import java.util.Optional;
 import java.util.function.LongConsumer;
 
 /// Shows the raw bytes of records, except those that [DecodingView] hides. It discards the decoded JSON, so the client
@@ -13,6 +14,8 @@ import java.util.function.LongConsumer;
 final class RawView implements RecordView {
     private final SchemaLookups schemas;
     private final DecodingView decoding;
+
+    private Optional<String> firstError = Optional.empty();
 
     /// @param memory takes memory until the request ends
     RawView(SchemaCache cache, Masks masks, LongConsumer memory) {
@@ -34,7 +37,13 @@ final class RawView implements RecordView {
                     ErrorReason.ERROR_REASON_COORDINATOR_LOADING,
                     "http.records.mask cannot be applied, because " + outage.get()));
         }
+        firstError = firstError.or(() -> error(shown.key())).or(() -> error(shown.value()));
         return new ShownRecord(shown.record());
+    }
+
+    /// The client has not asked for JSON, so an error concerns it only if it hides bytes.
+    private static Optional<String> error(Optional<ShownRecord.Decoded> decoded) {
+        return decoded.filter(one -> one.masked() && !one.isJson()).map(ShownRecord.Decoded::text);
     }
 
     @Override
@@ -49,6 +58,6 @@ final class RawView implements RecordView {
 
     @Override
     public void annotate(JsonObject frame) {
-        decoding.annotate(frame);
+        firstError.ifPresent(reason -> frame.addProperty("decode_error", reason));
     }
 }

@@ -47,6 +47,11 @@ record SchemaFrame(GetSchemaRequest schema, ByteString payload) {
                         new SchemaFrame(GetSchemaRequest.newBuilder().setId(id).build(), bytes.substring(ID_END)));
     }
 
+    /// Returns whether the bytes may as well be a number of eight bytes, such as a timestamp.
+    boolean mayBeNumber() {
+        return schema.hasId() && ID_END + payload.size() == Long.BYTES;
+    }
+
     OptionalInt id() {
         return schema.hasId() ? OptionalInt.of(schema.getId()) : OptionalInt.empty();
     }

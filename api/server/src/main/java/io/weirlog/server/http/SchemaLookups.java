@@ -9,6 +9,7 @@ import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.GetSchemaRequest;
 import io.weirlog.v1.Problem;
 import io.weirlog.v1.SchemaServiceGrpc;
+import io.weirlog.v1.SchemaType;
 import io.weirlog.wire.Problems;
 import java.util.HashMap;
 import java.util.Map;
@@ -23,10 +24,12 @@ import java.util.function.Function;
 
 /// Finds the schemas for one request's records.
 ///
-/// Any bytes may look like an id. After [#REFUSALS_MAX] refusals or one outage, the request therefore uses only the
+/// Any bytes may look like an id. After too many refusals or one outage, the request therefore uses only the
 /// schemas that this broker has cached.
 final class SchemaLookups {
-    static final int REFUSALS_MAX = 16;
+    private static final int CLIENT_REFUSALS_MAX = 16;
+    /// A lookup that the broker omits hides harmless bytes from a script, and each numeric key may need one.
+    private static final int BROKER_REFUSALS_MAX = 1_000;
 
     private static final long WAIT_SECONDS_MAX = 5;
     private static final Set<ErrorReason> LASTING = Set.of(
@@ -37,6 +40,7 @@ final class SchemaLookups {
 
     private final Function<GetSchemaRequest, Future<Integer>> ids;
     private final SchemaCache cache;
+    private final int refusalsMax;
 
     /// The parsed schemas stay in the cache, whose size is bounded.
     private final Map<GetSchemaRequest, Integer> allowed = new HashMap<>();
@@ -49,26 +53,29 @@ final class SchemaLookups {
 
     sealed interface Lookup {}
 
-    record Found(int id, ParsedSchema schema) implements Lookup {}
+    record Found(int id, ParsedSchema schema, SchemaType type) implements Lookup {}
 
     /// @param mayPass whether another request may find the schema
-    record Missing(String reason, boolean mayPass) implements Lookup {}
+    /// @param isUnknown whether the registry has answered that it has no such schema
+    record Missing(String reason, boolean mayPass, boolean isUnknown) implements Lookup {}
 
-    private SchemaLookups(Function<GetSchemaRequest, Future<Integer>> ids, SchemaCache cache) {
+    private SchemaLookups(Function<GetSchemaRequest, Future<Integer>> ids, SchemaCache cache, int refusalsMax) {
         this.ids = ids;
         this.cache = cache;
+        this.refusalsMax = refusalsMax;
     }
 
     /// Asks `SchemaService` once for each schema, so the client's rights apply.
     ///
     /// @param services a channel that carries the client's identity
     static SchemaLookups ofClient(Channel services, SchemaCache cache) {
-        return new SchemaLookups(wanted -> CompletableFuture.completedFuture(ask(services, wanted)), cache);
+        return new SchemaLookups(
+                wanted -> CompletableFuture.completedFuture(ask(services, wanted)), cache, CLIENT_REFUSALS_MAX);
     }
 
     /// Checks no rights, so the client must not see what is decoded.
     static SchemaLookups ofBroker(SchemaCache cache) {
-        return new SchemaLookups(cache::id, cache);
+        return new SchemaLookups(cache::id, cache, BROKER_REFUSALS_MAX);
     }
 
     /// Returns why a lookup has failed that may succeed later.
@@ -95,7 +102,9 @@ final class SchemaLookups {
                 id = ids.apply(wanted).get(WAIT_SECONDS_MAX, TimeUnit.SECONDS);
                 allowed.put(wanted, id);
             }
-            return new Found(id, cache.parsed(id).get(WAIT_SECONDS_MAX, TimeUnit.SECONDS));
+            var parsed = cache.parsed(id).get(WAIT_SECONDS_MAX, TimeUnit.SECONDS);
+            var known = cache.get(id).get(WAIT_SECONDS_MAX, TimeUnit.SECONDS);
+            return new Found(id, parsed, known.schema().getSchema().getType());
         } catch (StatusRuntimeException e) {
             if (e.getCause() instanceof HttpMemory.Exhausted full) {
                 throw full;
@@ -123,12 +132,13 @@ final class SchemaLookups {
 
     private static Missing missing(Problem problem) {
         return LASTING.contains(problem.getReason())
-                ? new Missing(problem.getMessage(), false)
+                ? new Missing(
+                        problem.getMessage(), false, problem.getReason() == ErrorReason.ERROR_REASON_UNKNOWN_SCHEMA)
                 : outage(problem.getMessage());
     }
 
     private static Missing outage(String cause) {
-        return new Missing("the schema is not available now: " + cause, true);
+        return new Missing("the schema is not available now: " + cause, true, false);
     }
 
     private Missing refuse(GetSchemaRequest wanted, Missing missing) {
@@ -136,16 +146,17 @@ final class SchemaLookups {
         if (missing.mayPass) {
             hasOutage = true;
             closed = Optional.of(missing);
-        } else if (closed.isEmpty() && refused.size() >= REFUSALS_MAX) {
-            closed = Optional.of(cache.isOn() ? tooMany() : missing);
+        } else if (closed.isEmpty() && refused.size() >= refusalsMax) {
+            closed = Optional.of(cache.isOn() ? tooMany() : new Missing(missing.reason, false, false));
         }
         return missing;
     }
 
-    private static Missing tooMany() {
+    private Missing tooMany() {
         return new Missing(
-                "the schema was not looked up: the limit for one request is " + REFUSALS_MAX
+                "the schema was not looked up: the limit for one request is " + refusalsMax
                         + " schemas that are unknown or not allowed",
-                true);
+                true,
+                false);
     }
 }

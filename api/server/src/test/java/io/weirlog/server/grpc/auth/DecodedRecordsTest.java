@@ -239,6 +239,26 @@ class DecodedRecordsTest {
     }
 
     @Test
+    void largeNumbersStayUnlessTheyMayBeAMaskedRecord() throws Exception {
+        int secret = avro("short", "iban").getId();
+        int proto = register("s", SchemaType.SCHEMA_TYPE_PROTOBUF, "syntax = 'proto3'; message S { int32 iban = 1; }")
+                .getId();
+        var shown = List.of(value(secret, "7f7f7f"), withGuid(avro("numbers", "city"), "020278"));
+        var hidden = List.of(value(secret, "020278"), value(proto, "08d209"));
+        var days = IntStream.range(0, 20)
+                .mapToObj(day -> Map.of("value", bytes("%016x".formatted(1_800_000_000_000L + day * 86_400_000L))));
+        write("numbers", Stream.concat(days, shown.stream()).toList());
+        write("short", hidden);
+        createQueue("numbers");
+        createQueue("short");
+
+        var taken = post("queues/numbers/take", "{'max_jobs':100}");
+        assertEquals(22, taken.getAsJsonArray("jobs").size());
+        assertFalse(taken.toString().contains(MASK) || taken.has("decode_error"), taken::toString);
+        assertEquals(List.of(MASK, MASK), values(post("queues/short/take", "{'max_jobs':100}"), "jobs"));
+    }
+
+    @Test
     void aDelayedJobIsHiddenWhileItWaits() throws Exception {
         write("later", List.of(Map.of("value", "first")));
         createQueue("later");
