@@ -51,6 +51,7 @@ class ConfigConvertCommandTest {
             "+acls", "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer",
             "+tls", "tls.mode=on tls.certificate=node.crt tls.key=node.key tls.ca=ca.crt",
             "+scram", "listeners=SASL_PLAINTEXT://:9092 sasl.enabled.mechanisms=SCRAM-SHA-512",
+            "+mutual", "listeners=SSL://:9092 ssl.client.auth=required",
             "+issuer", "sasl.oauthbearer.expected.issuer=https://a sasl.oauthbearer.expected.audience=all",
             "+oauth", "listeners=SASL_PLAINTEXT://:9092 sasl.enabled.mechanisms=OAUTHBEARER",
             "+signed",
@@ -103,6 +104,8 @@ class ConfigConvertCommandTest {
             delete.topic.enable=false | delete.topic.enable: may decide
             key.of.a.later.version=1 | key.of.a.later.version: may decide
             +acls +tls listeners=SSL://:9092 ssl.client.auth=requested | without a certificate
+            +acls +tls +mutual listener.name.ssl.ssl.truststore.location=partner.jks | default.tls.ca
+            +acls +tls +mutual listener.name.ssl.ssl.truststore.certificates=PEM | default.tls.ca
             +acls +tls +scram sasl.enabled.mechanisms=PLAIN | JAAS
             +acls +tls +scram listeners=PLAINTEXT://:9091,SASL_PLAINTEXT://10.0.0.1:9092 | with a password
             +acls +tls +scram listeners=SASL_SSL://:1 listener.name.sasl_ssl.ssl.client.auth=required | with a password
@@ -124,6 +127,8 @@ class ConfigConvertCommandTest {
             listeners=EXTERNAL://127.0.0.1:9094,PLAINTEXT://10.0.0.1:9092 | client.host: 10.0.0.1
             process.roles=controller listeners=CONTROLLER://10.0.0.1:9093 | client.host: 10.0.0.1
             delete.topic.enable=TRUE allow.everyone.if.no.acl.found=true principal.builder.class= | kafka.port
+            +acls +tls +mutual ssl.truststore.location=a listener.name.ssl.ssl.truststore.location=a | tls.ca: ca.crt
+            config.providers=env config.providers.env.class=Env zookeeper.set.acl=true | kafka.port
             +acls +tls +scram allow.everyone.if.no.acl.found=false | auth.topic.configs.strict: true
             """)
     void aResultThatAdmitsTheSameClientsSucceeds(String changes, String line) throws IOException {

@@ -104,6 +104,10 @@ public final class KafkaKeys {
         var general = name.replaceFirst("^listener\\.name\\.[^.]+\\.([^.]+\\.(?=sasl\\.))?", "");
         return Optional.ofNullable(TABLE.counterparts.get(general))
                 .map(one -> new Advice(one.advice(), _ -> one.key().startsWith(ConfigKeys.TOPIC_DEFAULTS_PREFIX)))
-                .or(() -> Optional.ofNullable(TABLE.advice.get(general)));
+                .or(() -> Optional.ofNullable(TABLE.advice.get(general)))
+                .or(() -> TABLE.advice.entrySet().stream()
+                        .filter(one -> one.getKey().endsWith(".") && general.startsWith(one.getKey()))
+                        .map(Map.Entry::getValue)
+                        .findAny());
     }
 }

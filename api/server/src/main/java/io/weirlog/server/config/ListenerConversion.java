@@ -121,12 +121,26 @@ final class ListenerConversion {
         } else {
             set(ListenerKeys.TLS_MODE, "off");
         }
+        if (!certificates.equals("none")) {
+            compareAuthorities();
+        }
         var rules = own("ssl.principal.mapping.rules");
         if (!sasl && !certificates.equals("none")) {
             set(ListenerKeys.CERTIFICATE_RULES, rules.orElse(""));
         }
         var proofs = sasl ? convertSasl() : convertWithoutSasl(certificates);
         return certificates.equals("required") ? Set.of() : proofs;
+    }
+
+    private void compareAuthorities() {
+        for (var key : List.of("ssl.truststore.location", "ssl.truststore.certificates")) {
+            var store = own(key);
+            if (store.isPresent() && !store.equals(source.peek(key))) {
+                differs(
+                        ConfigKeys.TLS_CA,
+                        "would be the node's, but " + bound.listener() + " had its own trust store: name a PEM file");
+            }
+        }
     }
 
     private Set<Proof> convertWithoutSasl(String certificates) {
