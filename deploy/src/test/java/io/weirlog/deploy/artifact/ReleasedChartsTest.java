@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
@@ -162,7 +163,7 @@ class ReleasedChartsTest {
             while (words.hasNext()) {
                 switch (words.next()) {
                     case "-f" -> files.add(valuesFolder.resolve(words.next()));
-                    case "--set", "--set-string" -> values.add(words.next());
+                    case "--set", "--set-string" -> values.addAll(indexed(words.next()));
                     case "--history-max" -> words.next();
                     case "--reuse-values", "--wait" -> {}
                     case String other -> throw new AssertionError("unknown option " + other + " in " + options);
@@ -170,6 +171,18 @@ class ReleasedChartsTest {
             }
             var set = values.toArray(String[]::new);
             return new Twice(objects(Chart.text(chart, files, set)), objects(Chart.text(chart, files, set)));
+        }
+
+        /// Writes a list `key={a,b}` as `key[0]=a` and `key[1]=b`, because [Chart#text] takes single values.
+        private static List<String> indexed(String setting) {
+            var parts = setting.split("=", 2);
+            if (!parts[1].matches("\\{.*}")) {
+                return List.of(setting);
+            }
+            var items = parts[1].substring(1, parts[1].length() - 1).split(",", -1);
+            return IntStream.range(0, items.length)
+                    .mapToObj(index -> parts[0] + "[" + index + "]=" + items[index])
+                    .toList();
         }
 
         private static Map<String, JsonObject> objects(String text) {
