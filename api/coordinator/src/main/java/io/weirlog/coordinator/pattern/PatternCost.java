@@ -47,25 +47,34 @@ final class PatternCost {
     private long bars;
 
     /// A subexpression. Its numbers saturate, so that nested repetitions cannot overflow them.
-    private record Part(long instructions, long depth, boolean matchesEmpty) {
-        static final Part NOTHING = new Part(0, 0, true);
-        static final Part LITERAL = new Part(1, 0, false);
-        static final Part CLASS = new Part(1, PARSER_DEPTH, false);
-        static final Part ANCHOR = new Part(1, 2, true);
-        static final Part PARENTHESES = new Part(2, PARSER_DEPTH, true);
+    ///
+    /// @param jumps the instructions that consume no character, at each of which the matcher recurses
+    private record Part(long instructions, long jumps, long depth, boolean matchesEmpty) {
+        static final Part NOTHING = new Part(0, 0, 0, true);
+        static final Part LITERAL = new Part(1, 0, 0, false);
+        static final Part CLASS = new Part(1, 0, PARSER_DEPTH, false);
+        static final Part ANCHOR = new Part(1, 1, 2, true);
+        static final Part BAR = new Part(0, 2, 0, true);
+        static final Part PARENTHESES = new Part(2, 2, PARSER_DEPTH, true);
 
         Part {
             instructions = Math.min(instructions, Integer.MAX_VALUE);
+            jumps = Math.min(jumps, Integer.MAX_VALUE);
             depth = Math.min(depth, Integer.MAX_VALUE);
         }
 
         Part then(Part next) {
-            return new Part(instructions + next.instructions, depth + next.depth, matchesEmpty && next.matchesEmpty);
+            return new Part(
+                    instructions + next.instructions,
+                    jumps + next.jumps,
+                    depth + next.depth,
+                    matchesEmpty && next.matchesEmpty);
         }
 
         Part or(Part other) {
             return new Part(
                     instructions + other.instructions + 2,
+                    jumps + other.jumps,
                     Math.max(depth, other.depth),
                     matchesEmpty || other.matchesEmpty);
         }
@@ -76,14 +85,15 @@ final class PatternCost {
             long optional = copies - min;
             return new Part(
                     copies * instructions + optional + 1,
-                    depth + PARSER_DEPTH + 2 * optional + (matchesEmpty ? (copies - 1) * instructions : 0),
+                    copies * jumps + optional + 1,
+                    depth + PARSER_DEPTH + 2 * optional + (matchesEmpty ? (copies - 1) * jumps : 0),
                     matchesEmpty || min == 0);
         }
     }
 
     /// The content of a group, as far as it has been read.
     private static final class Alternatives {
-        private Part finished = new Part(0, 0, false);
+        private Part finished = new Part(0, 0, 0, false);
         private Part sequence = Part.NOTHING;
         /// The operand of a repetition that may follow. It is not yet in `sequence`.
         private Part last = Part.NOTHING;
@@ -94,7 +104,7 @@ final class PatternCost {
         }
 
         void beginNext() {
-            finished = whole();
+            finished = whole().then(Part.BAR);
             sequence = Part.NOTHING;
             last = Part.NOTHING;
         }
@@ -116,8 +126,7 @@ final class PatternCost {
     }
 
     /// The heap that the program and one matcher take. Each byte of the text counts as at least one instruction,
-    /// because
-    /// the parser's time grows with the square of the length.
+    /// because the parser's time grows with the square of the length.
     long bytes() {
         long instructions = Math.max(current.whole().instructions(), text.getBytes(StandardCharsets.UTF_8).length);
         return instructions * (INSTRUCTION_BYTES + captures * CAPTURE_BYTES)

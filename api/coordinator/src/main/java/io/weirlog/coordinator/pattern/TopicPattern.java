@@ -10,8 +10,13 @@ public final class TopicPattern {
     private static final long COMPILED_BYTES_MAX = 4 << 20;
     private static final long DEPTH_MAX = 2_500;
     private static final Pattern IGNORES_CASE = Pattern.compile("\\(\\?[msU]*i");
-    private static final Pattern HIGH_CHARACTER =
-            Pattern.compile("[^\\x00-\\x{FFF}]|\\\\x\\{0*[1-9a-fA-F][[:xdigit:]]{3}");
+    /// RE2/J never finishes folding the case of these characters.
+    private static final String UNFOLDABLE = "[\\x{1C80}-\\x{1C88}]|\\\\x\\{0*1[cC]8[0-8]\\}";
+    /// A range in a class that may begin below those characters and end above them.
+    private static final String WIDE_RANGE =
+            "\\[.*[\\x00-\\x{1C7F}]-(?:\\\\?[^\\x00-\\x{1C7F}]|\\\\x\\{0*[1-9a-fA-F][[:xdigit:]]{3})";
+
+    private static final Pattern MAY_NOT_FOLD = Pattern.compile(UNFOLDABLE + "|" + WIDE_RANGE, Pattern.DOTALL);
 
     private final Pattern pattern;
 
@@ -40,9 +45,9 @@ public final class TopicPattern {
             return Optional.of("a compiled pattern may be at most %d deep, this one would be %d: use fewer operators"
                     .formatted(DEPTH_MAX, cost.depth()));
         }
-        // RE2/J never finishes folding U+1C80 to U+1C88, also within a range.
-        if (IGNORES_CASE.matcher(text).find() && HIGH_CHARACTER.matcher(text).find()) {
-            return Optional.of("a pattern that ignores case may have no characters above U+0FFF");
+        if (IGNORES_CASE.matcher(text).find() && MAY_NOT_FOLD.matcher(text).find()) {
+            return Optional.of("a pattern that ignores case must not include U+1C80 to U+1C88:"
+                    + " leave them out of its ranges, and write the ends of those without escapes");
         }
         try {
             Pattern.compile(text);

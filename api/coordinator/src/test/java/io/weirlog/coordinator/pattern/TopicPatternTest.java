@@ -40,6 +40,18 @@ class TopicPatternTest {
     }
 
     @Test
+    void acceptsTheRepetitionsThatCanFillATopicName() {
+        assertEquals(Optional.empty(), TopicPattern.problem("([a-z]*\\.?){1,249}"));
+        assertEquals(Optional.empty(), TopicPattern.problem("(orders|payments|){1,249}"));
+    }
+
+    @Test
+    void foldsAllOtherCharacters() {
+        assertEquals(Optional.empty(), TopicPattern.problem("(?i)orders-\u6ce8[a-z\u4e00-\u9fa5]*"));
+        assertEquals(Optional.empty(), TopicPattern.problem("(?i)[b-\u1c7f\u1c89-\\x{1FFFF}]"));
+    }
+
+    @Test
     void refusesALargeProgramWithoutCompilingIt() {
         for (var pattern : List.of(
                 "(".repeat(20) + "a" + "{1000})".repeat(20),
@@ -55,8 +67,9 @@ class TopicPatternTest {
 
     @Test
     void refusesCaseFoldingThatWouldNeverEnd() {
-        for (var pattern : List.of("(?i)\u1c80", "(?si:\\x{01c88})", "(?i)[b-\\x{FFFF}]")) {
-            assertRefused(pattern, "U+0FFF");
+        for (var pattern : List.of(
+                "(?i)\u1c80", "(?si:\\x{01c88})", "(?i)[b-\\x{FFFF}]", "(?i)[\n-\\\u4e00]", "(?i)[\\x{1C7F}-\u1c89]")) {
+            assertRefused(pattern, "U+1C80");
         }
         assertTrue(TopicPattern.compile("(?i)a?.").matches("\u1c80"));
     }
@@ -66,6 +79,8 @@ class TopicPatternTest {
     void theDeepestAcceptedPatternsFitIntoTheStack() throws Exception {
         List<IntFunction<String>> shapes = List.of(
                 count -> "a?".repeat(count),
+                count -> "(?:()()()){" + count + "}",
+                count -> "(?:a{0}(?:|b)(?:c*$)*){" + count + "}",
                 count -> "(?:a?a?a?a?a?a?a?a?a?){" + count + "}",
                 count -> "(?:".repeat(count) + "a" + "b)*".repeat(count),
                 count -> "(?:a{0,1000}){0," + count + "}",
