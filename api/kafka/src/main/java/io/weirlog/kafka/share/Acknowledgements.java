@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.protocol.Errors;
@@ -60,8 +61,8 @@ final class Acknowledgements {
     }
 
     /// Adds all batches of a partition, or none if one is invalid.
-    void add(SharePartition partition, PartitionAccess access, List<Batch> batches) {
-        var error = access.error(partition);
+    void add(SharePartition partition, Function<SharePartition, Errors> access, List<Batch> batches) {
+        var error = access.apply(partition);
         if (error != Errors.NONE) {
             errors.put(partition, new ApiError(error));
             return;

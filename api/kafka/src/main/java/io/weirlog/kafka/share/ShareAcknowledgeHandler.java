@@ -51,7 +51,7 @@ public final class ShareAcknowledgeHandler
                 for (var partition : topic.partitions()) {
                     acknowledgements.add(
                             new SharePartition(topic.topicId(), partition.partitionIndex()),
-                            access,
+                            access::error,
                             partition.acknowledgementBatches().stream()
                                     .map(one -> new Acknowledgements.Batch(
                                             one.firstOffset(), one.lastOffset(), one.acknowledgeTypes()))

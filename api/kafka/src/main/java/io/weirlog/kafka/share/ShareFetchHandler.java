@@ -124,7 +124,7 @@ public final class ShareFetchHandler extends BrokerHandler<ShareFetchRequestData
                 if (!partition.acknowledgementBatches().isEmpty()) {
                     acknowledgements.add(
                             new SharePartition(topic.topicId(), partition.partitionIndex()),
-                            access,
+                            access::error,
                             partition.acknowledgementBatches().stream()
                                     .map(one -> new Acknowledgements.Batch(
                                             one.firstOffset(), one.lastOffset(), one.acknowledgeTypes()))

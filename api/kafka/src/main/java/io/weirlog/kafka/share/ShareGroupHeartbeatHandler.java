@@ -69,7 +69,8 @@ public final class ShareGroupHeartbeatHandler
                 ? 0
                 : request.subscribedTopicNames().size();
         if (count > QueueLimits.TOPICS_MAX || (count == 0 && request.memberEpoch() == JOINS)) {
-            throw Errors.INVALID_REQUEST.exception("a member subscribes to 1 to " + QueueLimits.TOPICS_MAX + " topics");
+            throw Errors.INVALID_REQUEST.exception(
+                    "a member subscribes to 1 to " + QueueLimits.TOPICS_MAX + " topics, not " + count);
         }
     }
 

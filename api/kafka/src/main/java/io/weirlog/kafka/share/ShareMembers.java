@@ -115,8 +115,7 @@ final class ShareMembers {
     }
 
     /// Returns the group's epoch. It rises with each join, leave and new assignment, so no member's is higher. It
-    /// begins
-    /// anew when the group is empty.
+    /// begins anew when the group is empty.
     synchronized int epoch(String group) {
         sweep(clockMillis.getAsLong());
         return epochs.getOrDefault(group, 1);
