@@ -75,7 +75,7 @@ final class ServedApis {
 
     static HandlerRegistry of(ServedBroker broker, Authorizer authorizer, ShareGroups shares, FetchSessions sessions) {
         var groupConfigs = new GroupConfigs(shares);
-        var consumers = new ConsumerMembers();
+        var consumers = new ConsumerMembers(broker.config().coordination().memoryBytes());
         List<ApiHandler<?, ?>> handlers = List.of(
                 new SaslHandshakeHandler(),
                 new SaslAuthenticateHandler(),

@@ -3,7 +3,6 @@ package io.weirlog.kafka;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
-import static org.junit.jupiter.api.Assertions.assertNull;
 
 import io.weirlog.client.AccessOperation;
 import io.weirlog.client.AccessRule;
@@ -16,10 +15,14 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
@@ -65,34 +68,81 @@ class HiddenAssignmentsTest {
                 client.ask(ApiKeys.CONSUMER_GROUP_HEARTBEAT, 1, request).data();
     }
 
-    /// A member sends its pattern only when it joins.
+    /// Returns the member's next heartbeat. A member sends its pattern only when it joins.
+    private static ConsumerGroupHeartbeatRequestData join(Wire client, String group, String pattern) throws Exception {
+        var member = new ConsumerGroupHeartbeatRequestData().setGroupId(group).setMemberId("member");
+        var join = member.duplicate()
+                .setRebalanceTimeoutMs(60_000)
+                .setSubscribedTopicRegex(pattern)
+                .setTopicPartitions(List.of());
+        var error = new AtomicReference<>(Errors.NONE);
+        Await.await("it has not joined", () -> {
+            client.ask(
+                    ApiKeys.FIND_COORDINATOR, 4, new FindCoordinatorRequestData().setCoordinatorKeys(List.of(group)));
+            var joined = beat(client, join);
+            member.setMemberEpoch(joined.memberEpoch());
+            error.set(Errors.forCode(joined.errorCode()));
+            return !(error.get().exception() instanceof RetriableException);
+        });
+        assertEquals(Errors.NONE, error.get());
+        return member;
+    }
+
+    /// The list of names makes each answer repeat the assignment.
+    private static void awaitAssigned(Wire client, ConsumerGroupHeartbeatRequestData member, String... topics)
+            throws Exception {
+        var expected =
+                Stream.of(topics).map(topic -> KafkaSide.topicId(node, topic)).collect(Collectors.toSet());
+        Await.await("it has other topics", () -> {
+            var answer = beat(client, member.setSubscribedTopicNames(List.of()));
+            assertEquals(Errors.NONE, Errors.forCode(answer.errorCode()));
+            member.setMemberEpoch(answer.memberEpoch());
+            return expected.equals(answer.assignment().topicPartitions().stream()
+                    .map(ConsumerGroupHeartbeatResponseData.TopicPartitions::topicId)
+                    .collect(Collectors.toSet()));
+        });
+    }
+
     @Test
     void aTopicThatMatchesThePatternOfAMemberLater() throws Exception {
         try (var client = Wire.to(node)) {
             Logged.in(client, token);
-            var member =
-                    new ConsumerGroupHeartbeatRequestData().setGroupId("shops").setMemberId("member");
-            var join = member.duplicate()
-                    .setRebalanceTimeoutMs(60_000)
-                    .setSubscribedTopicRegex("shop-.*")
-                    .setTopicPartitions(List.of());
-            Await.await("it has not joined", () -> {
-                client.ask(
-                        ApiKeys.FIND_COORDINATOR,
-                        4,
-                        new FindCoordinatorRequestData().setCoordinatorKeys(List.of("shops")));
-                var joined = beat(client, join);
-                member.setMemberEpoch(joined.memberEpoch());
-                return joined.errorCode() == Errors.NONE.code();
-            });
-
+            var member = join(client, "shops", "shop-.*");
             hide("shop-secret");
             node.create("shop-secret", 1);
-            Await.await("it was not refused", () -> {
-                var answer = beat(client, member);
-                assertNull(answer.assignment());
-                return answer.errorCode() == Errors.TOPIC_AUTHORIZATION_FAILED.code();
-            });
+            node.create("shop-open", 1);
+            awaitAssigned(client, member, "shop-open");
+        }
+    }
+
+    private static AccessRule bobReads(ResourceType type, String name) {
+        return AccessRule.allow("bob", AccessOperation.READ, type, name);
+    }
+
+    @Test
+    void aPatternMatchesOnlyTheTopicsThatItsUserMayDescribe() throws Exception {
+        var access = node.client().admin().access();
+        access.createUser("bob", "secret".toCharArray());
+        var bills = List.of(bobReads(ResourceType.TOPIC, "bills"));
+        access.alterRules(List.of(), bills, true);
+        access.alterRules(
+                List.of(),
+                List.of(
+                        bobReads(ResourceType.GROUP, "tables"),
+                        bobReads(ResourceType.TOPIC, "carts"),
+                        bobReads(ResourceType.TOPIC, "notes")),
+                true);
+        List.of("bills", "notes", "wages").forEach(topic -> node.create(topic, 1));
+        try (var client = Wire.to(node)) {
+            Logged.in(client, access.createToken("bob", Duration.ofHours(1), "").text());
+            var member = join(client, "tables", "bills|carts|wages");
+            awaitAssigned(client, member, "bills");
+            node.create("carts", 1);
+            awaitAssigned(client, member, "bills", "carts");
+            access.alterRules(bills, List.of(bobReads(ResourceType.TOPIC, "wages")), true);
+            awaitAssigned(client, member, "carts", "wages");
+            var invalid = beat(client, member.setSubscribedTopicRegex("("));
+            assertEquals(Errors.INVALID_REGULAR_EXPRESSION, Errors.forCode(invalid.errorCode()));
         }
     }
 

@@ -135,6 +135,8 @@ public enum Feature {
             4, "A topic that allows unclean elections gets the replica with the most complete log, not the first one."),
     /// Group coordinators store that a member has named no assignor. Older ones would count it as a vote.
     ASSIGNOR_ABSTENTIONS(5, "A Kafka consumer without group.remote.assignor no longer votes for the uniform assignor."),
+    /// A member's record can list the matches of its pattern. Older coordinators would assign all matches.
+    VISIBLE_MATCHES(5, "The pattern of a Kafka consumer skips the topics that its user may not describe."),
     /// Coordinators of queues tell a share consumer that records are already settled only if they are finished.
     LATE_ACKNOWLEDGEMENTS(5, "A share consumer can acknowledge records before its group's start offset, as in Kafka."),
     /// Brokers coordinate the schema registry, and own the topic `__schemas`.

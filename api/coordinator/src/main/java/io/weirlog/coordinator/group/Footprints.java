@@ -52,6 +52,7 @@ final class Footprints {
 
     static long subscription(Subscription subscription) {
         return names(subscription.topics())
+                + subscription.visibleMatches().map(Footprints::names).orElse(0L)
                 + subscription.pattern().map(Footprints::text).orElse(0L);
     }
 

@@ -34,6 +34,10 @@ public record MemberMetadata(
                 instance, clientId, rack, subscription, sessionMillis, rebalanceMillis, assignor, Optional.of(details));
     }
 
+    public MemberMetadata with(Subscription wanted) {
+        return new MemberMetadata(instance, clientId, rack, wanted, sessionMillis, rebalanceMillis, assignor, kafka);
+    }
+
     public MemberMetadata withSessionMillis(int millis) {
         return new MemberMetadata(instance, clientId, rack, subscription, millis, rebalanceMillis, assignor, kafka);
     }

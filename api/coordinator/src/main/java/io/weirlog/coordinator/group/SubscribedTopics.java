@@ -4,6 +4,7 @@ import io.weirlog.common.TopicId;
 import io.weirlog.coordinator.pattern.TopicPattern;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.TreeSet;
@@ -22,9 +23,14 @@ final class SubscribedTopics {
 
     private Topics topics = Topics.NONE;
     /// Caches the topics that each subscription matches, because members of a group usually share one subscription.
-    private final Map<Query, NavigableSet<TopicId>> found = new HashMap<>();
+    private Map<Query, NavigableSet<TopicId>> found = new HashMap<>();
 
     private long foundBytes;
+
+    /// The topics and the cache before the last change. They spare a costly pattern from matching all names again.
+    private Topics formerTopics = Topics.NONE;
+
+    private Map<Query, NavigableSet<TopicId>> formerlyFound = Map.of();
 
     private record Query(Subscription subscription, boolean isKafka) {}
 
@@ -33,20 +39,24 @@ final class SubscribedTopics {
     }
 
     void changed(Topics now) {
+        formerTopics = topics;
+        formerlyFound = found;
         topics = now;
-        found.clear();
+        found = new HashMap<>();
         foundBytes = 0;
     }
 
     NavigableSet<TopicId> of(MemberMetadata member) {
-        var subscription = member.subscription();
-        var query = new Query(subscription, member.kafka().isPresent());
+        return of(new Query(member.subscription(), member.kafka().isPresent()));
+    }
+
+    private NavigableSet<TopicId> of(Query query) {
         var known = found.get(query);
         if (known != null) {
             return known;
         }
-        var subscribed = find(subscription, query.isKafka());
-        long keyBytes = Footprints.subscription(subscription);
+        var subscribed = find(query);
+        long keyBytes = query.subscription().heapBytes();
         if (keyBytes > FOUND_BYTES_MAX) {
             return subscribed;
         }
@@ -60,20 +70,39 @@ final class SubscribedTopics {
         return subscribed;
     }
 
-    private NavigableSet<TopicId> find(Subscription subscription, boolean isKafka) {
+    private NavigableSet<TopicId> find(Query query) {
+        var subscription = query.subscription();
         var subscribed = new TreeSet<TopicId>();
         for (var name : subscription.topics()) {
             topics.topic(name).ifPresent(topic -> subscribed.add(topic.id()));
         }
-        subscription
-                .pattern()
-                .map(TopicPattern::compile)
-                .ifPresent(pattern -> topics.byName().forEach((name, topic) -> {
-                    var isSkipped = isKafka ? topic.isInternal() : name.startsWith(INTERNAL_PREFIX);
-                    if (!isSkipped && pattern.matches(name)) {
-                        subscribed.add(topic.id());
-                    }
-                }));
+        if (subscription.visibleMatches().isPresent()) {
+            for (var name : subscription.visibleMatches().get()) {
+                topics.topic(name).filter(topic -> !topic.isInternal()).ifPresent(topic -> subscribed.add(topic.id()));
+            }
+        } else if (subscription.pattern().isPresent()) {
+            // A pattern has its own entry, because the names beside it may be too many for the cache.
+            var alone = new Query(new Subscription(List.of(), subscription.pattern()), query.isKafka());
+            subscribed.addAll(alone.equals(query) ? matches(alone) : of(alone));
+        }
         return Collections.unmodifiableNavigableSet(subscribed);
+    }
+
+    private NavigableSet<TopicId> matches(Query query) {
+        var pattern = TopicPattern.compile(query.subscription().pattern().orElseThrow());
+        var former = formerlyFound.get(query);
+        var matches = new TreeSet<TopicId>();
+        topics.byName().forEach((name, topic) -> {
+            if (query.isKafka() ? topic.isInternal() : name.startsWith(INTERNAL_PREFIX)) {
+                return;
+            }
+            var isMatch = (former != null && topic.equals(formerTopics.byName().get(name)))
+                    ? former.contains(topic.id())
+                    : pattern.matches(name);
+            if (isMatch) {
+                matches.add(topic.id());
+            }
+        });
+        return matches;
     }
 }

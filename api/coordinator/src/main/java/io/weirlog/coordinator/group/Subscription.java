@@ -9,9 +9,16 @@ import java.util.stream.Stream;
 ///
 /// @param topics names, sorted, each once
 /// @param pattern matched against whole names, beside `topics`
-public record Subscription(List<String> topics, Optional<String> pattern) {
+/// @param visibleMatches replaces the pattern's matches if the member's user may not describe all of them. The Kafka
+///     port keeps these names current, because the coordinator does not know the access rules
+public record Subscription(List<String> topics, Optional<String> pattern, Optional<List<String>> visibleMatches) {
     public Subscription {
         topics = List.copyOf(new TreeSet<>(topics));
+        visibleMatches = visibleMatches.map(List::copyOf);
+    }
+
+    public Subscription(List<String> topics, Optional<String> pattern) {
+        this(topics, pattern, Optional.empty());
     }
 
     public static Subscription of(String... topics) {
@@ -20,8 +27,14 @@ public record Subscription(List<String> topics, Optional<String> pattern) {
 
     /// The size of the names and the pattern in UTF-8, each with two bytes for its length.
     long bytes() {
-        return Stream.concat(topics.stream(), pattern.stream())
+        return Stream.of(topics, pattern.stream().toList(), visibleMatches.orElse(List.of()))
+                .flatMap(List::stream)
                 .mapToLong(text -> Short.BYTES + (long) RequestChecks.bytes(text))
                 .sum();
+    }
+
+    /// Estimates the heap that the subscription takes.
+    public long heapBytes() {
+        return Footprints.subscription(this);
     }
 }

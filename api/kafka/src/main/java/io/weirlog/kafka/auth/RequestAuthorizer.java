@@ -52,6 +52,11 @@ public record RequestAuthorizer(Authorizer authorizer, ClientIdentity client) {
         }
     }
 
+    /// Whether the client may describe all topics with this prefix, future ones included. Nothing is audited.
+    public boolean seesAllTopics(String prefix) {
+        return authorizer.permitsEvery(client, Operation.DESCRIBE, ResourceType.TOPIC, prefix);
+    }
+
     /// As [#may], but a negative result is no denial, and is not audited.
     public boolean permits(Operation operation, ResourceType type, String name) {
         return authorizer.permits(client, operation, type, name);

@@ -7,7 +7,6 @@ import io.weirlog.coordinator.group.GroupId;
 import io.weirlog.coordinator.group.GroupReply;
 import io.weirlog.coordinator.group.GroupRequest;
 import io.weirlog.coordinator.group.InstanceId;
-import io.weirlog.coordinator.group.KafkaMember;
 import io.weirlog.coordinator.group.MemberMetadata;
 import io.weirlog.kafka.api.ClusterView;
 import io.weirlog.kafka.api.Reply;
@@ -18,7 +17,6 @@ import io.weirlog.metadata.access.Operation;
 import io.weirlog.metadata.access.ResourceType;
 import io.weirlog.metadata.core.Feature;
 import io.weirlog.server.listener.ServedBroker;
-import java.net.InetAddress;
 import java.util.Collection;
 import java.util.List;
 import java.util.NavigableSet;
@@ -47,7 +45,7 @@ public final class ConsumerGroupHeartbeatHandler
     private static final int PAUSES = -2;
 
     private final ConsumerMembers members;
-
+    private final VisibleMatches visibleMatches = new VisibleMatches();
     private final ConsumerGroups consumerGroups;
 
     public ConsumerGroupHeartbeatHandler(ServedBroker broker, ConsumerMembers members, ConsumerGroups consumerGroups) {
@@ -65,10 +63,12 @@ public final class ConsumerGroupHeartbeatHandler
             request.subscribedTopicNames()
                     .forEach(topic -> authorizer.require(Operation.DESCRIBE, ResourceType.TOPIC, topic));
         }
-        // The coordinator matches the pattern itself. An empty one ends a subscription by pattern.
-        Optional.ofNullable(request.subscribedTopicRegex())
-                .filter(pattern -> !pattern.isEmpty())
-                .ifPresent(authorizer::requireAllMatches);
+        if (!Feature.VISIBLE_MATCHES.isIn(topics.image().featureLevel())) {
+            // The coordinator assigns all matches. An empty pattern ends a subscription by pattern.
+            Optional.ofNullable(request.subscribedTopicRegex())
+                    .filter(pattern -> !pattern.isEmpty())
+                    .ifPresent(authorizer::requireAllMatches);
+        }
         return handle(request, context);
     }
 
@@ -125,12 +125,9 @@ public final class ConsumerGroupHeartbeatHandler
         var group = new GroupId(request.groupId());
         var member =
                 new MemberId(request.memberId().isEmpty() ? UUID.randomUUID().toString() : request.memberId());
-        var options = ConsumerOptions.first(request, context.client());
-        var abstains = request.serverAssignor() == null
-                && Feature.ASSIGNOR_ABSTENTIONS.isIn(topics.image().featureLevel());
         return configured(
                 group,
-                abstains ? options.with(details(context).abstaining(true)) : options,
+                ConsumerOptions.first(request, context.client(), topics.image().featureLevel()),
                 context,
                 metadata -> groups.from(context)
                         .checking(consumerGroups)
@@ -142,12 +139,7 @@ public final class ConsumerGroupHeartbeatHandler
                         }));
     }
 
-    private static KafkaMember details(RequestContext context) {
-        return KafkaMember.consumer(
-                context.client().ip().map(InetAddress::getHostAddress).orElse(""));
-    }
-
-    /// Makes a call with the member's host and the group's configured timeouts.
+    /// Makes a call with the member's host, the visible matches of its pattern and the group's configured timeouts.
     private CompletableFuture<ConsumerGroupHeartbeatResponseData> configured(
             GroupId group,
             MemberMetadata sent,
@@ -155,17 +147,21 @@ public final class ConsumerGroupHeartbeatHandler
             Function<MemberMetadata, CompletableFuture<ConsumerGroupHeartbeatResponseData>> call) {
         var metadata = sent.kafka().isEmpty()
                         && Feature.KAFKA_GROUPS.isIn(topics.image().featureLevel())
-                ? sent.with(details(context))
+                ? sent.with(ConsumerOptions.details(context.client()))
                 : sent;
         return consumerGroups
                 .timeouts(group.value(), metadata.sessionMillis())
                 .thenComposeAsync(
-                        timeouts -> timeouts.isEmpty()
-                                ? call.apply(metadata)
-                                : call.apply(metadata.withSessionMillis(
-                                                timeouts.get().sessionMillis()))
-                                        .thenApply(response -> response.setHeartbeatIntervalMs(
-                                                timeouts.get().heartbeatMillis())),
+                        timeouts -> {
+                            var narrowed = metadata.with(visibleMatches.narrow(
+                                    metadata.subscription(), topics.image(), context.authorizer()));
+                            return timeouts.isEmpty()
+                                    ? call.apply(narrowed)
+                                    : call.apply(narrowed.withSessionMillis(
+                                                    timeouts.get().sessionMillis()))
+                                            .thenApply(response -> response.setHeartbeatIntervalMs(
+                                                    timeouts.get().heartbeatMillis()));
+                        },
                         broker.dependencies().executor());
     }
 

@@ -2,6 +2,7 @@ package io.weirlog.kafka.group;
 
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
+import com.google.common.primitives.Ints;
 import io.weirlog.coordinator.assignment.MemberId;
 import io.weirlog.coordinator.group.GroupConfig;
 import io.weirlog.coordinator.group.GroupId;
@@ -13,10 +14,34 @@ public final class ConsumerMembers {
     /// How long an entry is cached after its last update. The coordinator removes a silent member before that.
     private static final Duration KEPT = Duration.ofMillis(2L * GroupConfig.SESSION_MILLIS_DEFAULT);
 
-    private final Cache<Key, ConsumerMember> members =
-            CacheBuilder.newBuilder().expireAfterWrite(KEPT).build();
+    private static final long ENTRY_BYTES = 1_000;
+    private static final long PARTITION_BYTES = 64;
+
+    private final Cache<Key, ConsumerMember> members;
 
     private record Key(GroupId group, MemberId member) {}
+
+    /// @param bytesMax the memory for groups. The cache needs its own bound, because entries outlive removed members.
+    ///     An evicted member is rebuilt from its group's description
+    public ConsumerMembers(long bytesMax) {
+        members = CacheBuilder.newBuilder()
+                .concurrencyLevel(1)
+                .expireAfterWrite(KEPT)
+                .maximumWeight(bytesMax)
+                .weigher(ConsumerMembers::bytes)
+                .build();
+    }
+
+    private static int bytes(Key key, ConsumerMember member) {
+        var metadata = member.metadata();
+        int chars = key.group().value().length()
+                + metadata.rack().length()
+                + metadata.instance().map(id -> id.value().length()).orElse(0);
+        return Ints.saturatedCast(ENTRY_BYTES
+                + chars
+                + metadata.subscription().heapBytes()
+                + PARTITION_BYTES * member.held().size());
+    }
 
     Optional<ConsumerMember> find(GroupId group, MemberId member) {
         return Optional.ofNullable(members.getIfPresent(new Key(group, member)));

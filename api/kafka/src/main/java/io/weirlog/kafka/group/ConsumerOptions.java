@@ -3,9 +3,12 @@ package io.weirlog.kafka.group;
 import io.weirlog.coordinator.assignment.AssignorKind;
 import io.weirlog.coordinator.group.GroupConfig;
 import io.weirlog.coordinator.group.InstanceId;
+import io.weirlog.coordinator.group.KafkaMember;
 import io.weirlog.coordinator.group.MemberMetadata;
 import io.weirlog.coordinator.group.Subscription;
+import io.weirlog.metadata.core.Feature;
 import io.weirlog.server.request.ClientIdentity;
+import java.net.InetAddress;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -20,7 +23,7 @@ final class ConsumerOptions {
 
     private ConsumerOptions() {}
 
-    static MemberMetadata first(ConsumerGroupHeartbeatRequestData request, ClientIdentity client) {
+    static MemberMetadata first(ConsumerGroupHeartbeatRequestData request, ClientIdentity client, int featureLevel) {
         if (request.subscribedTopicNames() == null && request.subscribedTopicRegex() == null) {
             throw Errors.INVALID_REQUEST.exception("a joining member must send its subscription");
         }
@@ -37,7 +40,12 @@ final class ConsumerOptions {
                 GroupConfig.SESSION_MILLIS_DEFAULT,
                 GroupConfig.REBALANCE_MILLIS_DEFAULT,
                 AssignorKind.STICKY);
-        return changed(nothing, request);
+        var mayAbstain = Feature.ASSIGNOR_ABSTENTIONS.isIn(featureLevel);
+        return changed(mayAbstain ? nothing.with(details(client).abstaining(true)) : nothing, request);
+    }
+
+    static KafkaMember details(ClientIdentity client) {
+        return KafkaMember.consumer(client.ip().map(InetAddress::getHostAddress).orElse(""));
     }
 
     static MemberMetadata changed(MemberMetadata before, ConsumerGroupHeartbeatRequestData request) {

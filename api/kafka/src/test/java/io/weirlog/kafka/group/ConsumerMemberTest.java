@@ -58,7 +58,7 @@ class ConsumerMemberTest {
     /// Its coordinator went elsewhere and came back: what is known here would hide a partition that was given up there.
     @Test
     void isForgottenOnceItHasGoneOnElsewhere() {
-        var members = new ConsumerMembers();
+        var members = new ConsumerMembers(1 << 20);
         var group = new GroupId("readers");
         var id = new MemberId("member");
         members.joined(group, id, member);
@@ -98,11 +98,22 @@ class ConsumerMemberTest {
         var less = more.after(TERMS, 2, more.held(2, UNCHANGED), assigned(3, 0, 1));
         assertEquals(partitions(0, 1, 2), less.held(1, Optional.of(partitions(0, 1))));
 
-        var members = new ConsumerMembers();
+        var members = new ConsumerMembers(1 << 20);
         var group = new GroupId("readers");
         var id = new MemberId("member");
         members.answered(group, id, less);
         members.answered(group, id, member.after(TERMS, 1, partitions(0, 1), assigned(3, 0, 1)));
         assertEquals(Optional.of(less), members.find(group, id), "its answer came last");
+    }
+
+    @Test
+    void largeSubscriptionsOfFormerMembersAreEvicted() {
+        var members = new ConsumerMembers(1 << 20);
+        var group = new GroupId("readers");
+        var large = ConsumerMember.joined(TERMS.with(Subscription.of("x".repeat(600_000))), assigned(1));
+        members.joined(group, new MemberId("former"), large);
+        members.joined(group, new MemberId("next"), large);
+        assertEquals(Optional.empty(), members.find(group, new MemberId("former")));
+        assertEquals(Optional.of(large), members.find(group, new MemberId("next")));
     }
 }

@@ -249,6 +249,9 @@ public final class GroupRecordCodec {
                 .setAssignor(assignor(metadata.assignor()));
         metadata.instance().ifPresent(instance -> record.setInstanceId(instance.value()));
         metadata.subscription().pattern().ifPresent(record::setTopicPattern);
+        metadata.subscription()
+                .visibleMatches()
+                .ifPresent(names -> record.getVisibleMatchesBuilder().addAllNames(names));
         metadata.kafka()
                 .ifPresent(kafka -> record.getKafkaBuilder()
                         .setClientHost(kafka.host())
@@ -265,7 +268,10 @@ public final class GroupRecordCodec {
                 record.getRack(),
                 new Subscription(
                         List.copyOf(record.getTopicsList()),
-                        record.hasTopicPattern() ? Optional.of(record.getTopicPattern()) : Optional.empty()),
+                        record.hasTopicPattern() ? Optional.of(record.getTopicPattern()) : Optional.empty(),
+                        record.hasVisibleMatches()
+                                ? Optional.of(record.getVisibleMatches().getNamesList())
+                                : Optional.empty()),
                 record.getSessionTimeoutMillis(),
                 record.getRebalanceTimeoutMillis(),
                 assignor(record.getAssignor()),

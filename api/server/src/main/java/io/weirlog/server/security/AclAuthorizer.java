@@ -83,6 +83,12 @@ public final class AclAuthorizer implements Authorizer {
     }
 
     @Override
+    public boolean permitsEvery(ClientIdentity client, Operation operation, ResourceType type, String prefix) {
+        return mode == AuthMode.OBSERVE
+                || permits(access.get(), client, new RequiredPermission.Every(operation, type, prefix));
+    }
+
+    @Override
     public boolean allowsEither(
             ClientIdentity client, RequiredPermission.Right first, RequiredPermission.Right second) {
         return allows(client, new RequiredPermission.Either(first, second));

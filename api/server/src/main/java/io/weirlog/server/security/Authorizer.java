@@ -64,6 +64,11 @@ public interface Authorizer {
     /// Whether the operation is allowed for every name that begins with `prefix`: for subscriptions by pattern.
     boolean allowsEvery(ClientIdentity client, Operation operation, ResourceType type, String prefix);
 
+    /// Decides like [#allowsEvery]. An authorizer that records refusals overrides it to record none.
+    default boolean permitsEvery(ClientIdentity client, Operation operation, ResourceType type, String prefix) {
+        return allowsEvery(client, operation, type, prefix);
+    }
+
     /// As [#allows], where one of two rights is enough. A refusal names the first.
     default boolean allowsEither(
             ClientIdentity client, RequiredPermission.Right first, RequiredPermission.Right second) {

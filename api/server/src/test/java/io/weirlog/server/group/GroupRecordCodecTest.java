@@ -263,6 +263,14 @@ class GroupRecordCodecTest {
         for (var record : List.of(
                 new GroupRecord.MemberChanged(group, member, metadata.with(KafkaMember.consumer(""))),
                 new GroupRecord.MemberChanged(
+                        group,
+                        member,
+                        metadata.with(new Subscription(List.of(), Optional.of("a|b"), Optional.of(List.of())))),
+                new GroupRecord.MemberChanged(
+                        group,
+                        member,
+                        metadata.with(new Subscription(List.of(), Optional.of("a|b"), Optional.of(List.of("a"))))),
+                new GroupRecord.MemberChanged(
                         group, member, metadata.with(new KafkaMember("::1", true, List.of("sticky", "range"), true))),
                 new GroupRecord.GroupChanged(
                         group,
