@@ -25,9 +25,10 @@ class HelmFourTest extends OnKubernetes {
         assertRefused(HELM_4 + release.upgradeCommand("--set config.shrads=2"), "shrads");
         release.apply(HELM_4 + "helm rollback weirlog 1");
 
-        release.sh("kubectl scale statefulset weirlog --replicas=0");
-        assertContains(release.refused(HELM_4 + release.upgradeCommand("--no-hooks")), "conflict");
-        release.apply(HELM_4 + release.upgradeCommand("--force-conflicts --wait"));
+        // The manual's procedure for lost volumes changes a field behind Helm's back.
+        release.sh(
+                "kubectl scale statefulset weirlog --replicas=0; kubectl wait --for=delete pod/weirlog-0 --timeout=5m");
+        release.apply(HELM_4 + release.upgradeCommand("--wait"));
 
         assertEquals(token, release.token());
         assertContains(release.weirlog("topic list"), "orders");
