@@ -41,7 +41,7 @@ public final class ProducerOptions {
     }
 
     /// How long records without a partition stay with one, unless they fill [#batchBytes] sooner. After this time they
-    /// move on when that partition has no unacknowledged records. Default 10 ms.
+    /// move on with the next batch. Default 10 ms.
     public Duration stickyTime() {
         return settings.stickyTime;
     }

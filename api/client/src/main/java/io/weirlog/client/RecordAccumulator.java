@@ -83,9 +83,7 @@ final class RecordAccumulator {
         var offer = lane.offer(topic, record, bytes, callback, batchBytesMax, NewBatch.NONE);
         if (!offer.taken()) {
             var isFull = offer == PartitionLane.Offer.FULL;
-            if (isFull
-                    || !sticky.hasRoom(bytes, batchBytesMax)
-                    || (sticky.hasLasted(options.stickyTime()) && isIdle(lane))) {
+            if (isFull || !sticky.hasRoom(bytes, batchBytesMax) || sticky.hasLasted(options.stickyTime())) {
                 lane = lanes.lane(topic.ref(sticky.next(topic, current)));
             }
             var newBatch = isFull ? NewBatch.FULL_SIZE : NewBatch.LIKE_LAST;
@@ -93,11 +91,6 @@ final class RecordAccumulator {
         }
         sticky.added(bytes);
         return taken(lane, offer);
-    }
-
-    /// The lane's own state lags: a program can get its acknowledgement before the sender marks the lane as idle.
-    private boolean isIdle(PartitionLane lane) {
-        return incomplete.stream().noneMatch(batch -> batch.partition().equals(lane.partition()));
     }
 
     private NewBatch unlessEnded(NewBatch wanted) {

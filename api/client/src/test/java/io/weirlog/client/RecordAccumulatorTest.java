@@ -18,9 +18,11 @@ import org.junit.jupiter.api.Test;
 class RecordAccumulatorTest {
     private static final int DIVISIONS = 200_000;
 
-    /// No batch is acknowledged here, so records stay in their partition although its time is over.
-    private final RecordAccumulator accumulator = new RecordAccumulator(
-            ProducerOptions.builder().stickyTime(Duration.ZERO).build());
+    private RecordAccumulator accumulator = stickingFor(Duration.ofDays(1));
+
+    private static RecordAccumulator stickingFor(Duration time) {
+        return new RecordAccumulator(ProducerOptions.builder().stickyTime(time).build());
+    }
 
     private static ProducerBatch batch() {
         var encoding = new ProducerBatch.Encoding(Compression.NONE, true, ArraySource.HEAP);
@@ -52,6 +54,14 @@ class RecordAccumulatorTest {
         for (var i = 0; i < partitions.size(); i++) {
             assertEquals((partitions.get(0) + i / 127) % 4, partitions.get(i), "record " + i);
         }
+    }
+
+    @Test
+    void recordsWithoutKeysMoveOnInTimeAlthoughNoneIsAcknowledged() {
+        accumulator = stickingFor(Duration.ZERO);
+        var topic = StickyPartitionTest.topic(4, 0, 1, 2, 3);
+        assertEquals(
+                4, IntStream.range(0, 4).map(i -> sendAlone(topic)).distinct().count());
     }
 
     @Test
