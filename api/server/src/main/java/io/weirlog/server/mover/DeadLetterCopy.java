@@ -101,14 +101,7 @@ final class DeadLetterCopy {
     }
 
     private boolean isAllowed(QueueReply.DyingRange dying, String topic) {
-        // A job from the dead topic is copied within that topic, so any user who configured the queue can authorize it.
-        var who = dying.configurer(
-                topic.equals(dying.deadTopic())
-                        ? dying.settings().topics().keySet().stream()
-                                .findFirst()
-                                .orElse(topic)
-                        : topic);
-        var refusal = shared.rights().refusal(who, topic, dying.deadTopic());
+        var refusal = shared.rights().refusal(dying.configurer(topic), topic, dying.deadTopic());
         refusal.ifPresent(why -> postpone(dying.range().settle(LATER), Kind.FORBIDDEN, why));
         return refusal.isEmpty();
     }

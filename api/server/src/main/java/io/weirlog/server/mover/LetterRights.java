@@ -48,18 +48,31 @@ public final class LetterRights {
 
     /// Returns why jobs of `topic` must not be copied to `deadTopic`.
     ///
-    /// A queue must keep working after its configurer has left, so a copy is refused only if it would reveal the
-    /// record to that user. No broker learns when a provider withdraws a claimed role. The copy must therefore be
-    /// harmless both with the stored roles and without them.
+    /// A queue must keep working after its configurer has left, so a copy is refused only if it would let that user
+    /// evade a rule. No broker learns when a provider withdraws a claimed role. The copy must therefore reveal
+    /// nothing, both with the stored roles and without them.
     Optional<String> refusal(Configurer who, String topic, String deadTopic) {
+        var client = client(who, who.roles());
+        // A user stored only by name may have the right to write from a token's roles.
+        if (who.login() == Configurer.Login.USER && injects(client, topic, deadTopic)) {
+            return Optional.of(
+                    "user '%s', who configured the queue, may not write topic '%s'".formatted(who.user(), deadTopic));
+        }
         var why = "user '%s', who configured the queue, may read topic '%s' but not topic '%s'"
                 .formatted(who.user(), deadTopic, topic);
-        if (reveals(client(who, who.roles()), topic, deadTopic)) {
+        if (reveals(client, topic, deadTopic)) {
             return Optional.of(why);
         }
         return reveals(client(who, List.of()), topic, deadTopic)
                 ? Optional.of(why + ", except by a role that a token once claimed")
                 : Optional.empty();
+    }
+
+    /// Returns whether the client could write a forbidden topic by burying its own records.
+    private boolean injects(ClientIdentity client, String topic, String deadTopic) {
+        return may(client, Operation.WRITE, topic)
+                && may(client, Operation.READ, topic)
+                && !may(client, Operation.WRITE, deadTopic);
     }
 
     private boolean reveals(ClientIdentity client, String topic, String deadTopic) {

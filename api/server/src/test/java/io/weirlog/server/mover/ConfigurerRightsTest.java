@@ -56,6 +56,11 @@ class ConfigurerRightsTest {
                 ResourcePattern.literal(ResourceType.TOPIC, topic), user, HostPattern.ANY, Operation.READ, true);
     }
 
+    private static AccessRule writes(String user, String topic, boolean allow) {
+        return new AccessRule(
+                ResourcePattern.literal(ResourceType.TOPIC, topic), user, HostPattern.ANY, Operation.WRITE, allow);
+    }
+
     private void add(AccessRule rule) {
         access = access.evolve(new AccessEvent.RulesChanged(List.of(), List.of(rule)));
     }
@@ -83,6 +88,20 @@ class ConfigurerRightsTest {
         hasAdminToken = false;
         assertFalse(copies(admin));
         assertTrue(rights().redriveRefusal(admin, "dead", "pay").isPresent());
+    }
+
+    @Test
+    void aUserCannotWriteAForbiddenTopicByBuryingItsOwnRecords() {
+        var ann = user("ann", LoginMethod.TOKEN);
+        add(writes("ann", "pay", true));
+        assertTrue(copies(ann), "a mere producer buries nothing");
+        add(reads("ann", "pay"));
+        assertFalse(copies(ann));
+        assertTrue(copies(user("ann", LoginMethod.FORWARDED)), "a bare name may have the right by a role");
+        add(writes(AccessRule.EVERYBODY, "dead", true));
+        assertTrue(copies(ann));
+        add(writes("ann", "dead", false));
+        assertFalse(copies(ann));
     }
 
     @Test
