@@ -5,17 +5,18 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.testing.FreePorts;
 import java.io.File;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.SequencedSet;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A newcomer types every command of the manual's first pages into a shell, including those inside sentences.
-@Tag("long")
 @Timeout(900)
 class FirstPagesTest {
     private static final List<String> PAGES = List.of("concepts", "README", "guarantees", "production", "upgrading");
@@ -26,8 +27,7 @@ class FirstPagesTest {
     @TempDir
     private Path folder;
 
-    @Test
-    void everyCommandRuns() throws Exception {
+    private static SequencedSet<String> commands() throws IOException {
         var commands = new LinkedHashSet<String>();
         for (var name : PAGES) {
             var page = Repository.ROOT.resolve("docs/" + name + ".md");
@@ -37,9 +37,21 @@ class FirstPagesTest {
         assertTrue(commands.remove("sudo /opt/weirlog-OLDER/install"), "TarballTest runs it");
         // These need systemd or Kubernetes. SystemdTest checks the unit's name, and ChartTest renders the upgrade.
         commands.removeIf(command -> command.matches("(sudo systemctl|helm|kubectl) .*"));
-        assertTrue(commands.size() > 15, commands::toString);
         // Other programs could change the machine that runs this test.
         commands.forEach(command -> assertTrue(command.matches("(printf .*\\| )?weirlog .*"), command));
+        return commands;
+    }
+
+    @Test
+    void everyCommandNamesItsProgram() throws IOException {
+        var commands = commands();
+        assertTrue(commands.size() > 15, commands::toString);
+    }
+
+    @Test
+    @Tag("long")
+    void everyCommandRuns() throws Exception {
+        var commands = commands();
         Files.createSymbolicLink(folder.resolve("weirlog"), Repository.ROOT.resolve("weirlog"));
         try (var node = start("exec " + commands.removeFirst())) {
             node.line(line -> line.equals("ready 127.0.0.1:" + port));
