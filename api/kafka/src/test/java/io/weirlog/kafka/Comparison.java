@@ -90,12 +90,11 @@ final class Comparison {
     }
 
     /// Sends the edge values of each varied step, in the state that the steps before it leave.
-    ///
-    /// @param share of the edge values of requests that write. Requests that read get all, in all versions.
-    void withEdges(Script script, Random random, double share) throws IOException {
+    /// Requests that read get each value in all versions, and others in a random one.
+    void withEdges(Script script, Random random) throws IOException {
         for (int at = 0; at < script.steps().size(); at++) {
             var step = script.steps().get(at);
-            var left = new ArrayDeque<>(variants(step, random, share));
+            var left = new ArrayDeque<>(variants(step, random));
             while (!left.isEmpty()) {
                 try (var run = new Run(script)) {
                     run.ordinary(script.steps().subList(0, at), any(random));
@@ -135,7 +134,7 @@ final class Comparison {
         return step -> step.versions().get(random.nextInt(step.versions().size()));
     }
 
-    private static List<Variant> variants(Step step, Random random, double share) {
+    private static List<Variant> variants(Step step, Random random) {
         var versions = new LinkedHashMap<Edge, List<Integer>>();
         for (int version : step.varied() ? step.versions() : List.<Integer>of()) {
             for (var edge : SchemaRequest.edges(step.api(), version, step.values())) {
@@ -146,7 +145,7 @@ final class Comparison {
         versions.forEach((edge, all) -> {
             if (step.reads()) {
                 all.forEach(version -> variants.add(new Variant(edge, version)));
-            } else if (random.nextDouble() < share) {
+            } else {
                 variants.add(new Variant(edge, all.get(random.nextInt(all.size()))));
             }
         });
@@ -244,7 +243,8 @@ final class Comparison {
                     compare(probe, any(random).applyAsInt(probe), Optional.empty(), request);
                 }
             }
-            return !step.api().name.matches("Sasl.*|ShareFetch|ShareAcknowledge")
+            // These requests can change a session, or abort a transaction, even if they are refused.
+            return !step.api().name.matches("Sasl.*|InitProducerId|ShareFetch|ShareAcknowledge")
                     && errors.stream().noneMatch(error -> error.matches("NONE|MEMBER_ID_REQUIRED"));
         }
 

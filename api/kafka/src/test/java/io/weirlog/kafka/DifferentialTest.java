@@ -26,22 +26,21 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Sends the same requests to Apache Kafka and to Weirlog. Each difference between the answers must be in the table of
-/// `docs/kafka.md`. With `-Dweirlog.differential.requests=100000` it sends all edge values, and then random
+/// `docs/kafka.md`. With `-Dweirlog.differential.requests=100000` it continues with random
 /// sequences until it has compared that many answers. `-Dweirlog.differential.seed` chooses the seed.
 /// `-Dweirlog.differential.scripts=filled-.*` leaves out the other scripts of the lanes, and the checks of coverage.
 ///
 /// The scripts must fill every field of every served request with a valid value ([FilledFields]). They run over shared,
 /// separate and pooled connections.
 ///
-/// Edge values come from the message schemas; tagged fields get none. By default a fifth of those for requests that
-/// write is sent. Edge values go to one node a side. Three nodes a side get the scripts of the lane `cluster`.
+/// Edge values come from the message schemas; tagged fields get none. They go to one node a side.
+/// Three nodes a side get the scripts of the lane `cluster`.
 @Tag("long")
 class DifferentialTest {
     private static final long REQUESTS_MIN = Long.getLong("weirlog.differential.requests", 0);
     private static final long SEED = Long.getLong("weirlog.differential.seed", 1);
     private static final String ALL = ".*";
     private static final String SCRIPTS = System.getProperty("weirlog.differential.scripts", ALL);
-    private static final double SHARE = REQUESTS_MIN > 0 ? 1 : 0.2;
     private static final int RANDOM_LANES = 6;
     private static final String CLUSTER = "cluster";
     private static final int NODES = 3;
@@ -81,7 +80,7 @@ class DifferentialTest {
                     run.ordinary(named(scripts, "after-restart").steps(), versions);
                 }
                 comparison.inAllVersions(named(scripts, "restarted"));
-                comparison.withEdges(named(scripts, "restarted"), new Random(SEED), SHARE);
+                comparison.withEdges(named(scripts, "restarted"), new Random(SEED));
             } finally {
                 System.out.println(report(comparison, served));
                 System.out.println("Not filled:\n" + String.join("\n", filled.missing()));
@@ -174,7 +173,7 @@ class DifferentialTest {
                             comparison.inAllVersions(script);
                             comparison.inOtherLayouts(script);
                             comparison.withEdges(
-                                    script, new Random(31 * SEED + script.name().hashCode()), SHARE);
+                                    script, new Random(31 * SEED + script.name().hashCode()));
                         }
                     }));
                     return lane;
