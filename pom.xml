@@ -52,7 +52,8 @@
     <preact.version>10.26.4</preact.version>
     <uplot.version>1.6.30</uplot.version>
     <snakeyaml.version>2.7</snakeyaml.version>
-    <zstd-jni.version>1.6.0-1</zstd-jni.version>
+    <!-- Version 1.6 makes critical foreign calls: a collection then stops all threads until a batch is compressed. -->
+    <zstd-jni.version>1.5.7-17</zstd-jni.version>
     <lz4-java.version>1.14.1</lz4-java.version>
     <snappy-java.version>1.1.10.12</snappy-java.version>
     <jctools.version>4.0.7</jctools.version>

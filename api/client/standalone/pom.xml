@@ -26,7 +26,7 @@
     <slf4j.version>2.0.20</slf4j.version>
     <micrometer.version>1.17.2</micrometer.version>
     <opentelemetry.version>1.66.0</opentelemetry.version>
-    <zstd-jni.version>1.6.0-1</zstd-jni.version>
+    <zstd-jni.version>1.5.7-17</zstd-jni.version>
     <lz4-java.version>1.14.1</lz4-java.version>
     <snappy-java.version>1.1.10.12</snappy-java.version>
     <jspecify.version>1.0.1</jspecify.version>
