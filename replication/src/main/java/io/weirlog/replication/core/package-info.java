@@ -2,7 +2,7 @@
 /// threads or network. So the same code runs in a broker and, thousands of times faster, in a simulation.
 ///
 /// [LeaderPartition] and [FollowerPartition] are the two roles of a replica, [ReplicationStream] is the sending side
-/// of the stream that a leader's broker has to a follower's.
+/// of the stream that a leader's broker has to a follower's. [RepairMachine] decides the fate of a damaged log.
 @NullMarked
 package io.weirlog.replication.core;
 

@@ -1,14 +1,10 @@
 package io.weirlog.replication.partition;
 
-import io.weirlog.common.BrokerId;
 import io.weirlog.common.Offset;
 import io.weirlog.log.DamagedLog;
-import io.weirlog.log.OffsetRange;
 import io.weirlog.log.UnreadableLogException;
 import io.weirlog.replication.directory.KeptTails;
 import java.io.IOException;
-import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -18,23 +14,6 @@ import org.slf4j.LoggerFactory;
 /// and acknowledged, so they are copied aside first (R13).
 record DamagedCut(PartitionContext host, HostServices services, DamagedLog log, Offset from) {
     private static final Logger LOG = LoggerFactory.getLogger(DamagedCut.class);
-
-    /// Returns the offset at which to truncate damage that may be a torn write, which can look like a flipped bit.
-    ///
-    /// A power failure leaves no complete replica, and the election then waits for this log. A complete replica may
-    /// not have lost its power, so it gives up only damage that no committed batch follows.
-    ///
-    /// @param lost the offsets that all other replicas lack, ascending
-    static Optional<Offset> tornFrom(
-            PartitionAssignment assignment, BrokerId self, DamagedLog log, List<OffsetRange> lost) {
-        return lost.stream()
-                .findFirst()
-                .filter(range -> !assignment.isComplete(self) || !range.to().isBefore(log.end()))
-                .map(OffsetRange::from)
-                .filter(log::mayBeTornAt)
-                .filter(end -> new ShortLog(log.repair().directory(), Optional.of(end), Optional.of(log.end()))
-                        .mayServe(assignment, self));
-    }
 
     /// @param ended is told on the owner's thread whether the log may be truncated
     void keepAside(Consumer<Boolean> ended) {

@@ -6,6 +6,9 @@ import io.weirlog.log.OffsetRange;
 import io.weirlog.log.PartitionLog;
 import io.weirlog.log.storage.DiskFull;
 import io.weirlog.replication.append.AppendResult;
+import io.weirlog.replication.core.RepairMachine;
+import io.weirlog.replication.core.RepairMachine.Effect;
+import io.weirlog.replication.core.RepairMachine.Outage;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -14,7 +17,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Takes a partition out of service when its disk or log fails, and brings it back.
+/// Takes a partition out of service when its disk or log fails, and brings it back. [RepairMachine] chooses the
+/// remedy, and decides when a damaged log is reopened or replaced.
 ///
 /// ```
 /// out of service because              until
@@ -35,14 +39,9 @@ import org.slf4j.LoggerFactory;
 /// Only the owner thread may call it, except for methods that say otherwise, such as [#mayFreeRoom].
 public final class DiskFailureHandler {
     private static final Logger LOG = LoggerFactory.getLogger(DiskFailureHandler.class);
-    /// The longest time for which a starting broker waits for a damaged replica's removal from the in-sync set.
-    private static final long LEAVING_MILLIS_MAX = 30_000;
 
     /// The pause before a log that hit a full disk is reopened while it is still full. Each reopening reads its tail.
     private static final long REOPEN_MILLIS = 30_000;
-
-    /// The pause before the last complete replica tries again to open a log that cannot be repaired.
-    static final long LAST_REPLICA_RETRY_MILLIS = 5_000;
 
     private final PartitionContext host;
     private final HostServices services;
@@ -50,6 +49,7 @@ public final class DiskFailureHandler {
     private final RoleManager roles;
     private final PublishedView published;
     private final IsrSelfRemoval selfRemoval;
+    private final RepairMachine machine = new RepairMachine();
     private @Nullable Repair repair;
     /// Whether the replica is out of service until its disk has room again.
     private volatile boolean awaitsRoom;
@@ -62,9 +62,7 @@ public final class DiskFailureHandler {
     private long reopenedMillis;
 
     /// Brings a damaged replica back into service.
-    ///
-    /// @param sinceMillis when the damage was found
-    private record Repair(Predicate<PartitionAssignment> mayBegin, Runnable begin, long sinceMillis) {}
+    private record Repair(Predicate<PartitionAssignment> isHarmless, Runnable reopen, Runnable replace) {}
 
     DiskFailureHandler(
             PartitionContext host, HostServices services, ReplicaLog log, RoleManager roles, PublishedView published) {
@@ -76,7 +74,17 @@ public final class DiskFailureHandler {
         this.selfRemoval = new IsrSelfRemoval(services.self());
     }
 
+    RepairMachine machine() {
+        return machine;
+    }
+
     // Going out of service.
+
+    private void stop(Outage until, Repair pending, String reason) {
+        machine.stopped(until, services.nowMillis());
+        repair = pending;
+        host.stop(reason);
+    }
 
     /// Stops a replica with a damaged log. `replaced` runs once the replica is neither in sync nor eligible, and must
     /// lead to [PartitionHost#open] or to another call of this method (L3).
@@ -84,21 +92,18 @@ public final class DiskFailureHandler {
     /// @param reopen present if the failure may be transient. The last complete replica cannot leave those sets,
     ///     so it runs `reopen` instead of `replaced`
     public void stopUntilReplaced(Runnable replaced, Optional<Runnable> reopen) {
-        var sinceMillis = services.nowMillis();
-        Predicate<PartitionAssignment> retries = assignment -> reopen.isPresent()
-                && !assignment.hasCompleteBesides(services.self())
-                && services.nowMillis() - sinceMillis >= LAST_REPLICA_RETRY_MILLIS;
-        repair = new Repair(
-                retries.or(selfRemoval::isThrough),
-                () -> (hasLeft() ? replaced : reopen.orElseThrow()).run(),
-                sinceMillis);
-        host.stop("its log is damaged and offline until its records can come from its leader");
+        stop(
+                reopen.isPresent() ? Outage.UNTIL_REPLACED_OR_RETRIED : Outage.UNTIL_REPLACED,
+                new Repair(_ -> false, () -> reopen.orElseThrow().run(), replaced),
+                "its log is damaged and offline until its records can come from its leader");
     }
 
     /// Takes a replica whose damaged log is closed out of service, until [#resume] is called (L3).
     void stopUntilRepaired() {
-        repair = new Repair(_ -> false, () -> {}, services.nowMillis());
-        host.stop("its log is damaged and offline until it is repaired from other replicas");
+        stop(
+                Outage.UNTIL_REPAIRED,
+                new Repair(_ -> false, () -> {}, () -> {}),
+                "its log is damaged and offline until it is repaired from other replicas");
     }
 
     /// Closes a log in service that cannot be repaired while it is open, unless a disk thread is changing it.
@@ -113,9 +118,13 @@ public final class DiskFailureHandler {
         log.letGo().ifPresent(damaged -> host.closeForRepair(damaged, suspect));
     }
 
-    /// Returns whether the controller has removed this replica from the in-sync and eligible sets at its request.
-    boolean hasLeft() {
-        return selfRemoval.isThrough(host.assignment());
+    RepairMachine.Standing standing() {
+        var assignment = host.assignment();
+        return new RepairMachine.Standing(
+                assignment.isComplete(services.self()),
+                !assignment.hasCompleteBesides(services.self()),
+                selfRemoval.isThrough(assignment),
+                assignment.archivedEnd());
     }
 
     /// Returns the closed log's end offset, if this process has written or truncated it. No batch before that
@@ -132,33 +141,32 @@ public final class DiskFailureHandler {
     /// @param open must lead to [PartitionHost#open], or to another outage
     void resume(Runnable open) {
         repair = null;
+        machine.resumed();
         published.publish(new PartitionView.Opening());
         open.run();
     }
 
     /// Stops a replica with a missing or short log. `open` runs once serving cannot make others lose records (L3).
     public void stopUntilHarmless(ShortLog found, Runnable open) {
-        repair = new Repair(assignment -> found.mayServe(assignment, services.self()), open, services.nowMillis());
-        host.stop("its log is damaged and offline while another replica may have more: " + found.describe());
+        stop(
+                Outage.UNTIL_HARMLESS,
+                new Repair(assignment -> found.mayServe(assignment, services.self()), open, () -> {}),
+                "its log is damaged and offline while another replica may have more: " + found.describe());
     }
 
     /// Stops a replica whose log may be in another data directory. `open` runs once it can only follow (L10).
     public void stopUntilAnotherLeads(String reason, Runnable open) {
-        repair = new Repair(assignment -> assignment.onlyFollows(services.self()), open, services.nowMillis());
-        host.stop(reason);
+        stop(
+                Outage.UNTIL_HARMLESS,
+                new Repair(assignment -> assignment.onlyFollows(services.self()), open, () -> {}),
+                reason);
     }
 
     /// Whether a damaged replica is about to leave the in-sync and eligible sets. A starting broker waits for that
     /// before it asks to be put into service. Otherwise it could be elected first and become the last complete
     /// replica, which cannot leave.
     boolean isLeaving() {
-        var pending = repair;
-        var assignment = host.assignment();
-        return pending != null
-                && published.isFailed()
-                && services.nowMillis() - pending.sinceMillis() < LEAVING_MILLIS_MAX
-                && assignment.isComplete(services.self())
-                && assignment.hasCompleteBesides(services.self());
+        return published.isFailed() && machine.isLeaving(standing(), services.nowMillis());
     }
 
     /// Stops this partition if its log is in `folder`, where another partition has hit a disk failure.
@@ -181,8 +189,7 @@ public final class DiskFailureHandler {
         host.stop(message);
     }
 
-    /// Handles an I/O failure of the log. After a failed sync the contents of the disk are unknown (L6), even if the
-    /// cause is a full disk. A write that failed for lack of room is recoverable.
+    /// Handles an I/O failure of the log. A write that failed for lack of room is recoverable.
     void storageFailed(IOException failure) {
         var openLog = log.current();
         var hasStopped = published.isFailed();
@@ -190,7 +197,9 @@ public final class DiskFailureHandler {
             return; // The failure comes from a sync that was in flight when the replica stopped.
         }
         var failed = openLog.get();
-        if (DiskFull.isCauseOf(failure) && !failed.hasSyncFailed()) {
+        var remedy = RepairMachine.storageFailed(
+                DiskFull.isCauseOf(failure), DamagedLogException.isCauseOf(failure), failed.hasSyncFailed());
+        if (remedy == RepairMachine.Remedy.AWAIT_ROOM) {
             if (hasStopped) {
                 stopFollowing();
             } else {
@@ -200,7 +209,7 @@ public final class DiskFailureHandler {
             return;
         }
         awaitsRoom = false;
-        if (DamagedLogException.isCauseOf(failure) && !failed.hasSyncFailed()) {
+        if (remedy == RepairMachine.Remedy.CLOSE_FOR_REPAIR) {
             LOG.error("{} takes no more writes: its log is damaged (L3)", host.name(), failure);
             closeForRepair(DamagedLogException.suspectOf(failure));
             return;
@@ -291,8 +300,13 @@ public final class DiskFailureHandler {
                                 new IsrController.Change(assignment.id(), proposal),
                                 outcome -> host.later(() -> departed(outcome))));
         var pending = repair;
-        if (pending != null && pending.mayBegin().test(assignment)) {
-            resume(pending.begin());
+        if (pending != null) {
+            var effect = machine.whileStopped(standing(), pending.isHarmless().test(assignment), services.nowMillis());
+            if (effect instanceof Effect.Replace) {
+                resume(pending.replace());
+            } else if (effect instanceof Effect.Reopen) {
+                resume(pending.reopen());
+            }
         }
     }
 

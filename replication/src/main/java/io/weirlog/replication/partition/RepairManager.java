@@ -7,10 +7,13 @@ import io.weirlog.log.LogRepair;
 import io.weirlog.log.OffsetRange;
 import io.weirlog.log.RepairAnswer;
 import io.weirlog.log.RepairRequest;
+import io.weirlog.replication.core.RepairMachine;
+import io.weirlog.replication.core.RepairMachine.Effect;
 import io.weirlog.replication.core.RepairPace;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -19,42 +22,20 @@ import org.slf4j.LoggerFactory;
 
 /// Receives the reports of damage in one replica's log, and repairs it in [rounds][RepairRound] (L3).
 ///
-/// ```
-/// log      after a round                                      next
-/// open     no damage is left                                  nothing
-///          damage is left                                     another round after a pause; it serves the rest
-///          another replica has deleted the lost offsets       a leader deletes it too
-///          they are archived, but the repair fails            the local copy is deleted, once the store has it (A9)
-///          a complete replica contradicts a lost offset,      closed
-///          or rewriting keeps meeting other damage
-/// closed   no damage is left                                  opened again, once it has left or is the last complete
-///          none was found, twice within a minute              replaced by an empty log, once it has left
-///          the leader does not reach the damaged offset       copied aside and cut there, once it has left
-///          nobody has an offset that may be torn              the same, if DamagedCut allows it
-///          the leader has deleted that offset                 deleted here too, once it has left
-///          another replica has deleted it                     deleted here too, if this is the last complete one
-///          it is archived, and the store has it               deleted here, once it has left or is the last complete
-///          the leader declines                                replaced by an empty log, once it has left
-///          eight rounds failed although nothing is lost       the same, after a LeaderCopyCheck
-///          other damage is left                               another round after a pause
-/// ```
-///
-/// "It has left" means that the replica has left the in-sync and eligible sets. Any thread may call [#reported],
-/// [#damage], [#read] and [#skip]. Only the owner thread may call the other methods.
+/// [RepairMachine] decides, and this class carries out its effects. Any thread may call [#reported], [#damage], [#read]
+/// and [#skip]. Only the owner thread may call the other methods.
 public final class RepairManager {
     private static final Logger LOG = LoggerFactory.getLogger(RepairManager.class);
 
     private static final int ANSWER_BYTES = 1 << 20;
     private static final int SUSPECTS_MAX = 64;
-    private static final long FRUITLESS_MILLIS = 60_000;
-    private static final int STALLED_ROUNDS_MIN = 8;
 
     private final PartitionContext host;
     private final HostServices services;
     private final PublishedView published;
     private final DiskFailureHandler diskFailures;
     private final LogMaintenance maintenance;
-    private final RepairPace pace = new RepairPace();
+    private final RepairMachine machine;
     /// Guarded by itself, because any thread reports.
     private final List<OffsetRange> suspects = new ArrayList<>();
 
@@ -64,13 +45,7 @@ public final class RepairManager {
     private volatile @Nullable LogRepair log;
     private volatile ReplicaDamage lastRound = ReplicaDamage.NONE;
     private @Nullable Closed closed;
-    private boolean closedIsRepaired;
     private List<OffsetRange> consent = List.of();
-    private int stalledRounds;
-    private int closedRounds;
-    private boolean isRunning;
-    private boolean isWanted;
-    private long fruitlessMillis = Long.MIN_VALUE / 2;
 
     /// A log that damage keeps from being opened or written.
     ///
@@ -89,6 +64,7 @@ public final class RepairManager {
         this.published = published;
         this.diskFailures = diskFailures;
         this.maintenance = maintenance;
+        this.machine = diskFailures.machine();
     }
 
     /// See `ReplicaRepairs.damaged`.
@@ -161,17 +137,17 @@ public final class RepairManager {
         consent = List.of();
         opened.onReport(this::reported);
         synchronized (suspects) {
-            isWanted = !suspects.isEmpty();
+            machine.wantRound(!suspects.isEmpty());
         }
-        if (!isWanted) {
-            pace.damageGone();
+        if (!machine.wantsRound()) {
+            machine.pace().damageGone();
         }
     }
 
     /// A supplier may be back, or the replica may now be allowed to give up what it had to keep.
     void assigned(PartitionAssignment known, PartitionAssignment changed) {
         if (!known.metadata().equals(changed.metadata()) || !known.elections().equals(changed.elections())) {
-            pace.conditionsChanged();
+            machine.pace().conditionsChanged();
         }
     }
 
@@ -181,14 +157,8 @@ public final class RepairManager {
             damaged.log().close();
             return;
         }
-        if (log != null) {
-            // The log was open until now, and a closed one has other remedies. A failed reopening changes nothing.
-            pace.conditionsChanged();
-        }
+        machine.closed(log != null);
         closed = damaged;
-        closedIsRepaired = false;
-        closedRounds = 0;
-        stalledRounds = 0;
         diskFailures.stopUntilRepaired();
         suspect(suspect);
         watch(damaged.log().repair());
@@ -206,29 +176,29 @@ public final class RepairManager {
 
     /// Whether no damage is known or suspected.
     boolean isIdle() {
-        return !isWanted && !isRunning && marks().isEmpty();
+        return machine.isIdle() && marks().isEmpty();
     }
 
     boolean needsTicks() {
-        return isWanted;
+        return machine.wantsRound();
     }
 
     private void hurry() {
-        pace.hurry();
+        machine.pace().hurry();
         want();
     }
 
     private void want() {
-        isWanted = true;
+        machine.wantRound(true);
         tick();
     }
 
     void tick() {
         var current = log;
-        if (!isWanted || isRunning || current == null || !pace.mayBegin(services.nowMillis())) {
+        if (current == null || !machine.isRoundDue(services.nowMillis())) {
             return;
         }
-        isRunning = true;
+        machine.running(true);
         if (services.repairs().enter(current.directory(), () -> host.later(() -> begin(current)))) {
             begin(current);
         }
@@ -237,13 +207,12 @@ public final class RepairManager {
     private void begin(LogRepair current) {
         if (!current.equals(log)) {
             // The log was closed or reopened while the round waited.
-            isRunning = false;
+            machine.running(false);
             services.repairs().leave(current.directory());
             return;
         }
-        isWanted = false;
-        pace.begun(services.nowMillis());
-        if (pace.verifiesMarks(services.nowMillis())) {
+        machine.roundBegun(services.nowMillis());
+        if (machine.pace().verifiesMarks(services.nowMillis())) {
             current.damaged().forEach(mark -> current.segmentsOf(mark).ifPresent(this::suspect));
         }
         List<OffsetRange> taken;
@@ -252,12 +221,12 @@ public final class RepairManager {
             suspects.clear();
         }
         var options = new RepairRound.Options(
-                pace.attempt(),
-                closedRounds,
+                machine.pace().attempt(),
+                machine.closedRounds(),
                 taken,
                 consent,
                 published.highWatermark(),
-                diskFailures.hasLeft(),
+                diskFailures.standing(),
                 closed == null,
                 maintenance::run,
                 result -> ended(current, result));
@@ -265,42 +234,45 @@ public final class RepairManager {
     }
 
     private void ended(LogRepair repaired, RepairRound.Result result) {
-        isRunning = false;
+        machine.running(false);
         services.repairs().leave(repaired.directory());
         result.unverified().forEach(this::suspect);
         var marks = marks();
         var isSound = marks.isEmpty() && result.unverified().isEmpty();
-        isWanted |= !isSound;
-        var wasEarly = pace.isEarly();
-        pace.ended(
-                new RepairPace.Round(isSound, result.repaired() > 0, result.verifiedBytes(), result.fetchedBytes()),
-                services.nowMillis());
+        var round = new RepairPace.Round(isSound, result.repaired() > 0, result.verifiedBytes(), result.fetchedBytes());
+        machine.roundEnded(round, services.nowMillis());
         if (!repaired.equals(log)) {
             return;
         }
-        note(new ReplicaDamage(marks, result.lost(), result.unanswered()));
+        var found = result.found();
+        var self = diskFailures.standing();
+        note(new ReplicaDamage(marks, found.lost(), found.unanswered()));
         if (closed != null) {
-            closedIsRepaired |= result.repaired() > 0;
-            closedRounds += wasEarly ? 0 : 1;
-            isWanted = true;
-            afterClosedRound(closed, isSound, wasEarly, result);
+            run(closed, machine.afterClosedRound(round, found, self, outline(closed.log()), services.nowMillis()));
         } else {
-            result.deletedEnd()
-                    .filter(end -> result.unanswered().isEmpty() || isArchived(end))
-                    // Delete the unrepaired archived segment, because the disk may never have room for its repair. The
-                    // next segment's snapshot keeps the producer state.
-                    .or(() -> result.unrepairedEnd().filter(this::isArchived))
-                    .ifPresent(this::deleteBefore);
-            result.blocked().ifPresent(diskFailures::closeIfIdle);
+            RepairMachine.afterOpenRound(found, self).ifPresent(this::deleteBefore);
+            found.blocked().ifPresent(diskFailures::closeIfIdle);
         }
     }
 
-    private boolean isArchived(Offset end) {
-        return !end.isAfter(host.assignment().archivedEnd());
+    private RepairMachine.ClosedLog outline(DamagedLog files) {
+        var shortened = new ShortLog(files.repair().directory(), Optional.empty(), Optional.of(files.end()));
+        return new RepairMachine.ClosedLog(
+                files.end(), files::mayBeTornAt, shortened.mayServe(host.assignment(), services.self()));
     }
 
-    /// Deletes damaged records that another replica has deleted on request or by retention, or that are archived. The
-    /// topic loses nothing: a new leader may merely have missed its predecessor's last deletion.
+    private void run(Closed damaged, Effect effect) {
+        switch (effect) {
+            case Effect.Wait() -> {}
+            case Effect.Reopen() -> resume(damaged, damaged.reopen());
+            case Effect.Replace() -> resume(damaged, damaged.replace());
+            case Effect.DeleteBefore(var end) -> deleteBefore(damaged, end);
+            case Effect.KeepAside(var from) -> keepAside(damaged, from);
+            case Effect.Cut(var from) -> cut(damaged, from);
+            case Effect.CheckLeader() -> checkLeader(damaged);
+        }
+    }
+
     private void deleteBefore(Offset end) {
         if (maintenance.deleteDamaged(end, this::hurry)) {
             deleted(end);
@@ -316,7 +288,7 @@ public final class RepairManager {
         }
         try {
             damaged.log().deleteRecordsBefore(end);
-            closedIsRepaired = true;
+            machine.closedFrontDeleted();
             deleted(end);
         } catch (IOException e) {
             LOG.warn("{}: its damaged records cannot be deleted: {}", host.name(), e.getMessage());
@@ -328,8 +300,8 @@ public final class RepairManager {
                 "{}: the damaged records before {} are deleted, {}",
                 host.name(),
                 end,
-                isArchived(end) ? "and stay in the archive" : "as in another replica");
-        pace.hurry();
+                diskFailures.standing().isArchived(end) ? "and stay in the archive" : "as in another replica");
+        machine.pace().hurry();
     }
 
     private void note(ReplicaDamage found) {
@@ -346,54 +318,7 @@ public final class RepairManager {
         lastRound = found.isEmpty() ? ReplicaDamage.NONE : found;
     }
 
-    private void afterClosedRound(Closed damaged, boolean isSound, boolean wasEarly, RepairRound.Result result) {
-        var hasLeft = diskFailures.hasLeft();
-        var isLastComplete = !host.assignment().hasCompleteBesides(services.self());
-        var refusal = result.leaderRefusal().filter(given -> isBinding(given, damaged));
-        if (!hasLeft || result.repaired() > 0 || !result.lost().isEmpty()) {
-            stalledRounds = 0;
-        } else if (!wasEarly) {
-            stalledRounds++;
-        }
-        var pauseMillis = isLastComplete && !hasLeft ? DiskFailureHandler.LAST_REPLICA_RETRY_MILLIS : FRUITLESS_MILLIS;
-        if (isSound && (closedIsRepaired || services.nowMillis() - fruitlessMillis > pauseMillis)) {
-            // Reopening may truncate an unsynced tail, so the replica first leaves the in-sync set if it can.
-            if (hasLeft || isLastComplete) {
-                fruitlessMillis = closedIsRepaired ? fruitlessMillis : services.nowMillis();
-                resume(damaged, damaged.reopen());
-            }
-        } else if (hasLeft && isSound) {
-            resume(damaged, damaged.replace());
-        } else if ((hasLeft || isLastComplete)
-                && result.deletedEnd().filter(this::isArchived).isPresent()) {
-            deleteBefore(damaged, result.deletedEnd().get());
-        } else if (hasLeft && refusal.isPresent()) {
-            switch (refusal.get().answer()) {
-                case RepairAnswer.Absent() -> keepAndCut(damaged, refusal.get().at());
-                case RepairAnswer.Deleted _ -> result.deletedEnd().ifPresent(end -> deleteBefore(damaged, end));
-                case RepairAnswer.Declined() -> resume(damaged, damaged.replace());
-                case RepairAnswer.Batches _, RepairAnswer.Damaged _, RepairAnswer.Unavailable() -> {}
-            }
-        } else if (isLastComplete && result.unanswered().isEmpty()) {
-            var torn = DamagedCut.tornFrom(host.assignment(), services.self(), damaged.log(), result.lost());
-            result.deletedEnd()
-                    .ifPresentOrElse(
-                            end -> deleteBefore(damaged, end), () -> torn.ifPresent(from -> keepAndCut(damaged, from)));
-        } else if (!wasEarly && stalledRounds >= STALLED_ROUNDS_MIN && Integer.bitCount(stalledRounds) == 1) {
-            // The check may read the whole log, so the distance between two checks doubles.
-            replaceIfLeaderHasCopy(damaged);
-        }
-    }
-
-    /// A leader of another history knows nothing about this log's records. A torn end is cut all the same, as by a
-    /// start.
-    private static boolean isBinding(RepairRound.Refusal refusal, Closed damaged) {
-        return !refusal.isOfOtherHistory()
-                || (refusal.answer() instanceof RepairAnswer.Absent
-                        && damaged.log().mayBeTornAt(refusal.at()));
-    }
-
-    private void replaceIfLeaderHasCopy(Closed damaged) {
+    private void checkLeader(Closed damaged) {
         var asked = host.assignment();
         // A leader of another history may have other records in the same epochs.
         var leader = asked.leader()
@@ -404,32 +329,26 @@ public final class RepairManager {
         if (leader.isEmpty() || !services.room().mayWrite(files.repair().directory(), files.sizeBytes())) {
             return;
         }
-        Consumer<Boolean> checked = hasCopy -> {
-            isRunning = false;
-            var isSameLeader = asked.leaderEpoch().equals(host.assignment().leaderEpoch());
-            if (hasCopy && isSameLeader && damaged.equals(closed) && diskFailures.hasLeft()) {
-                resume(damaged, damaged.replace());
-            }
-        };
+        Consumer<Boolean> checked = hasCopy ->
+                run(damaged, machine.leaderChecked(diskFailures.standing(), hasCopy, isCurrent(damaged, asked)));
         var committed = services.watermarks()
                 .ofFormerLife(asked.id(), files.repair().directory())
                 .filter(published.highWatermark()::isBefore)
                 .orElse(published.highWatermark());
-        isRunning = true;
+        machine.running(true);
         new LeaderCopyCheck(host, services, files, leader.get(), committed, checked).checkFrom(Offset.ZERO);
     }
 
-    private void keepAndCut(Closed damaged, Offset from) {
-        var asked = host.assignment().leaderEpoch();
-        isRunning = true;
-        new DamagedCut(host, services, damaged.log(), from).keepAside(mayCut -> {
-            isRunning = false;
-            if (mayCut
-                    && damaged.equals(closed)
-                    && asked.equals(host.assignment().leaderEpoch())) {
-                cut(damaged, from);
-            }
-        });
+    private void keepAside(Closed damaged, Offset from) {
+        var asked = host.assignment();
+        machine.running(true);
+        new DamagedCut(host, services, damaged.log(), from)
+                .keepAside(mayCut -> run(damaged, machine.keptAside(from, mayCut, isCurrent(damaged, asked))));
+    }
+
+    private boolean isCurrent(Closed damaged, PartitionAssignment asked) {
+        return damaged.equals(closed)
+                && asked.leaderEpoch().equals(host.assignment().leaderEpoch());
     }
 
     private void cut(Closed damaged, Offset end) {
@@ -437,7 +356,7 @@ public final class RepairManager {
         try {
             damaged.log().closeAndGiveUp(end);
             diskFailures.logCut(end);
-            pace.conditionsChanged(); // The lost offsets no longer hold up the repair of earlier damage.
+            machine.pace().conditionsChanged(); // The lost offsets no longer hold up the repair of earlier damage.
         } catch (IOException e) {
             LOG.warn("{} cannot be cut: {}", host.name(), e.getMessage());
         }
@@ -448,7 +367,7 @@ public final class RepairManager {
         damaged.log().close();
         closed = null;
         log = null;
-        isWanted = false;
+        machine.wantRound(false);
         diskFailures.resume(open);
     }
 }

@@ -14,7 +14,9 @@ import io.weirlog.log.RepairRequest;
 import io.weirlog.log.SegmentRepair;
 import io.weirlog.log.cache.ArchiveReadException;
 import io.weirlog.log.cache.NotCachedException;
+import io.weirlog.replication.core.RepairFindings;
 import io.weirlog.replication.core.RepairGaps;
+import io.weirlog.replication.core.RepairMachine;
 import io.weirlog.replication.core.RepairSources;
 import java.io.IOException;
 import java.util.ArrayDeque;
@@ -23,7 +25,6 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
@@ -41,7 +42,6 @@ final class RepairRound {
 
     private static final int STEP_BYTES = 8 << 20;
     private static final int REWRITES_MAX = 3;
-    private static final int LOST_RANGES_MAX = 64;
 
     /// This many rounds wait for a failing store. Later rounds give up the archived offsets and their producer state.
     private static final int ARCHIVE_ATTEMPTS_MAX = 6;
@@ -57,7 +57,7 @@ final class RepairRound {
     private final ArrayDeque<OffsetRange> suspects;
     private final RepairSources sources;
     private final boolean asksOtherHistory;
-    private final List<OffsetRange> lost = new ArrayList<>();
+    private final RepairFindings found;
 
     private @Nullable LogVerification verification;
     private @Nullable SegmentRepair segment;
@@ -67,29 +67,13 @@ final class RepairRound {
 
     private final List<OffsetRange> skipped = new ArrayList<>();
     private boolean lacksBatches;
-    private boolean isContradicted;
-
-    /// If true, the log is truncated at the first lost offset. Deleting its front would lose producer state (P2).
-    private boolean divergesFromArchive;
-
-    private Optional<OffsetRange> blocked = Optional.empty();
     private int repaired;
     private long verifiedBytes;
     private long fetchedBytes;
-    private Optional<Refusal> leaderRefusal = Optional.empty();
-    private @Nullable RepairAnswer leaderAnswer;
-
-    /// The highest log start reported by a replica that shares the partition's history.
-    private Offset otherLogStart = Offset.ZERO;
-
-    private Optional<Offset> deletedEnd = Optional.empty();
-    private Optional<Offset> unrepairedEnd = Optional.empty();
 
     /// @param attempt the number of rounds that have left damage, since the log was last sound
     /// @param closedRounds the number of rounds since the log was closed, except early ones
     /// @param consent the offsets that an operator has given up
-    /// @param mayLoseTail whether the replica has left the in-sync and eligible sets, so that its unsynced tail may
-    ///     be lost
     /// @param owner runs a step that changes the log, on the owner's thread
     /// @param ended is called on the owner's thread
     record Options(
@@ -98,7 +82,7 @@ final class RepairRound {
             List<OffsetRange> suspects,
             List<OffsetRange> consent,
             Offset highWatermark,
-            boolean mayLoseTail,
+            RepairMachine.Standing self,
             boolean isOpen,
             Owner owner,
             Consumer<Result> ended) {}
@@ -107,27 +91,10 @@ final class RepairRound {
         void run(OwnerThread.Step step) throws IOException;
     }
 
-    /// The leader's answer for an offset that no replica supplied.
-    ///
-    /// @param isOfOtherHistory whether the leader's log belongs to another metadata history than this one
-    record Refusal(Offset at, RepairAnswer answer, boolean isOfOtherHistory) {}
-
     /// @param repaired the number of repaired segments
-    /// @param blocked offsets that cannot be repaired while the log is open
-    /// @param deletedEnd the end of the lost offsets that another replica has deleted, or that the archive has
-    /// @param unrepairedEnd the end of a segment that needs the archive and is still damaged
     /// @param unverified the suspect ranges that were not verified because of a failure
     record Result(
-            int repaired,
-            long verifiedBytes,
-            long fetchedBytes,
-            List<OffsetRange> lost,
-            List<BrokerId> unanswered,
-            Optional<Refusal> leaderRefusal,
-            Optional<OffsetRange> blocked,
-            Optional<Offset> deletedEnd,
-            Optional<Offset> unrepairedEnd,
-            List<OffsetRange> unverified) {}
+            int repaired, long verifiedBytes, long fetchedBytes, RepairFindings found, List<OffsetRange> unverified) {}
 
     RepairRound(PartitionContext host, HostServices services, LogRepair log, Options options) {
         this.host = host;
@@ -142,6 +109,7 @@ final class RepairRound {
                 .sorted(Comparator.comparing(assignment::isLedBy))
                 .toList();
         this.sources = new RepairSources(others, options.attempt());
+        this.found = new RepairFindings(sources, options.self(), trustsArchive());
         // Two metadata histories may have other records in the same epoch, so the repair waits for their comparison.
         // A closed log cannot wait for long, because the comparison waits for it.
         var hasOwnSource = others.stream().anyMatch(replica -> !isOtherHistory(replica))
@@ -297,7 +265,7 @@ final class RepairRound {
         var archive = ArchiveSource.of(assignment, services)
                 .filter(source -> (trustsArchive() || asksOtherHistory)
                         && source.offsets().overlaps(lacking));
-        archive.ifPresent(_ -> unrepairedEnd = Optional.of(position));
+        archive.ifPresent(_ -> found.needsArchive(position));
         try {
             if (archive.isEmpty()) {
                 giveUp(lacking);
@@ -349,12 +317,7 @@ final class RepairRound {
     }
 
     private void takeArchived(RepairAnswer answer, OffsetRange lacking) throws IOException {
-        if (answer instanceof RepairAnswer.Absent && trustsArchive() && options.mayLoseTail() && lost.isEmpty()) {
-            // The leader's log continues the archive (A5), so the leader would give the same answer.
-            leaderAnswer = answer;
-            isContradicted = true;
-            divergesFromArchive = true;
-        }
+        found.archiveAnswered(answer);
         if (!(answer instanceof RepairAnswer.Batches batches && accept(batches))) {
             giveUp(lacking);
         }
@@ -368,17 +331,13 @@ final class RepairRound {
             // Batches that differ only by compaction prove no divergence. The next round asks another supplier first.
             contradicts = segment().suits(batches) || options.attempt() >= REWRITES_MAX;
         }
-        isContradicted |= contradicts && assignment.isComplete(source) && !isOtherHistory(source);
-        if (answer instanceof RepairAnswer.Deleted(var start)
-                && assignment.sharesHistoryWith(source)
-                && !isOtherHistory(source)
-                && start.isAfter(otherLogStart)) {
-            otherLogStart = start;
-        }
-        if (assignment.isLedBy(source)) {
-            leaderAnswer = answer;
-        }
-        sources.answered(source, answer);
+        var from = new RepairFindings.Source(
+                source,
+                assignment.isLedBy(source),
+                assignment.isComplete(source),
+                assignment.sharesHistoryWith(source),
+                isOtherHistory(source));
+        found.answered(from, answer, contradicts);
         fetch();
     }
 
@@ -401,23 +360,8 @@ final class RepairRound {
         } else {
             lacksBatches = true;
         }
-        if (isContradicted && blocked.isEmpty()) {
-            // Either the batch is not committed, and no follower gets past it, or this log's epochs are wrong.
-            blocked = Optional.of(range);
-        }
-        if (!range.to().isAfter(otherLogStart)
-                || (trustsArchive() && !range.to().isAfter(assignment.archivedEnd()))) {
-            deletedEnd = Optional.of(range.to());
-        }
-        if (leaderRefusal.isEmpty()) {
-            var isOfOtherHistory =
-                    assignment.leader().filter(this::isOtherHistory).isPresent();
-            leaderRefusal = Optional.ofNullable(leaderAnswer)
-                    .map(answer -> new Refusal(range.from(), answer, isOfOtherHistory));
-        }
-        var joins = lost.size() == LOST_RANGES_MAX
-                || (!lost.isEmpty() && !lost.getLast().to().isBefore(range.from()));
-        lost.add(joins ? lost.removeLast().span(range) : range);
+        found.nobodySupplied(
+                range, assignment.leader().filter(this::isOtherHistory).isPresent());
     }
 
     /// Checks the free space first. A rewrite that fills the disk would take all its followers out of sync each round.
@@ -433,25 +377,17 @@ final class RepairRound {
         } catch (DamagedLogException e) {
             // The segment's transaction index may be damaged too. Only reopening the log after the repair rebuilds it.
             if (options.attempt() >= REWRITES_MAX) {
-                blocked = log.damaged().stream()
-                        .filter(mark -> !mark.to().isAfter(position))
-                        .reduce(OffsetRange::span);
+                found.rewritesFailed(log.damaged(), position);
             }
             throw e;
         }
         if (!segment().isReady()) {
             onDisk(this::rewrite);
-        } else if (keepsWhatCounts() || options.mayLoseTail() || !skipped.isEmpty()) {
+        } else if (found.mayInstall(segment().keepsTail(), segment().cutsTail(), !skipped.isEmpty())) {
             onOwner(this::install);
         } else {
             endSegment();
         }
-    }
-
-    /// A damaged tail stays on disk until the replica has left the in-sync and eligible sets, so that a restart finds
-    /// it again. The last complete replica is exempt, because it cannot leave.
-    private boolean keepsWhatCounts() {
-        return segment().keepsTail() && !(segment().cutsTail() && assignment.hasCompleteBesides(services.self()));
     }
 
     private void requireRoom(long bytes) throws IOException {
@@ -463,7 +399,7 @@ final class RepairRound {
     private void install() throws IOException {
         options.owner().run(segment()::install);
         repaired++;
-        unrepairedEnd = Optional.empty();
+        found.installed();
         services.stats().segmentRepaired();
         if (skipped.isEmpty()) {
             LOG.info("{}: a segment before offset {} is repaired from other replicas", host.name(), position);
@@ -479,18 +415,7 @@ final class RepairRound {
     }
 
     private void end() {
-        options.ended()
-                .accept(new Result(
-                        repaired,
-                        verifiedBytes,
-                        fetchedBytes,
-                        List.copyOf(lost),
-                        sources.unanswered(),
-                        leaderRefusal,
-                        blocked,
-                        divergesFromArchive ? Optional.empty() : deletedEnd,
-                        unrepairedEnd,
-                        List.copyOf(suspects)));
+        options.ended().accept(new Result(repaired, verifiedBytes, fetchedBytes, found, List.copyOf(suspects)));
     }
 
     private void onDisk(OwnerThread.Step step) {
