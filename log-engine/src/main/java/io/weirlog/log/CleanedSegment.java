@@ -38,7 +38,7 @@ final class CleanedSegment implements AutoCloseable {
         }
         Invariant.check(batch.baseOffset() >= endOffset, "C1: %s follows offset %s", batch, endOffset);
         endOffset = batch.nextOffset();
-        segment.indexes().add(batch, position);
+        segment.indexes().get().add(batch, position);
         if (bytes.remaining() > pending.remaining()) {
             flush();
         }

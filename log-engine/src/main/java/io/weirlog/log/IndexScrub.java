@@ -112,7 +112,7 @@ final class IndexScrub {
         }
         if (problem.isPresent() && segment.retain()) {
             try {
-                segment.rejectIndexFiles();
+                segment.indexes().rejectFiles();
             } finally {
                 segment.release();
             }

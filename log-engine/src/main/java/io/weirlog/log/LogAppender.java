@@ -309,7 +309,7 @@ final class LogAppender {
     /// Indexes the written batches. They are already in the log, so an unwritable index page does not fail the append;
     /// the next append rebuilds the indexes.
     private void index(Segment active, int firstPosition) throws IOException {
-        var indexes = active.indexes();
+        var indexes = active.indexes().get();
         var position = firstPosition;
         try {
             for (var i = 0; i < pending.count(); i++) {
@@ -318,7 +318,7 @@ final class LogAppender {
                 position += header.sizeBytes();
             }
         } catch (InternalError e) {
-            active.rejectUnreadable(indexes, e);
+            active.indexes().rejectUnreadable(indexes, e);
         }
     }
 
@@ -344,7 +344,7 @@ final class LogAppender {
                 || filledBytes > config.rollBytes(state.view().sizeBytes())
                 || lastOffset - active.baseOffset() > Integer.MAX_VALUE
                 || spansTooLong(active, maxTimestampMillis)
-                || active.indexes().areFull();
+                || active.indexes().get().areFull();
     }
 
     private boolean spansTooLong(Segment active, long maxTimestampMillis) throws IOException {
@@ -364,7 +364,7 @@ final class LogAppender {
     private boolean isOverdue(LogView view, long nowMillis) throws IOException {
         var config = context.config();
         var active = view.active();
-        var latest = active.indexes().largestTimestampMillis();
+        var latest = active.indexes().get().largestTimestampMillis();
         if (latest < 0) {
             var created = context.storage().createdMillis(active.file());
             return created.isPresent() && nowMillis - created.getAsLong() > segmentMillis(active.baseOffset());

@@ -177,7 +177,7 @@ final class LogRetention {
                 closed.release();
             }
         }
-        var latest = view.active().indexes().largestTimestampMillis();
+        var latest = view.active().indexes().get().largestTimestampMillis();
         return latest < 0 ? OptionalLong.empty() : OptionalLong.of(latest);
     }
 
@@ -185,7 +185,7 @@ final class LogRetention {
     private void repairIndexes(LogView view) throws IOException {
         for (var i = 0; i < view.segmentCount(); i++) {
             try {
-                view.segment(i).repairIndexes(view.endPosition(i));
+                view.segment(i).indexes().repair(view.endPosition(i));
                 if (view.segment(i).hasDamagedTransactionIndex()) {
                     producers.repairTransactionIndex(view, i);
                 }
@@ -226,7 +226,7 @@ final class LogRetention {
     /// Skips the roll if loading the indexes finds damaged batches, because damage must not prevent their deletion.
     private void rollUnlessDamaged(Segment active) throws IOException {
         try {
-            active.indexes();
+            active.indexes().get();
         } catch (DamagedLogException e) {
             context.damage().report(e);
             return;

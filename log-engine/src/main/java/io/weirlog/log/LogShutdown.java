@@ -38,7 +38,7 @@ public final class LogShutdown {
         }
         step(() -> {
             var view = state.view();
-            view.active().finishIndexes(view.activeBytes());
+            view.active().indexes().finish(view.activeBytes());
             producers.snapshot(view);
             producers.checksums().storeDue();
             producers.prune(view);

@@ -263,11 +263,11 @@ final class LogTruncator {
 
     /// Builds the indexes in new files, because the old ones may be mapped.
     private SegmentIndexes newIndexes(Segment old, Cut cut, List<AbortedTransaction> aborted) throws IOException {
-        old.indexFiles().delete();
+        old.indexes().files().delete();
         TransactionIndex.write(context, old.baseOffset(), aborted);
         producers.checksums().forget(old.baseOffset(), Long.MAX_VALUE);
         producers.checksums().add(old.baseOffset(), aborted);
-        return old.indexFiles().build(cut.position());
+        return old.indexes().files().build(cut.position());
     }
 
     private void replaceByPrefix(Segment old, int sizeBytes) throws IOException {
@@ -286,7 +286,7 @@ final class LogTruncator {
         var storage = context.storage();
         var old = state.view().active();
         old.openForReaders();
-        old.indexFiles().delete();
+        old.indexes().files().delete();
         storage.rename(old.file(), context.segmentFile(to, LogFileNames.LOG));
         storage.syncDirectory(context.directory());
         var next = Segment.active(context, to, SegmentIndexes.create(context, to));

@@ -52,7 +52,7 @@ final class RecoveryPointWriter {
         if (view.activeBytes() < interval) {
             return;
         }
-        var current = view.active().indexes();
+        var current = view.active().indexes().get();
         if (!current.equals(indexes)) {
             // The points from before a restart serve until the next interval, so that logs do not all write at once.
             var hasOlderPoints =
@@ -63,14 +63,14 @@ final class RecoveryPointWriter {
         }
         if (view.activeBytes() >= duePosition
                 && isAllowed.getAsBoolean()
-                && !view.active().hasDoubtfulIndexes()) {
+                && !view.active().indexes().areDoubtful()) {
             var encoded = RecoveryPoint.Producers.of(producers.entries());
             long intervals = Math.ceilDiv(encoded.sizeBytes(), PRODUCER_BYTES_PER_INTERVAL);
             duePosition = (view.activeBytes() / interval + intervals) * interval;
             try {
                 write(view, current, lastPosition, encoded);
             } catch (InternalError e) {
-                view.active().rejectUnreadable(current, e);
+                view.active().indexes().rejectUnreadable(current, e);
             } catch (IOException e) {
                 if (!DiskFull.isCauseOf(e) && !SystemLimitException.isCauseOf(e) && !DamagedLogException.isCauseOf(e)) {
                     throw e;

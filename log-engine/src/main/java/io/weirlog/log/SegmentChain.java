@@ -48,7 +48,7 @@ final class SegmentChain {
             return next;
         } finally {
             segment.release();
-            segment.unmapIndexes();
+            segment.indexes().unmapIndexes();
         }
     }
 }

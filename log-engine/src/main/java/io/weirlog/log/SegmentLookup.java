@@ -7,7 +7,7 @@ import java.util.OptionalLong;
 ///
 /// Index files have no checksum, so each entry is validated against its batch before use. An offset index entry must
 /// match the last offset of the batch at its position. A time index entry must match the max timestamp of the batch at
-/// its offset. On a mismatch the indexes are rejected ([Segment#rejectIndexes]) and the segment is scanned from its
+/// its offset. On a mismatch the indexes are rejected ([LiveIndexes#reject]) and the segment is scanned from its
 /// start. A damaged index thus costs time, but never causes a wrong answer (X1, X2).
 ///
 /// A matching time entry does not prove that all earlier batches have smaller timestamps. So a search by time starts
@@ -31,7 +31,7 @@ final class SegmentLookup {
     /// @param end where the view's last batch of this segment ends
     /// @param endOffset one past the view's last offset in this segment
     SegmentLookup(Segment segment, int end, long endOffset) {
-        this(segment, segment::indexesForLookup, end, endOffset, endOffset);
+        this(segment, segment.indexes()::forLookup, end, endOffset, endOffset);
     }
 
     private SegmentLookup(Segment segment, Indexes source, int end, long endOffset, long searchedEndOffset) {
@@ -88,7 +88,7 @@ final class SegmentLookup {
         try {
             return search.in(indexes);
         } catch (InternalError e) {
-            segment.rejectUnreadable(indexes, e);
+            segment.indexes().rejectUnreadable(indexes, e);
             return walkAt(start);
         }
     }
@@ -149,7 +149,7 @@ final class SegmentLookup {
                 return headers;
             }
         }
-        segment.rejectIndexes(indexes);
+        segment.indexes().reject(indexes);
         return walk();
     }
 
@@ -170,7 +170,7 @@ final class SegmentLookup {
             return walk();
         }
         if (!isTrue(times, count - 1)) {
-            segment.rejectIndexes(indexes);
+            segment.indexes().reject(indexes);
             return walk();
         }
         if (count == 1) {
@@ -178,7 +178,7 @@ final class SegmentLookup {
         }
         var previous = times.offset(count - 2);
         if (previous >= times.offset(count - 1) || !isTrue(times, count - 2)) {
-            segment.rejectIndexes(indexes);
+            segment.indexes().reject(indexes);
             return walk();
         }
         return walkFrom(previous);
@@ -186,7 +186,7 @@ final class SegmentLookup {
 
     /// Returns the maximum timestamp of a completed segment's batches, if any has a timestamp.
     OptionalLong latestTimestampMillis() throws IOException {
-        return segment.latestTimestampMillis(this);
+        return segment.indexes().latestTimestampMillis(this);
     }
 
     OptionalLong findLatestTimestampMillis() throws IOException {
@@ -197,9 +197,9 @@ final class SegmentLookup {
             if (endsWithLatest(times)) {
                 return times.entries() == 0 ? OptionalLong.empty() : OptionalLong.of(times.lastTimestampMillis());
             }
-            segment.rejectIndexes(indexes);
+            segment.indexes().reject(indexes);
         } catch (InternalError e) {
-            segment.rejectUnreadable(indexes, e);
+            segment.indexes().rejectUnreadable(indexes, e);
         }
         var latest = -1L;
         try (var headers = walk()) {

@@ -6,7 +6,7 @@
 /// | Subject | Begin with | Then |
 /// |---|---|---|
 /// | shared state | [LogView] | [LogState], [LogContext], [LogConfig] |
-/// | segments, indexes | [Segment] | [SegmentIndexes], [SegmentLookup], [LogFileNames] |
+/// | segments, indexes | [Segment] | [LiveIndexes], [SegmentIndexes], [SegmentLookup], [LogFileNames] |
 /// | appending | [LogAppender] | [BatchValidator], [WriteGroup] |
 /// | syncing | [LogSyncer] | [SharedSync], [SyncedOffsetFile] |
 /// | reading | [LogReader] | [SliceSearch], [LogSlice] |

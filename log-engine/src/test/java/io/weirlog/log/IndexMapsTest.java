@@ -72,8 +72,8 @@ class IndexMapsTest {
                 var base = i * 600L;
                 var file = context.segmentFile(base, LogFileNames.LOG);
                 var segment = Segment.completed(context, base, (int) Files.size(file), base + 600);
-                segment.indexes();
-                mapped.mapped(segment);
+                segment.indexes().get();
+                mapped.mapped(segment.indexes());
             }
             assertTrue(maps() <= 2 * 3 + 2, () -> "more are mapped");
             assertEquals(SEGMENTS * 600L, log.logEndOffset().value());
