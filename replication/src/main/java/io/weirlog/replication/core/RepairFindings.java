@@ -13,7 +13,7 @@ public final class RepairFindings {
     private static final int LOST_RANGES_MAX = 64;
 
     private final RepairSources sources;
-    private final RepairMachine.Standing self;
+    private final Standing self;
     private final boolean trustsArchive;
     private final List<OffsetRange> lost = new ArrayList<>();
     private boolean isContradicted;
@@ -37,7 +37,7 @@ public final class RepairFindings {
     record Refusal(Offset at, RepairAnswer answer, boolean isOfOtherHistory) {}
 
     /// @param self the standing at the round's start
-    public RepairFindings(RepairSources sources, RepairMachine.Standing self, boolean trustsArchive) {
+    public RepairFindings(RepairSources sources, Standing self, boolean trustsArchive) {
         this.sources = sources;
         this.self = self;
         this.trustsArchive = trustsArchive;

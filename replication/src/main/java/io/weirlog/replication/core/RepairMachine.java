@@ -86,16 +86,6 @@ public final class RepairMachine {
         record CheckLeader() implements Effect {}
     }
 
-    /// The replica's place in the current metadata.
-    ///
-    /// @param isLast whether no other replica is complete
-    /// @param hasLeft whether the controller has removed it from the complete replicas at its request
-    public record Standing(boolean isComplete, boolean isLast, boolean hasLeft, Offset archivedEnd) {
-        public boolean isArchived(Offset end) {
-            return !end.isAfter(archivedEnd);
-        }
-    }
-
     /// @param mayServeShort whether the replica may serve although it lacks committed records
     public record ClosedLog(Offset end, Predicate<Offset> mayBeTornAt, boolean mayServeShort) {}
 

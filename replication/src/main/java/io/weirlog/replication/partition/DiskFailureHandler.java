@@ -9,6 +9,7 @@ import io.weirlog.replication.append.AppendResult;
 import io.weirlog.replication.core.RepairMachine;
 import io.weirlog.replication.core.RepairMachine.Effect;
 import io.weirlog.replication.core.RepairMachine.Outage;
+import io.weirlog.replication.core.Standing;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -118,9 +119,9 @@ public final class DiskFailureHandler {
         log.letGo().ifPresent(damaged -> host.closeForRepair(damaged, suspect));
     }
 
-    RepairMachine.Standing standing() {
+    Standing standing() {
         var assignment = host.assignment();
-        return new RepairMachine.Standing(
+        return new Standing(
                 assignment.isComplete(services.self()),
                 !assignment.hasCompleteBesides(services.self()),
                 selfRemoval.isThrough(assignment),

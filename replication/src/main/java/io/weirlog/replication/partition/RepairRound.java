@@ -16,8 +16,8 @@ import io.weirlog.log.cache.ArchiveReadException;
 import io.weirlog.log.cache.NotCachedException;
 import io.weirlog.replication.core.RepairFindings;
 import io.weirlog.replication.core.RepairGaps;
-import io.weirlog.replication.core.RepairMachine;
 import io.weirlog.replication.core.RepairSources;
+import io.weirlog.replication.core.Standing;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -82,7 +82,7 @@ final class RepairRound {
             List<OffsetRange> suspects,
             List<OffsetRange> consent,
             Offset highWatermark,
-            RepairMachine.Standing self,
+            Standing self,
             boolean isOpen,
             Owner owner,
             Consumer<Result> ended) {}

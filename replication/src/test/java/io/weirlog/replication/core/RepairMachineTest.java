@@ -11,7 +11,6 @@ import io.weirlog.replication.core.RepairMachine.ClosedLog;
 import io.weirlog.replication.core.RepairMachine.Effect;
 import io.weirlog.replication.core.RepairMachine.Outage;
 import io.weirlog.replication.core.RepairMachine.Remedy;
-import io.weirlog.replication.core.RepairMachine.Standing;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
