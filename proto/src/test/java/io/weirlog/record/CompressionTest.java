@@ -64,7 +64,10 @@ class CompressionTest {
         var block = ByteBuffer.wrap(HexFormat.of().parseHex(header + "7fffffff" + "00"));
         assertThrows(MalformedBatchException.class, () -> Compression.SNAPPY.decompress(block, 100));
         var content = ByteBuffer.wrap(HexFormat.of().parseHex(header + "00000006" + "808080800400"));
-        assertThrows(DecompressedTooLargeException.class, () -> Compression.SNAPPY.decompress(content, 100));
+        assertThrows(MalformedBatchException.class, () -> Compression.SNAPPY.decompress(content, 100));
+        // The library takes a claim of 101 bytes for plausible, so the limit must refuse it.
+        var possible = ByteBuffer.wrap(HexFormat.of().parseHex(header + "00000006" + "650000000000"));
+        assertThrows(DecompressedTooLargeException.class, () -> Compression.SNAPPY.decompress(possible, 100));
     }
 
     @Test

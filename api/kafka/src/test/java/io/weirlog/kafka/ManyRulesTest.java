@@ -92,7 +92,7 @@ class ManyRulesTest {
     @Test
     void wrongRulesDoNotSplitTheOthers() throws Exception {
         var rules = many("ann", RULES);
-        var wrong = List.of(reads("ann", "orders", "a name"), reads("ann", "no topic", "*"));
+        var wrong = List.of(reads("ann", "orders", "a name"), reads("ann", "t".repeat(30_000), "*"));
         rules.addAll(RULES / 2, wrong);
         var before = changes();
         var results = admin.createAcls(rules).values();
