@@ -195,8 +195,11 @@ class ReleasedChartsTest {
             // A hook is created anew for each run, so its kind may change.
             var hook = metadata.has("annotations")
                     && metadata.getAsJsonObject("annotations").has("weirlog.test/hook");
-            return (hook ? "hook" : Documents.string(object, "kind")) + " " + namespace + "/"
-                    + Documents.string(metadata, "name");
+            var kind = Documents.string(object, "kind");
+            var name = Documents.string(metadata, "name");
+            // A job's name ends with the hash of its immutable pod, which names the version's image.
+            var lasting = kind.equals("Job") ? name.replaceFirst("-\\p{XDigit}{7,8}$", "") : name;
+            return (hook ? "hook" : kind) + " " + namespace + "/" + lasting;
         }
 
         Set<String> differing() {
