@@ -162,7 +162,8 @@ class ReleasedChartsTest {
                     .iterator();
             while (words.hasNext()) {
                 switch (words.next()) {
-                    case "-f" -> files.add(valuesFolder.resolve(words.next()));
+                    case "-f" ->
+                        files.add(valuesFolder.resolve(words.next().replaceFirst("^deploy/helm/weirlog/", "")));
                     case "--set", "--set-string" -> values.addAll(indexed(words.next()));
                     case "--history-max" -> words.next();
                     case "--reuse-values", "--wait" -> {}
