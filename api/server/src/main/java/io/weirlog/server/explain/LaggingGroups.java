@@ -1,6 +1,7 @@
 package io.weirlog.server.explain;
 
 import io.weirlog.internal.v1.LaggingGroup;
+import io.weirlog.server.group.GroupMeters;
 import io.weirlog.v1.DescribeGroupResponse;
 import io.weirlog.v1.GroupOffset;
 import io.weirlog.v1.GroupState;
@@ -14,7 +15,7 @@ import java.util.Map;
 /// would not do: many clients commit the same offset again and again.
 ///
 /// One thread at a time measures. Any thread may call [#worst].
-public final class LaggingGroups {
+public final class LaggingGroups implements GroupMeters.Listener {
     static final int GROUPS_MAX = 20;
     static final Comparator<LaggingGroup> WORST_FIRST = Comparator.comparing(
                     (LaggingGroup group) -> group.getStalledCount() > 0)
@@ -37,6 +38,7 @@ public final class LaggingGroups {
     private volatile List<LaggingGroup> worst = List.of();
 
     /// Adds a group to the current round.
+    @Override
     public void measured(DescribeGroupResponse group, long nowMillis) {
         var lagging = LaggingGroup.newBuilder()
                 .setGroupId(group.getGroupId())
@@ -76,6 +78,7 @@ public final class LaggingGroups {
     }
 
     /// Publishes the round's result, and forgets the groups that were not in it.
+    @Override
     public void endRound() {
         worst = found.values().stream().sorted(WORST_FIRST).limit(GROUPS_MAX).toList();
         found.clear();

@@ -7,7 +7,6 @@ import io.weirlog.coordinator.group.GroupRequest;
 import io.weirlog.scheduler.Scheduler;
 import io.weirlog.server.config.LagDetail;
 import io.weirlog.server.coordinator.CoordinatorCalls;
-import io.weirlog.server.explain.LaggingGroups;
 import io.weirlog.server.history.BrokerHistory;
 import io.weirlog.server.history.LagRows;
 import io.weirlog.server.metrics.DynamicGauge;
@@ -51,7 +50,7 @@ public final class GroupMeters implements AutoCloseable {
     private final CoordinatorCalls<GroupRequest, GroupReply> calls;
     private final GroupListing listing;
     private final GroupLags lags;
-    private final LaggingGroups lagging;
+    private final Listener listener;
     private final LagDetail detail;
     private final BrokerHistory history;
     private final DynamicGauge records;
@@ -88,12 +87,16 @@ public final class GroupMeters implements AutoCloseable {
         }
     }
 
+    /// Receives the measurements of each round.
+    public interface Listener {
+        void measured(DescribeGroupResponse group, long nowMillis);
+
+        void endRound();
+    }
+
     /// The sources of the group metrics.
     public record Sources(
-            CoordinatorCalls<GroupRequest, GroupReply> calls,
-            GroupListing listing,
-            GroupLags lags,
-            LaggingGroups lagging) {}
+            CoordinatorCalls<GroupRequest, GroupReply> calls, GroupListing listing, GroupLags lags, Listener listener) {}
 
     /// @param executor runs the measurement rounds, which block
     public GroupMeters(
@@ -107,7 +110,7 @@ public final class GroupMeters implements AutoCloseable {
         this.calls = sources.calls();
         this.listing = sources.listing();
         this.lags = sources.lags();
-        this.lagging = sources.lagging();
+        this.listener = sources.listener();
         this.detail = detail;
         this.history = history;
         this.records =
@@ -145,7 +148,7 @@ public final class GroupMeters implements AutoCloseable {
             try {
                 var described = described(group);
                 add(described, rows);
-                lagging.measured(described, System.currentTimeMillis());
+                listener.measured(described, System.currentTimeMillis());
                 byTopic.add(described);
             } catch (ExecutionException | TimeoutException e) {
                 // The group's coordinator has moved or is unavailable. Publish the other groups without it.
@@ -153,7 +156,7 @@ public final class GroupMeters implements AutoCloseable {
                 complete = false;
             }
         }
-        lagging.endRound();
+        listener.endRound();
         tell(groups, rows);
         history.recordGroups(byTopic, complete);
     }
