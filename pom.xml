@@ -18,6 +18,9 @@
     <module>api/coordinator</module>
     <module>api/schemas</module>
     <module>api/client</module>
+    <module>api/broker</module>
+    <module>api/services</module>
+    <module>api/operations</module>
     <module>api/server</module>
     <module>api/kafka</module>
     <module>api/s3</module>
@@ -128,6 +131,9 @@
       <dependency><groupId>io.weirlog</groupId><artifactId>weirlog-coordinator</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.weirlog</groupId><artifactId>weirlog-schemas</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.weirlog</groupId><artifactId>weirlog-client</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.weirlog</groupId><artifactId>weirlog-broker</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.weirlog</groupId><artifactId>weirlog-services</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.weirlog</groupId><artifactId>weirlog-operations</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.weirlog</groupId><artifactId>weirlog-server</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.weirlog</groupId><artifactId>weirlog-kafka</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.weirlog</groupId><artifactId>weirlog-s3</artifactId><version>${project.version}</version></dependency>

@@ -15,38 +15,23 @@
   <properties><weirlog.test.forks>4</weirlog.test.forks></properties>
 
   <dependencies>
-    <dependency><groupId>io.weirlog</groupId><artifactId>weirlog-proto</artifactId></dependency>
-    <dependency><groupId>io.weirlog</groupId><artifactId>weirlog-log-engine</artifactId></dependency>
-    <dependency><groupId>io.weirlog</groupId><artifactId>weirlog-metadata-raft</artifactId></dependency>
-    <dependency><groupId>io.weirlog</groupId><artifactId>weirlog-replication</artifactId></dependency>
-    <dependency><groupId>io.weirlog</groupId><artifactId>weirlog-coordinator</artifactId></dependency>
-    <dependency><groupId>io.weirlog</groupId><artifactId>weirlog-schemas</artifactId></dependency>
-    <dependency><groupId>io.grpc</groupId><artifactId>grpc-netty</artifactId></dependency>
-    <dependency><groupId>io.netty</groupId><artifactId>netty-tcnative-boringssl-static</artifactId><classifier>linux-x86_64</classifier><scope>runtime</scope></dependency>
-    <dependency><groupId>io.netty</groupId><artifactId>netty-tcnative-boringssl-static</artifactId><classifier>linux-aarch_64</classifier><scope>runtime</scope></dependency>
-    <!-- gRPC finds these by itself on Linux: what arrives wakes its thread sooner. -->
-    <dependency><groupId>io.netty</groupId><artifactId>netty-transport-classes-epoll</artifactId></dependency>
-    <dependency><groupId>io.netty</groupId><artifactId>netty-transport-native-epoll</artifactId><classifier>linux-x86_64</classifier><scope>runtime</scope></dependency>
-    <dependency><groupId>io.netty</groupId><artifactId>netty-transport-native-epoll</artifactId><classifier>linux-aarch_64</classifier><scope>runtime</scope></dependency>
+    <dependency><groupId>io.weirlog</groupId><artifactId>weirlog-operations</artifactId></dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-inprocess</artifactId></dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-services</artifactId></dependency>
-    <dependency><groupId>com.google.re2j</groupId><artifactId>re2j</artifactId></dependency>
     <dependency><groupId>org.bitbucket.b_c</groupId><artifactId>jose4j</artifactId></dependency>
     <dependency><groupId>com.google.code.gson</groupId><artifactId>gson</artifactId></dependency>
     <dependency><groupId>com.google.guava</groupId><artifactId>guava</artifactId></dependency>
-    <dependency><groupId>org.pcollections</groupId><artifactId>pcollections</artifactId></dependency>
     <dependency><groupId>com.google.api.grpc</groupId><artifactId>proto-google-common-protos</artifactId></dependency>
     <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java-util</artifactId></dependency>
     <!-- The browser gets them from the broker. -->
     <dependency><groupId>org.webjars.npm</groupId><artifactId>preact</artifactId><scope>runtime</scope></dependency>
     <dependency><groupId>org.webjars.npm</groupId><artifactId>uplot</artifactId><scope>runtime</scope></dependency>
-    <dependency><groupId>org.yaml</groupId><artifactId>snakeyaml</artifactId></dependency>
     <dependency><groupId>io.micrometer</groupId><artifactId>micrometer-core</artifactId></dependency>
-    <dependency><groupId>io.micrometer</groupId><artifactId>micrometer-registry-prometheus</artifactId></dependency>
-    <dependency><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-model</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.weirlog</groupId><artifactId>weirlog-log-engine</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
+    <dependency><groupId>io.weirlog</groupId><artifactId>weirlog-broker</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
+    <dependency><groupId>io.weirlog</groupId><artifactId>weirlog-services</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>io.weirlog</groupId><artifactId>weirlog-client</artifactId><scope>test</scope></dependency>
   </dependencies>
 
