@@ -36,18 +36,6 @@
   </dependencies>
 
   <build>
-    <resources>
-      <resource>
-        <directory>src/main/resources</directory>
-        <filtering>true</filtering>
-        <excludes><exclude>**/console/**</exclude></excludes>
-      </resource>
-      <!-- Maven would put values of its own into scripts. -->
-      <resource>
-        <directory>src/main/resources</directory>
-        <includes><include>**/console/**</include></includes>
-      </resource>
-    </resources>
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>

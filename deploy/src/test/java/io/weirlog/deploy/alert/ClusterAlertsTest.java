@@ -107,7 +107,7 @@ class ClusterAlertsTest implements Watched {
         try (var jars = Files.list(Repository.ROOT.resolve("deploy/target/weirlog/lib"))) {
             for (var jar : jars.toList()) {
                 var copy = Files.copy(jar, home.resolve("lib").resolve(jar.getFileName()));
-                if (jar.getFileName().toString().startsWith("weirlog-server-")) {
+                if (jar.getFileName().toString().startsWith("weirlog-broker-")) {
                     try (var entries = FileSystems.newFileSystem(copy)) {
                         Files.writeString(
                                 entries.getPath("io/weirlog/server/build.properties"), "version=" + version + "\n");
