@@ -291,24 +291,20 @@
         <version>${enforcer-plugin.version}</version>
         <executions>
           <execution>
-            <id>java-and-maven</id>
-            <inherited>false</inherited>
+            <id>versions</id>
             <goals><goal>enforce</goal></goals>
             <configuration>
               <rules>
+                <!-- An old Java gets this far because .mvn/jvm.config lets it ignore the options that it lacks. -->
                 <requireJavaVersion>
                   <version>[25,)</version>
-                  <message>Weirlog builds with Java 25 or newer. Run ./check instead of mvn: it finds a JDK 25 on this machine.</message>
+                  <message>Weirlog builds with Java 25 or newer, but Maven runs on ${java.version}. Set JAVA_HOME to such a JDK, or run ./mvnw instead of mvn: it looks for one on this machine.</message>
                 </requireJavaVersion>
                 <requireMavenVersion><version>[3.8.7,)</version></requireMavenVersion>
+                <!-- Maven takes the nearest version of a library, even if another library was built against a newer one. -->
+                <requireUpperBoundDeps/>
               </rules>
             </configuration>
-          </execution>
-          <!-- Maven takes the nearest version of a library, even if another library was built against a newer one. -->
-          <execution>
-            <id>refuse-downgrades</id>
-            <goals><goal>enforce</goal></goals>
-            <configuration><rules><requireUpperBoundDeps/></rules></configuration>
           </execution>
         </executions>
       </plugin>
