@@ -109,12 +109,11 @@
     <jar-plugin.version>3.4.2</jar-plugin.version>
     <resources-plugin.version>3.3.1</resources-plugin.version>
 
-    <!-- The tags of the tests that a run leaves out. For named tests ./check sets one that no test has. -->
-    <weirlog.test.excluded>long,slow</weirlog.test.excluded>
+    <!-- These settings serve `mvn test` and IDEs. ./check starts the tests without Maven. -->
+    <excludedGroups>long,slow</excludedGroups>
+    <forkCount>2</forkCount>
+    <weirlog.test.phase>test</weirlog.test.phase>
     <weirlog.test-jar.phase>package</weirlog.test-jar.phase>
-    <!-- How many processes share the test classes of a module: more where one class leaves processors idle. -->
-    <weirlog.test.forks>1</weirlog.test.forks>
-    <argLine>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Dfile.encoding=UTF-8 ${weirlog.test.jvm}</argLine>
     <!-- More options for the virtual machine of one module's tests. -->
     <!-- Tests that wait more than they compute end before the second compiler pays off: it would take half their time. -->
     <weirlog.test.jvm>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</weirlog.test.jvm>
@@ -244,13 +243,12 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>${surefire.version}</version>
           <configuration>
-            <trimStackTrace>false</trimStackTrace>
+            <argLine>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow ${weirlog.test.jvm}</argLine>
             <redirectTestOutputToFile>true</redirectTestOutputToFile>
-            <forkCount>${weirlog.test.forks}</forkCount>
-            <excludedGroups>${weirlog.test.excluded}</excludedGroups>
-            <!-- The long tests of whole nodes are in the upper packages: they begin first, so that none ends alone. -->
-            <runOrder>alphabetical</runOrder>
           </configuration>
+          <executions>
+            <execution><id>default-test</id><phase>${weirlog.test.phase}</phase></execution>
+          </executions>
         </plugin>
         <plugin>
           <groupId>org.xolstice.maven.plugins</groupId>
@@ -313,10 +311,17 @@
 
   <profiles>
     <profile>
+      <!-- A test that -Dtest names runs whatever its tags are, and the other modules need not have it. -->
+      <id>named-tests</id>
+      <activation><property><name>test</name></property></activation>
+      <properties>
+        <excludedGroups/>
+        <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
+      </properties>
+    </profile>
+    <profile>
       <!-- ./check lint. It has a folder of its own, so that classes of a plain build do not count as checked. -->
       <id>lint</id>
-      <!-- The lint makes no jars, so none can be laid out. -->
-      <properties><mdep.skip>true</mdep.skip></properties>
       <build>
         <directory>${project.basedir}/target/lint</directory>
         <pluginManagement>

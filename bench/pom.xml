@@ -12,6 +12,12 @@
   <artifactId>weirlog-bench</artifactId>
   <name>Weirlog :: bench</name>
 
+  <properties>
+    <!-- The tests start processes from the jars that the phase package lays out, and some measure time. -->
+    <weirlog.test.phase>integration-test</weirlog.test.phase>
+    <forkCount>1</forkCount>
+  </properties>
+
   <dependencies>
     <dependency><groupId>io.weirlog</groupId><artifactId>weirlog-client</artifactId></dependency>
     <dependency><groupId>io.weirlog</groupId><artifactId>weirlog-log-engine</artifactId></dependency>

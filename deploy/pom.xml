@@ -12,6 +12,12 @@
   <artifactId>weirlog-deploy</artifactId>
   <name>Weirlog :: deploy</name>
 
+  <properties>
+    <!-- The tests start processes from the jars that the phase package lays out, and some measure time. -->
+    <weirlog.test.phase>integration-test</weirlog.test.phase>
+    <forkCount>1</forkCount>
+  </properties>
+
   <dependencies>
     <dependency><groupId>io.weirlog</groupId><artifactId>weirlog-cli</artifactId><scope>runtime</scope></dependency>
     <dependency><groupId>io.weirlog</groupId><artifactId>weirlog-client</artifactId></dependency>
@@ -27,7 +33,7 @@
 
   <build>
     <plugins>
-      <!-- deploy/target/weirlog is what ./weirlog runs. It is laid out before the tests, so that they can start it. -->
+      <!-- deploy/target/weirlog is what ./weirlog runs. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-clean-plugin</artifactId>
@@ -35,7 +41,7 @@
         <executions>
           <execution>
             <id>remove-the-jars-of-the-build-before</id>
-            <phase>initialize</phase>
+            <phase>prepare-package</phase>
             <goals><goal>clean</goal></goals>
             <configuration>
               <excludeDefaultDirectories>true</excludeDefaultDirectories>
@@ -52,7 +58,7 @@
         <executions>
           <execution>
             <id>lay-out-the-jars</id>
-            <phase>generate-test-resources</phase>
+            <phase>package</phase>
             <goals><goal>copy-dependencies</goal></goals>
             <configuration>
               <includeScope>runtime</includeScope>
@@ -62,7 +68,7 @@
           <!-- Whose they are: for deploy/bundle/sbom. -->
           <execution>
             <id>list-the-jars</id>
-            <phase>generate-test-resources</phase>
+            <phase>package</phase>
             <goals><goal>list</goal></goals>
             <configuration>
               <includeScope>runtime</includeScope>
@@ -110,40 +116,6 @@
           <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
         </dependency>
       </dependencies>
-      <build>
-        <plugins>
-          <!-- Tests that wait for most of their time, and measure none, run side by side after all others. -->
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-surefire-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>default-test</id>
-                <configuration>
-                  <excludedGroups>side-by-side,${weirlog.test.excluded}</excludedGroups>
-                </configuration>
-              </execution>
-              <execution>
-                <id>side-by-side</id>
-                <goals><goal>test</goal></goals>
-                <configuration>
-                  <groups>side-by-side</groups>
-                  <properties>
-                    <configurationParameters>
-                      junit.jupiter.execution.parallel.enabled = true
-                      junit.jupiter.execution.parallel.mode.classes.default = concurrent
-                      junit.jupiter.execution.parallel.mode.default = same_thread
-                      junit.jupiter.execution.parallel.config.executor-service = WORKER_THREAD_POOL
-                      junit.jupiter.execution.parallel.config.strategy = fixed
-                      junit.jupiter.execution.parallel.config.fixed.parallelism = 2
-                    </configurationParameters>
-                  </properties>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
     </profile>
   </profiles>
 </project>

@@ -12,8 +12,6 @@
   <artifactId>weirlog-log-engine</artifactId>
   <name>Weirlog :: log-engine</name>
 
-  <properties><weirlog.test.forks>2</weirlog.test.forks></properties>
-
   <dependencies>
     <dependency><groupId>io.weirlog</groupId><artifactId>weirlog-proto</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
@@ -47,15 +45,4 @@
       </plugin>
     </plugins>
   </build>
-
-  <profiles>
-    <profile>
-      <!-- Only the long tier computes long enough for the second compiler to pay off. -->
-      <id>long-tier</id>
-      <activation><property><name>weirlog.test.excluded</name><value>no-test</value></property></activation>
-      <properties>
-        <weirlog.test.jvm>-XX:+UseSerialGC ${weirlog.test.inlining}</weirlog.test.jvm>
-      </properties>
-    </profile>
-  </profiles>
 </project>

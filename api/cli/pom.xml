@@ -12,9 +12,6 @@
   <artifactId>weirlog-cli</artifactId>
   <name>Weirlog :: api :: cli</name>
 
-  <!-- These tests compute more than they wait, and each further process loads and compiles a whole node again. -->
-  <properties><weirlog.test.forks>2</weirlog.test.forks></properties>
-
   <dependencies>
     <dependency><groupId>io.weirlog</groupId><artifactId>weirlog-client</artifactId></dependency>
     <dependency><groupId>io.weirlog</groupId><artifactId>weirlog-server</artifactId></dependency>

@@ -12,8 +12,6 @@
   <artifactId>weirlog-kafka</artifactId>
   <name>Weirlog :: api :: kafka</name>
 
-  <properties><weirlog.test.forks>2</weirlog.test.forks></properties>
-
   <dependencies>
     <dependency><groupId>io.weirlog</groupId><artifactId>weirlog-server</artifactId></dependency>
     <!-- Reads and writes the protocol's messages. None of its types leaves this module. -->

@@ -12,8 +12,6 @@
   <artifactId>weirlog-server</artifactId>
   <name>Weirlog :: api :: server</name>
 
-  <properties><weirlog.test.forks>4</weirlog.test.forks></properties>
-
   <dependencies>
     <dependency><groupId>io.weirlog</groupId><artifactId>weirlog-operations</artifactId></dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-inprocess</artifactId></dependency>

@@ -44,7 +44,7 @@
         <executions>
           <execution>
             <id>lay-out-streams-and-connect</id>
-            <phase>generate-resources</phase>
+            <phase>package</phase>
             <goals><goal>copy-dependencies</goal></goals>
             <configuration>
               <includeScope>runtime</includeScope>
@@ -54,7 +54,7 @@
           <!-- The codecs that they need are those of Weirlog. -->
           <execution>
             <id>lay-out-older-clients</id>
-            <phase>generate-resources</phase>
+            <phase>package</phase>
             <goals><goal>copy</goal></goals>
             <configuration>
               <artifactItems>
@@ -70,7 +70,7 @@
           <!-- Only what the console producer and consumer load. -->
           <execution>
             <id>lay-out-console-tools</id>
-            <phase>generate-resources</phase>
+            <phase>package</phase>
             <goals><goal>copy</goal></goals>
             <configuration>
               <artifactItems>
