@@ -50,25 +50,6 @@ class LauncherTest {
         repository = Files.createDirectories(folder.resolve("a repository"));
         source = repository.resolve("proto/src/main/java/Source.java");
         Files.createDirectories(source.getParent());
-        for (var module : List.of(
-                "proto",
-                "log-engine",
-                "metadata-raft",
-                "replication",
-                "api/coordinator",
-                "api/schemas",
-                "api/client",
-                "api/broker",
-                "api/services",
-                "api/operations",
-                "api/server",
-                "api/kafka",
-                "api/s3",
-                "api/cli",
-                "deploy")) {
-            Files.createDirectories(repository.resolve(module));
-            Files.writeString(repository.resolve(module).resolve("pom.xml"), "<project/>");
-        }
         Files.writeString(repository.resolve("pom.xml"), "<project/>");
         Files.writeString(source, "class Source {}");
         Files.createDirectories(repository.resolve(".mvn"));
