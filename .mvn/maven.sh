@@ -1,7 +1,49 @@
 # shellcheck shell=sh
-# Sourced by ./check and ./weirlog.
+# Sourced by ./mvnw and by every other script that runs Maven.
+
+weirlog_maven_version=3.9.16
+weirlog_maven_sha512=831a8591fe20c8243b1dbe7d71e3244f31d1665b0804b2e825e38cbbe5ce0cafb8338851f90780735568773e0a6cd07bbec107cda0b896b008b861075358b6f6
+
+# Downloads the pinned Maven into the folder $1/apache-maven-VERSION, which appears only when it is complete.
+weirlog_fetch_maven() (
+    name=apache-maven-$weirlog_maven_version
+    url=https://archive.apache.org/dist/maven/maven-3/$weirlog_maven_version/binaries
+    [ -z "${MVNW_REPOURL:-}" ] || url=${MVNW_REPOURL%/}/org/apache/maven/apache-maven/$weirlog_maven_version
+    url=$url/$name-bin.tar.gz
+    fail() {
+        echo "mvnw: $*. Install Maven 3.8.7 or newer, or set MVNW_REPOURL to a Maven repository." >&2
+        exit 1
+    }
+
+    mkdir -p "$1" && part=$(mktemp -d "$1/part.XXXXXX") || exit 1
+    trap 'rm -rf "$part"' EXIT
+    trap 'exit 130' INT TERM HUP
+    echo "mvnw: downloading Maven $weirlog_maven_version ..." >&2
+    curl --fail --silent --show-error --location --connect-timeout 30 --max-time 900 --output "$part/archive" "$url" ||
+        fail "curl could not download $url"
+    # Older versions of macOS have only shasum.
+    sum=$({ sha512sum 2>/dev/null || shasum -a 512; } <"$part/archive")
+    [ "${sum%% *}" = "$weirlog_maven_sha512" ] || fail "$url has the wrong SHA-512 ${sum%% *}"
+    tar -xzf "$part/archive" -C "$part" || exit 1
+    # Another call may have finished first.
+    mv "$part/$name" "$1" 2>/dev/null || [ -d "$1/$name" ]
+)
+
+# Sets weirlog_mvn to the installed Maven, or to the pinned one if that is missing or older than 3.8.7.
+weirlog_find_maven() {
+    if weirlog_mvn=$(command -v mvn); then
+        case $(mvn --version 2>/dev/null) in
+        *'Maven 3.'[0-7].* | *'Maven 3.8.'[0-6][!0-9]*) ;;
+        *) return 0 ;;
+        esac
+    fi
+    set -- "${MAVEN_USER_HOME:-$HOME/.m2}/wrapper/weirlog"
+    weirlog_mvn=$1/apache-maven-$weirlog_maven_version/bin/mvn
+    [ -x "$weirlog_mvn" ] || weirlog_fetch_maven "$1"
+}
 
 weirlog_maven() { # runs Maven with the options that make a build fastest
+    weirlog_find_maven || return
     # A JVM refuses two collectors, so this one cannot stand in jvm.config beside the user's own options.
-    MAVEN_OPTS=${MAVEN_OPTS:--XX:+UseParallelGC -Xms1g} mvn -B -T2 "$@"
+    MAVEN_OPTS=${MAVEN_OPTS:--XX:+UseParallelGC -Xms1g} "$weirlog_mvn" -B -T1C "$@"
 }

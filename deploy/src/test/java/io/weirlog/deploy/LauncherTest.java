@@ -28,6 +28,7 @@ class LauncherTest {
     /// Waits for the file `go` if there is one named `wait`. No cache is made: that is tried elsewhere.
     private static final String MAVEN = """
         #!/bin/sh
+        [ "$1" != --version ] || exit 0
         echo "$*" >>maven.calls
         tenths=0
         while [ -e wait ] && [ ! -e go ] && [ "$tenths" -lt 1000 ]; do sleep 0.1; tenths=$((tenths + 1)); done

@@ -22,7 +22,7 @@ record Checkout(Path root) {
                 }
             }
         }
-        for (var script : List.of("check", "weirlog")) {
+        for (var script : List.of("check", "mvnw", "weirlog")) {
             Files.copy(Repository.ROOT.resolve(script), root.resolve(script), StandardCopyOption.COPY_ATTRIBUTES);
         }
         var checkout = new Checkout(root);

@@ -109,7 +109,7 @@ class ReleaseScriptTest {
     void itNamesAllMissingToolsBeforeItChangesAnything() throws Exception {
         checkout.run("for tool in dirname uname grep sed sort git; do ln -s \"$(command -v $tool)\" jdk/bin; done")
                 .success();
-        assertRefuses("PATH=$PWD/jdk/bin deploy/release " + NEXT, "mvn node npm tar");
+        assertRefuses("PATH=$PWD/jdk/bin deploy/release " + NEXT, "node npm tar");
         assertCleanWithCommits(1);
     }
 
