@@ -7,7 +7,6 @@ FROM ${BUILD_IMAGE} AS build
 ARG SOURCE_DATE_EPOCH=0
 WORKDIR /src
 COPY . .
-RUN mvn -q -B -T2 -Dmaven.test.skip package -pl deploy -am
 RUN SOURCE_DATE_EPOCH=${SOURCE_DATE_EPOCH} deploy/image/rootfs /rootfs
 
 FROM scratch

@@ -94,7 +94,7 @@ class RehearsalTest {
     private static void unpack() throws Exception {
         var bundle = Files.exists(ROOT.resolve("deploy/target/weirlog/bundle.made"))
                 ? Map.of("WEIRLOG_BUNDLE", ROOT.resolve("deploy/target/bundle").toString())
-                : Map.<String, String>of();
+                : Map.of("WEIRLOG_HOME", ROOT.resolve("deploy/target/weirlog").toString());
         var script = "\"$0\" \"$1\" && cd \"$1\" && tar -x --strip-components=1 -f weirlog-*.tar.gz";
         NodeProcess.start(
                         List.of(
