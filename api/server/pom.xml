@@ -14,6 +14,8 @@
 
   <dependencies>
     <dependency><groupId>io.weirlog</groupId><artifactId>weirlog-operations</artifactId></dependency>
+    <!-- A program that depends on this module takes the nearest version. Without this line that is Protobuf 3. -->
+    <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java</artifactId></dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-inprocess</artifactId></dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-services</artifactId></dependency>
     <dependency><groupId>org.bitbucket.b_c</groupId><artifactId>jose4j</artifactId></dependency>
