@@ -13,7 +13,7 @@ import io.weirlog.client.TlsOptions;
 import io.weirlog.client.WeirlogClient;
 import io.weirlog.client.WeirlogException;
 import io.weirlog.server.config.ConfigKey;
-import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.config.SecurityKeys;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.v1.ErrorReason;
 import java.io.IOException;
@@ -38,10 +38,10 @@ class CertificateLoginTest {
     static void start(@TempDir Path folder) throws Exception {
         scene = TlsScene.in(folder.resolve("tls"));
         Map<ConfigKey<?>, String> auth = Map.of(
-                ConfigKeys.TLS_CLIENT_AUTH, "optional",
-                ConfigKeys.AUTH_MODE, "on",
-                ConfigKeys.AUTH_SUPER_USERS, "root",
-                ConfigKeys.AUTH_CERTIFICATE_RULES, "RULE:^CN=app-(.*)$/$1/L");
+                SecurityKeys.TLS_CLIENT_AUTH, "optional",
+                SecurityKeys.AUTH_MODE, "on",
+                SecurityKeys.AUTH_SUPER_USERS, "root",
+                SecurityKeys.AUTH_CERTIFICATE_RULES, "RULE:^CN=app-(.*)$/$1/L");
         var tls = scene.settings(scene.node("node", TlsScene.valid()));
         node = TestNode.start(TlsScene.config(folder.resolve("data"), List.of(tls, auth)));
         try (var root = showing("app-root").build()) {

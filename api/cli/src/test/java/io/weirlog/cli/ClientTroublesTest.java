@@ -10,7 +10,8 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.weirlog.client.GroupOptions;
 import io.weirlog.kafka.KafkaPort;
-import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.config.NodeKeys;
+import io.weirlog.server.config.TopicKeys;
 import io.weirlog.server.fixture.NodeSetup;
 import io.weirlog.server.fixture.TestCluster;
 import java.io.IOException;
@@ -45,8 +46,8 @@ class ClientTroublesTest {
     @BeforeAll
     void start(@TempDir Path folder) {
         cluster = new TestCluster(folder, 3, 1, data -> NodeSetup.in(data).serving(KafkaPort::new))
-                .with(ConfigKeys.METRICS_GROUP_LAG_INTERVAL, "1s")
-                .with(1, ConfigKeys.KAFKA_PORT, "0");
+                .with(TopicKeys.METRICS_GROUP_LAG_INTERVAL, "1s")
+                .with(1, NodeKeys.KAFKA_PORT, "0");
         cluster.start(1, 2);
     }
 

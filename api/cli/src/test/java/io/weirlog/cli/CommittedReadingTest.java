@@ -7,7 +7,7 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.weirlog.client.GroupPosition;
 import io.weirlog.client.PartitionRef;
-import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.config.NodeKeys;
 import io.weirlog.server.fixture.NodeSetup;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.testing.Await;
@@ -49,8 +49,8 @@ class CommittedReadingTest {
     @BeforeAll
     void start(@TempDir Path folder) throws Exception {
         node = NodeSetup.in(folder)
-                .with(ConfigKeys.HTTP_PORT, "0")
-                .with(ConfigKeys.HTTP_RECORDS_ENABLE, "true")
+                .with(NodeKeys.HTTP_PORT, "0")
+                .with(NodeKeys.HTTP_RECORDS_ENABLE, "true")
                 .start();
         node.create("ended", 1);
         commit("ended", "a", 2);

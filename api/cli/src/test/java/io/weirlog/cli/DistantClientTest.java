@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.client.ConsumerOptions;
 import io.weirlog.client.WeirlogClient;
-import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.config.NodeKeys;
 import io.weirlog.server.fixture.TestCluster;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -43,7 +43,7 @@ class DistantClientTest {
     @Test
     void bothDirectionsOutgrowTheirFirstWindow(@TempDir Path folder) throws Exception {
         try (var nodes = new TestCluster(folder, 1, 1)
-                        .with(ConfigKeys.CLIENT_ADVERTISED_HOST, HOST)
+                        .with(NodeKeys.CLIENT_ADVERTISED_HOST, HOST)
                         .startAll();
                 var listener = new ServerSocket(nodes.node(1).clientPort(), 1, InetAddress.getByName(HOST));
                 var client = WeirlogClient.connect(HOST + ":" + listener.getLocalPort())) {

@@ -10,7 +10,8 @@ import io.weirlog.client.PartitionRef;
 import io.weirlog.client.StartAt;
 import io.weirlog.client.WeirlogClient;
 import io.weirlog.common.BrokerId;
-import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.config.ControllerKeys;
+import io.weirlog.server.config.NodeKeys;
 import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.testing.LossyProxy;
 import io.weirlog.v1.ConsumeRequest;
@@ -66,12 +67,12 @@ class GroupDirectReadsTest {
     @BeforeAll
     void start(@TempDir Path folder) {
         nodes = new TestCluster(folder, 3, 1)
-                .with(ConfigKeys.HTTP_PORT, "0")
-                .with(ConfigKeys.INTERNAL_ADVERTISED_HOST, "127.0.0.1")
-                .with(2, ConfigKeys.CLIENT_ADVERTISED_HOST, PROXY_HOST)
-                .with(3, ConfigKeys.CLIENT_ADVERTISED_HOST, PROXY_HOST);
+                .with(NodeKeys.HTTP_PORT, "0")
+                .with(NodeKeys.INTERNAL_ADVERTISED_HOST, "127.0.0.1")
+                .with(2, NodeKeys.CLIENT_ADVERTISED_HOST, PROXY_HOST)
+                .with(3, NodeKeys.CLIENT_ADVERTISED_HOST, PROXY_HOST);
         for (int id = 1; id <= 3; id++) {
-            nodes.with(id, ConfigKeys.BROKER_RACK, "rack-" + id);
+            nodes.with(id, ControllerKeys.BROKER_RACK, "rack-" + id);
         }
         nodes.startAll();
     }

@@ -7,7 +7,9 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.weirlog.client.WeirlogClient;
 import io.weirlog.common.BrokerId;
-import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.config.ControllerKeys;
+import io.weirlog.server.config.NodeKeys;
+import io.weirlog.server.config.StorageKeys;
 import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.v1.CreateTopicRequest;
 import io.weirlog.v1.Replicas;
@@ -35,7 +37,7 @@ class HealingClusterTest {
     @BeforeEach
     void prepare() {
         // The tests must not depend on how full this machine's disk is.
-        cluster = new TestCluster(folder, 3, 1).with(ConfigKeys.BALANCE_DISK_PERCENT, "100");
+        cluster = new TestCluster(folder, 3, 1).with(StorageKeys.BALANCE_DISK_PERCENT, "100");
     }
 
     @AfterEach
@@ -45,8 +47,8 @@ class HealingClusterTest {
 
     @Test
     void replicasWithoutAPlaceAreNamedAndStopNoOthers() {
-        cluster.with(ConfigKeys.BROKER_RACK, "a").with(1, ConfigKeys.BROKER_RACK, "b");
-        cluster.with(2, ConfigKeys.BROKER_RACK, "c").startAll();
+        cluster.with(ControllerKeys.BROKER_RACK, "a").with(1, ControllerKeys.BROKER_RACK, "b");
+        cluster.with(2, ControllerKeys.BROKER_RACK, "c").startAll();
         create("wide", 1, 2, 3);
         create("t", 1, 2);
         cluster.stop(2);
@@ -60,7 +62,7 @@ class HealingClusterTest {
         done("config set balance.auto=false");
         cluster.start(2);
         create("racked", 1, 2);
-        cluster.with(3, ConfigKeys.BROKER_RACK, "b").restart(3);
+        cluster.with(3, ControllerKeys.BROKER_RACK, "b").restart(3);
         cluster.stop(2);
         done("config set balance.auto=true");
         await(() -> run("explain topic racked").out().contains("fewer racks"));
@@ -73,14 +75,14 @@ class HealingClusterTest {
         create("t", 1, 2);
         cluster.stop(2);
         append("t");
-        cluster.with(2, ConfigKeys.DISK_RESERVE, "1TiB").start(2);
+        cluster.with(2, StorageKeys.DISK_RESERVE, "1TiB").start(2);
         awaitHealed("t");
     }
 
     @Test
     void aReplicaOnAFailedDiskIsReplaced() throws IOException {
         var lost = folder.resolve("lost");
-        cluster.with(2, ConfigKeys.DATA_DIRS, folder.resolve("node-2") + "," + lost)
+        cluster.with(2, NodeKeys.DATA_DIRS, folder.resolve("node-2") + "," + lost)
                 .startAll();
         create("t", 1, 2);
         create("u", 1, 2);

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.config.TopicKeys;
 import io.weirlog.server.fixture.NodeSetup;
 import io.weirlog.server.fixture.TestNode;
 import java.nio.file.Path;
@@ -43,7 +43,7 @@ class HiddenClientsTest {
     @Test
     void eachRightRevealsOnlyItsOwnSubject(@TempDir Path folder) throws Exception {
         try (var node = NodeSetup.secured(folder, "on")
-                .with(ConfigKeys.METRICS_GROUP_LAG_INTERVAL, "1s")
+                .with(TopicKeys.METRICS_GROUP_LAG_INTERVAL, "1s")
                 .start()) {
             var admin = new Caller(node, NodeSetup.ADMIN_TOKEN);
             var ann = admin.writer("ann");

@@ -8,7 +8,7 @@ import io.weirlog.cli.support.LoginOption;
 import io.weirlog.client.ProducerRecord;
 import io.weirlog.client.WeirlogClient;
 import io.weirlog.client.WeirlogException;
-import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.config.SecurityKeys;
 import io.weirlog.server.fixture.NodeSetup;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.v1.ErrorReason;
@@ -50,8 +50,8 @@ class LoginTest {
         adminToken = Files.writeString(folder.resolve("admin-token"), "0123456789abcdef0123456789abcdef\n");
         password = Files.writeString(folder.resolve("password"), "Bleistift-ü\n");
         node = NodeSetup.in(folder.resolve("data"))
-                .with(ConfigKeys.AUTH_MODE, "on")
-                .with(ConfigKeys.AUTH_ADMIN_TOKEN_FILE, adminToken.toString())
+                .with(SecurityKeys.AUTH_MODE, "on")
+                .with(SecurityKeys.AUTH_ADMIN_TOKEN_FILE, adminToken.toString())
                 .start();
         done("user add ann --password-file " + password, "--token-file", adminToken.toString());
         done("topic create orders", "--token-file", adminToken.toString());

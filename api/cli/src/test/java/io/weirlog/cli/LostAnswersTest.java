@@ -12,7 +12,7 @@ import io.weirlog.client.ProducerOptions;
 import io.weirlog.client.ProducerRecord;
 import io.weirlog.client.StartAt;
 import io.weirlog.client.WeirlogClient;
-import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.config.NodeKeys;
 import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.testing.LossyProxy;
@@ -59,7 +59,7 @@ class LostAnswersTest {
     @BeforeEach
     void start() throws Exception {
         cluster = new TestCluster(folder, NODES, NODES)
-                .with(ConfigKeys.CLIENT_ADVERTISED_HOST, "127.0.0.2")
+                .with(NodeKeys.CLIENT_ADVERTISED_HOST, "127.0.0.2")
                 .startAll();
         for (int id = 1; id <= NODES; id++) {
             proxies.add(new LossyProxy(at(2, cluster.node(id)), at(1, cluster.node(id))));

@@ -14,7 +14,7 @@ import io.weirlog.client.NewTopic;
 import io.weirlog.client.PartitionRef;
 import io.weirlog.client.ProducerRecord;
 import io.weirlog.client.WeirlogClient;
-import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.config.NodeKeys;
 import io.weirlog.server.fixture.NodeSetup;
 import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.server.fixture.TestNode;
@@ -48,17 +48,17 @@ class NamesakeClusterTest {
     @EnabledOnOs(OS.LINUX)
     void theClientStaysWithItsCluster(@TempDir Path folder) throws Exception {
         try (var cluster = new TestCluster(folder, 2, 1)
-                .with(ConfigKeys.INTERNAL_ADVERTISED_HOST, "127.0.0.1")
-                .with(2, ConfigKeys.CLIENT_ADVERTISED_HOST, ADVERTISED)
+                .with(NodeKeys.INTERNAL_ADVERTISED_HOST, "127.0.0.1")
+                .with(2, NodeKeys.CLIENT_ADVERTISED_HOST, ADVERTISED)
                 .startAll()) {
             var home = cluster.node(1);
             int port = cluster.node(2).clientPort();
             try (var twin = Node.start(NodeSetup.in(folder.resolve("twin"))
                             .with(
-                                    ConfigKeys.CLUSTER_ID,
+                                    NodeKeys.CLUSTER_ID,
                                     home.client().admin().describeCluster().clusterId())
-                            .with(ConfigKeys.CLIENT_HOST, ADVERTISED)
-                            .with(ConfigKeys.CLIENT_PORT, Integer.toString(port))
+                            .with(NodeKeys.CLIENT_HOST, ADVERTISED)
+                            .with(NodeKeys.CLIENT_PORT, Integer.toString(port))
                             .config());
                     var other = WeirlogClient.connect(ADVERTISED + ":" + twin.clientPort())) {
                 other.admin().createTopic(new NewTopic("twin", 2, 1, Map.of()));

@@ -10,7 +10,8 @@ import io.weirlog.client.PartitionRef;
 import io.weirlog.client.ProducerRecord;
 import io.weirlog.client.WeirlogClient;
 import io.weirlog.common.BrokerId;
-import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.config.ControllerKeys;
+import io.weirlog.server.config.NodeKeys;
 import io.weirlog.server.fixture.TestCluster;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -39,9 +40,9 @@ class RackConsumerTest {
     @BeforeEach
     void start() {
         cluster = new TestCluster(folder, 2, 1)
-                .with(ConfigKeys.HTTP_PORT, "0")
-                .with(1, ConfigKeys.BROKER_RACK, "a")
-                .with(2, ConfigKeys.BROKER_RACK, "b")
+                .with(NodeKeys.HTTP_PORT, "0")
+                .with(1, ControllerKeys.BROKER_RACK, "a")
+                .with(2, ControllerKeys.BROKER_RACK, "b")
                 .startAll();
     }
 

@@ -6,7 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.client.WeirlogClient;
 import io.weirlog.common.BrokerId;
-import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.config.NodeKeys;
+import io.weirlog.server.config.StorageKeys;
 import io.weirlog.server.fixture.TestCluster;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -35,7 +36,7 @@ class RebalanceCommandTest {
     @BeforeEach
     void prepare() {
         // The tests must not depend on how full this machine's disk is.
-        cluster = new TestCluster(folder, 3, 1).with(ConfigKeys.BALANCE_DISK_PERCENT, "100");
+        cluster = new TestCluster(folder, 3, 1).with(StorageKeys.BALANCE_DISK_PERCENT, "100");
     }
 
     @AfterEach
@@ -82,9 +83,9 @@ class RebalanceCommandTest {
     void anAddedDiskGetsItsShare() throws IOException {
         var first = Files.createDirectory(folder.resolve("first"));
         var second = Files.createDirectory(folder.resolve("second"));
-        cluster.with(ConfigKeys.DATA_DIRS, first.toString()).start(1);
+        cluster.with(NodeKeys.DATA_DIRS, first.toString()).start(1);
         fill(4, 1);
-        cluster.with(ConfigKeys.DATA_DIRS, first + "," + second).restart(1);
+        cluster.with(NodeKeys.DATA_DIRS, first + "," + second).restart(1);
         var output = done("cluster rebalance --yes --timeout 60s");
         assertTrue(output.contains("2 between disks") && output.contains("done: 2 of 2 moves"), output);
         assertEquals(

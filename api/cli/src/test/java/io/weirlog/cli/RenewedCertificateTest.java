@@ -3,7 +3,8 @@ package io.weirlog.cli;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.weirlog.server.config.ConfigKey;
-import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.config.NodeKeys;
+import io.weirlog.server.config.SecurityKeys;
 import io.weirlog.server.fixture.TestNode;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -42,7 +43,7 @@ class RenewedCertificateTest {
 
     private static TestNode start(TlsScene scene, int port) throws Exception {
         Map<ConfigKey<?>, String> more =
-                Map.of(ConfigKeys.TLS_CLIENT_AUTH, "required", ConfigKeys.CLIENT_PORT, Integer.toString(port));
+                Map.of(SecurityKeys.TLS_CLIENT_AUTH, "required", NodeKeys.CLIENT_PORT, Integer.toString(port));
         var tls = scene.settings(scene.node("node", TlsScene.valid()));
         return TestNode.start(TlsScene.config(scene.folder().resolveSibling("data"), List.of(tls, more)));
     }

@@ -14,7 +14,7 @@ import io.weirlog.client.ResourceType;
 import io.weirlog.client.StartAt;
 import io.weirlog.client.WeirlogClient;
 import io.weirlog.client.WeirlogException;
-import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.config.SecurityKeys;
 import io.weirlog.server.fixture.TestCluster;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -57,7 +57,8 @@ class RollingAuthChangeTest {
                 for (var mode : List.of("observe", "on")) {
                     IntStream.rangeClosed(1, 3).forEach(id -> {
                         var restart = CompletableFuture.runAsync(
-                                () -> nodes.with(id, ConfigKeys.AUTH_MODE, mode).restart(id),
+                                () -> nodes.with(id, SecurityKeys.AUTH_MODE, mode)
+                                        .restart(id),
                                 task -> Thread.ofPlatform().start(task));
                         try {
                             while (!restart.isDone()) {

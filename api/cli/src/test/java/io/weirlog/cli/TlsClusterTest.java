@@ -13,8 +13,10 @@ import io.weirlog.client.StartAt;
 import io.weirlog.client.WeirlogClient;
 import io.weirlog.server.NodeStartException;
 import io.weirlog.server.config.ConfigKey;
-import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.config.ControllerKeys;
 import io.weirlog.server.config.NodeConfig;
+import io.weirlog.server.config.NodeKeys;
+import io.weirlog.server.config.SecurityKeys;
 import io.weirlog.server.node.Node;
 import io.weirlog.server.tls.DevelopmentCa;
 import io.weirlog.testing.FreePorts;
@@ -92,14 +94,14 @@ class TlsClusterTest {
 
     private NodeConfig config(TlsScene scene, int id) {
         var tls = new HashMap<>(scene.settings(known(certificates, id)));
-        tls.put(ConfigKeys.TLS_CLIENT_AUTH, "required");
+        tls.put(SecurityKeys.TLS_CLIENT_AUTH, "required");
         Map<ConfigKey<?>, String> own = Map.of(
-                ConfigKeys.NODE_ID, Integer.toString(id),
-                ConfigKeys.CLUSTER_ID, "secured",
-                ConfigKeys.CONTROLLER_QUORUM, quorum(),
-                ConfigKeys.INTERNAL_PORT, Integer.toString(internalPort(id)),
-                ConfigKeys.RAFT_PORT, Integer.toString(raftPort(id)),
-                ConfigKeys.HTTP_PORT, Integer.toString(httpPort(id)));
+                NodeKeys.NODE_ID, Integer.toString(id),
+                NodeKeys.CLUSTER_ID, "secured",
+                ControllerKeys.CONTROLLER_QUORUM, quorum(),
+                NodeKeys.INTERNAL_PORT, Integer.toString(internalPort(id)),
+                NodeKeys.RAFT_PORT, Integer.toString(raftPort(id)),
+                NodeKeys.HTTP_PORT, Integer.toString(httpPort(id)));
         return TlsScene.config(folder.resolve("node-" + id), List.of(tls, own));
     }
 
@@ -293,12 +295,12 @@ class TlsClusterTest {
         start(scene, 1, 2, 3);
         var strangers = new HashMap<ConfigKey<?>, String>(
                 scene.settings(scene.write("stranger", scene.authority().client("stranger", TlsScene.valid()))));
-        strangers.put(ConfigKeys.TLS_NODE_IDENTITY, "cn:*");
-        strangers.put(ConfigKeys.NODE_ID, "4");
-        strangers.put(ConfigKeys.ROLES, "broker");
-        strangers.put(ConfigKeys.CLUSTER_ID, "secured");
-        strangers.put(ConfigKeys.CONTROLLER_QUORUM, quorum());
-        strangers.put(ConfigKeys.INTERNAL_PORT, "0");
+        strangers.put(SecurityKeys.TLS_NODE_IDENTITY, "cn:*");
+        strangers.put(NodeKeys.NODE_ID, "4");
+        strangers.put(NodeKeys.ROLES, "broker");
+        strangers.put(NodeKeys.CLUSTER_ID, "secured");
+        strangers.put(ControllerKeys.CONTROLLER_QUORUM, quorum());
+        strangers.put(NodeKeys.INTERNAL_PORT, "0");
         var stranger = starting(TlsScene.config(folder.resolve("stranger"), List.of(strangers)));
         await("it was refused", () -> {
             double refused = 0;

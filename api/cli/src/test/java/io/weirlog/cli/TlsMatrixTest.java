@@ -15,7 +15,8 @@ import io.weirlog.client.TlsOptions;
 import io.weirlog.client.WeirlogClient;
 import io.weirlog.client.WeirlogException;
 import io.weirlog.server.config.ConfigKey;
-import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.config.NodeKeys;
+import io.weirlog.server.config.SecurityKeys;
 import io.weirlog.server.fixture.TestAuthority;
 import io.weirlog.server.node.Node;
 import io.weirlog.server.tls.DevelopmentCa;
@@ -106,16 +107,16 @@ class TlsMatrixTest {
             internalPorts.put(mode, FreePorts.next());
             raftPorts.put(mode, FreePorts.next());
             Map<ConfigKey<?>, String> ports = Map.of(
-                    ConfigKeys.INTERNAL_PORT, Integer.toString(port(internalPorts, mode)),
-                    ConfigKeys.RAFT_PORT, Integer.toString(port(raftPorts, mode)));
+                    NodeKeys.INTERNAL_PORT, Integer.toString(port(internalPorts, mode)),
+                    NodeKeys.RAFT_PORT, Integer.toString(port(raftPorts, mode)));
             Map<ConfigKey<?>, String> tls = switch (mode) {
                 case PLAIN -> Map.of();
                 case TLS -> scene.settings(own);
                 case MUTUAL, TRANSITIONAL -> {
                     var settings = new HashMap<>(scene.settings(own));
-                    settings.put(ConfigKeys.TLS_CLIENT_AUTH, "required");
-                    settings.put(ConfigKeys.TLS_MIN_VERSION, "1.2");
-                    settings.put(ConfigKeys.TLS_MODE, mode == Mode.MUTUAL ? "on" : "allow");
+                    settings.put(SecurityKeys.TLS_CLIENT_AUTH, "required");
+                    settings.put(SecurityKeys.TLS_MIN_VERSION, "1.2");
+                    settings.put(SecurityKeys.TLS_MODE, mode == Mode.MUTUAL ? "on" : "allow");
                     yield settings;
                 }
             };

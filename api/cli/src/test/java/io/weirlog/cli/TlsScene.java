@@ -3,8 +3,8 @@ package io.weirlog.cli;
 import io.weirlog.client.TlsOptions;
 import io.weirlog.client.WeirlogClient;
 import io.weirlog.server.config.ConfigKey;
-import io.weirlog.server.config.ConfigKeys;
 import io.weirlog.server.config.NodeConfig;
+import io.weirlog.server.config.SecurityKeys;
 import io.weirlog.server.fixture.NodeSetup;
 import io.weirlog.server.tls.DevelopmentCa;
 import io.weirlog.server.tls.DevelopmentCa.Validity;
@@ -60,11 +60,11 @@ record TlsScene(Path folder, DevelopmentCa authority) {
     /// The settings of a node that shows this certificate.
     Map<ConfigKey<?>, String> settings(Pair own) {
         return Map.of(
-                ConfigKeys.TLS_MODE, "on",
-                ConfigKeys.TLS_CERTIFICATE, own.certificate().toString(),
-                ConfigKeys.TLS_KEY, own.key().toString(),
-                ConfigKeys.TLS_CA, ca().toString(),
-                ConfigKeys.TLS_RELOAD_INTERVAL, "50ms");
+                SecurityKeys.TLS_MODE, "on",
+                SecurityKeys.TLS_CERTIFICATE, own.certificate().toString(),
+                SecurityKeys.TLS_KEY, own.key().toString(),
+                SecurityKeys.TLS_CA, ca().toString(),
+                SecurityKeys.TLS_RELOAD_INTERVAL, "50ms");
     }
 
     static NodeConfig config(Path data, List<Map<ConfigKey<?>, String>> settings) {

@@ -6,6 +6,8 @@ import io.weirlog.server.BuildInfo;
 import io.weirlog.server.config.ConfigKey;
 import io.weirlog.server.config.ConfigKeys;
 import io.weirlog.server.config.ConfigType.Parsed;
+import io.weirlog.server.config.RequestKeys;
+import io.weirlog.server.config.StorageKeys;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -80,11 +82,11 @@ final class Usage {
 
     /// Their defaults depend on the machine.
     private static final Set<ConfigKey<?>> MEASURED = Set.of(
-            ConfigKeys.RECOVERY_THREADS,
-            ConfigKeys.SHARDS,
-            ConfigKeys.REQUEST_MEMORY_BYTES,
-            ConfigKeys.COORDINATOR_MEMORY_BYTES,
-            ConfigKeys.SCHEMAS_MAX_BYTES);
+            StorageKeys.RECOVERY_THREADS,
+            RequestKeys.SHARDS,
+            RequestKeys.REQUEST_MEMORY_BYTES,
+            RequestKeys.COORDINATOR_MEMORY_BYTES,
+            RequestKeys.SCHEMAS_MAX_BYTES);
 
     private final SortedSet<String> lines = new TreeSet<>();
 

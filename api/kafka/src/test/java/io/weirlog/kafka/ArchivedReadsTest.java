@@ -11,7 +11,8 @@ import io.grpc.stub.BlockingClientCall;
 import io.weirlog.client.ConsumerOptions;
 import io.weirlog.client.JobResult;
 import io.weirlog.client.StartAt;
-import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.config.ArchiveKeys;
+import io.weirlog.server.config.NodeKeys;
 import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.v1.ConsumeRequest;
 import io.weirlog.v1.ConsumeResponse;
@@ -78,10 +79,10 @@ class ArchivedReadsTest {
     static void start(@TempDir Path folder) throws Exception {
         store = Files.createDirectory(folder.resolve("store"));
         cluster = KafkaSetup.cluster(folder, 3)
-                .with(ConfigKeys.ARCHIVE_URL, store.toString())
-                .with(ConfigKeys.ARCHIVE_INTERVAL_MS, "100")
-                .with(1, ConfigKeys.HTTP_PORT, "0")
-                .with(1, ConfigKeys.HTTP_RECORDS_ENABLE, "true")
+                .with(ArchiveKeys.ARCHIVE_URL, store.toString())
+                .with(ArchiveKeys.ARCHIVE_INTERVAL_MS, "100")
+                .with(1, NodeKeys.HTTP_PORT, "0")
+                .with(1, NodeKeys.HTTP_RECORDS_ENABLE, "true")
                 .startAll();
         admin = Admins.of(cluster.node(1));
         create("tiered", true);

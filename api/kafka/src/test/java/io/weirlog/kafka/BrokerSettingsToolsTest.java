@@ -5,7 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.config.NodeKeys;
+import io.weirlog.server.config.StorageKeys;
 import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.v1.DescribeReplicasRequest;
 import java.nio.file.Files;
@@ -38,7 +39,7 @@ class BrokerSettingsToolsTest {
     @BeforeAll
     static void start() {
         cluster = KafkaSetup.cluster(folder, 2)
-                .with(ConfigKeys.REASSIGNMENT_BYTES_PER_SECOND, "unlimited")
+                .with(StorageKeys.REASSIGNMENT_BYTES_PER_SECOND, "unlimited")
                 .startAll();
     }
 
@@ -144,8 +145,8 @@ class BrokerSettingsToolsTest {
     @Test
     void movesBetweenDisksHaveAThrottleOfTheirOwn(@TempDir Path own) throws Exception {
         var setup = KafkaSetup.in(own.resolve("node"))
-                .with(ConfigKeys.DATA_DIRS, own.resolve("a") + "," + own.resolve("b"))
-                .with(ConfigKeys.REASSIGNMENT_BYTES_PER_SECOND, "1KiB");
+                .with(NodeKeys.DATA_DIRS, own.resolve("a") + "," + own.resolve("b"))
+                .with(StorageKeys.REASSIGNMENT_BYTES_PER_SECOND, "1KiB");
         try (var node = setup.start()) {
             node.create("t", 1);
             assertTrue(node.append("t", 0, "x".repeat(500_000)).getFirst().hasAppended());

@@ -11,7 +11,7 @@ import io.weirlog.client.AccessOperation;
 import io.weirlog.client.AccessRule;
 import io.weirlog.client.ResourceType;
 import io.weirlog.client.TlsOptions;
-import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.config.SecurityKeys;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.server.tls.DevelopmentCa;
 import java.nio.file.Files;
@@ -54,14 +54,14 @@ class CertificateLoginTest {
         var certificate = Files.writeString(folder.resolve("node.crt"), own.certificatePem());
         var key = Files.writeString(folder.resolve("node.key"), own.keyPem());
         node = KafkaSetup.in(folder.resolve("data"))
-                .with(ConfigKeys.TLS_MODE, "on")
-                .with(ConfigKeys.TLS_CERTIFICATE, certificate.toString())
-                .with(ConfigKeys.TLS_KEY, key.toString())
-                .with(ConfigKeys.TLS_CLIENT_AUTH, "required")
-                .with(ConfigKeys.TLS_CA, trusted.toString())
-                .with(ConfigKeys.AUTH_MODE, "on")
-                .with(ConfigKeys.AUTH_SUPER_USERS, "root")
-                .with(ConfigKeys.AUTH_CERTIFICATE_RULES, "RULE:^CN=app-(.*)$/$1/L")
+                .with(SecurityKeys.TLS_MODE, "on")
+                .with(SecurityKeys.TLS_CERTIFICATE, certificate.toString())
+                .with(SecurityKeys.TLS_KEY, key.toString())
+                .with(SecurityKeys.TLS_CLIENT_AUTH, "required")
+                .with(SecurityKeys.TLS_CA, trusted.toString())
+                .with(SecurityKeys.AUTH_MODE, "on")
+                .with(SecurityKeys.AUTH_SUPER_USERS, "root")
+                .with(SecurityKeys.AUTH_CERTIFICATE_RULES, "RULE:^CN=app-(.*)$/$1/L")
                 .withClient(builder -> builder.tls(TlsOptions.trusting(trusted).withCertificate(certificate, key)))
                 .start();
         node.create("orders", 1);

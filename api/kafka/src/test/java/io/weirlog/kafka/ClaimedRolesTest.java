@@ -14,7 +14,7 @@ import io.weirlog.client.AccessRule;
 import io.weirlog.client.ResourceType;
 import io.weirlog.client.WeirlogClient;
 import io.weirlog.client.WeirlogException;
-import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.config.NodeKeys;
 import io.weirlog.server.fixture.MockProvider;
 import io.weirlog.server.fixture.SigningKey;
 import io.weirlog.server.fixture.TestNode;
@@ -68,8 +68,8 @@ class ClaimedRolesTest {
         var authority = folder.resolve("provider.crt");
         provider = new MockProvider(authority, KEY);
         node = KafkaSetup.enforcing(folder)
-                .with(ConfigKeys.HTTP_PORT, "0")
-                .with(ConfigKeys.HTTP_RECORDS_ENABLE, "true")
+                .with(NodeKeys.HTTP_PORT, "0")
+                .with(NodeKeys.HTTP_RECORDS_ENABLE, "true")
                 .withVariable("WEIRLOG_AUTH_OIDC_PROVIDERS_SSO_ISSUER", provider.issuer())
                 .withVariable("WEIRLOG_AUTH_OIDC_PROVIDERS_SSO_AUDIENCE", "weirlog")
                 .withVariable("WEIRLOG_AUTH_OIDC_PROVIDERS_SSO_CA", authority.toString())

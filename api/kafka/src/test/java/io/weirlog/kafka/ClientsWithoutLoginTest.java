@@ -10,7 +10,7 @@ import io.grpc.ManagedChannelBuilder;
 import io.grpc.Metadata;
 import io.grpc.stub.MetadataUtils;
 import io.weirlog.client.WeirlogClient;
-import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.config.RequestKeys;
 import io.weirlog.server.fixture.NodeSetup;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.testing.RawHttp2;
@@ -52,10 +52,10 @@ class ClientsWithoutLoginTest {
     @BeforeAll
     void start(@TempDir Path folder) throws Exception {
         node = KafkaSetup.enforcing(folder)
-                .with(ConfigKeys.CLIENT_MAX_CONNECTIONS, "" + CONNECTIONS_MAX)
-                .with(ConfigKeys.CLIENT_MAX_CALLS_PER_ADDRESS, "" + CALLS_MAX)
-                .with(ConfigKeys.MAX_REQUEST_BYTES, "1200000")
-                .with(ConfigKeys.REQUEST_MEMORY_BYTES, "1500000")
+                .with(RequestKeys.CLIENT_MAX_CONNECTIONS, "" + CONNECTIONS_MAX)
+                .with(RequestKeys.CLIENT_MAX_CALLS_PER_ADDRESS, "" + CALLS_MAX)
+                .with(RequestKeys.MAX_REQUEST_BYTES, "1200000")
+                .with(RequestKeys.REQUEST_MEMORY_BYTES, "1500000")
                 .start();
         node.create("orders", 1);
         node.client().admin().access().createUser("ann", "secret".toCharArray());

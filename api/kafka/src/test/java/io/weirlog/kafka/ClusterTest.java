@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.weirlog.client.NewTopic;
-import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.config.ControllerKeys;
 import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.server.fixture.TestNode;
 import java.io.IOException;
@@ -48,7 +48,7 @@ class ClusterTest {
     void start(@TempDir Path folder) {
         cluster = KafkaSetup.cluster(folder, BROKERS);
         for (var id = 1; id <= BROKERS; id++) {
-            cluster.with(id, ConfigKeys.BROKER_RACK, "rack-" + id);
+            cluster.with(id, ControllerKeys.BROKER_RACK, "rack-" + id);
         }
         cluster.startAll().node(1).client().admin().createTopic(new NewTopic(TOPIC, BROKERS, BROKERS, Map.of()));
     }

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.weirlog.client.ConsumerOptions;
 import io.weirlog.client.StartAt;
-import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.config.NodeKeys;
 import io.weirlog.server.fixture.TestNode;
 import java.io.IOException;
 import java.lang.foreign.Arena;
@@ -54,8 +54,8 @@ class ColdReadsTest {
     static void start(@TempDir Path folder) throws Exception {
         data = folder;
         node = KafkaSetup.in(folder)
-                .with(ConfigKeys.HTTP_PORT, "0")
-                .with(ConfigKeys.HTTP_RECORDS_ENABLE, "true")
+                .with(NodeKeys.HTTP_PORT, "0")
+                .with(NodeKeys.HTTP_RECORDS_ENABLE, "true")
                 .start();
     }
 

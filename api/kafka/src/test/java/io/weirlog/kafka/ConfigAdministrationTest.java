@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.server.NodeStartException;
-import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.config.TopicKeys;
 import io.weirlog.server.fixture.TestNode;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -51,7 +51,7 @@ class ConfigAdministrationTest {
     @BeforeAll
     static void start(@TempDir Path folder) throws NodeStartException {
         node = KafkaSetup.in(folder)
-                .with(ConfigKeys.NUM_PARTITIONS, "4")
+                .with(TopicKeys.NUM_PARTITIONS, "4")
                 .withVariable("WEIRLOG_TOPIC_DEFAULTS_MAX_MESSAGE_BYTES", "500000")
                 .start();
         admin = Admins.of(node);

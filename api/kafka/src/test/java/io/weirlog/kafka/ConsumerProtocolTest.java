@@ -9,7 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.grpc.StatusRuntimeException;
 import io.weirlog.client.GroupOptions;
-import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.config.NodeKeys;
 import io.weirlog.server.fixture.Shared;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.v1.CreateQueueRequest;
@@ -252,7 +252,7 @@ class ConsumerProtocolTest {
         var group = "workers";
         var partition = new TopicPartition(group, 0);
         try (var strict = KafkaSetup.in(folder)
-                        .with(ConfigKeys.KAFKA_GROUP_NAMES_STRICT, "true")
+                        .with(NodeKeys.KAFKA_GROUP_NAMES_STRICT, "true")
                         .start();
                 var own = Admin.create(
                         Map.of("bootstrap.servers", KafkaSide.of(strict).address()))) {

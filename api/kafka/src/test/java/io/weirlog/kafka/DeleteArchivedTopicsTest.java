@@ -3,7 +3,7 @@ package io.weirlog.kafka;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.google.common.collect.Lists;
-import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.config.ArchiveKeys;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -27,7 +27,7 @@ class DeleteArchivedTopicsTest {
         var names = IntStream.range(0, 600).mapToObj(n -> "t" + n).toList();
         var configs = Map.of("remote.storage.enable", "true", "segment.index.bytes", "1024");
         try (var cluster = KafkaSetup.cluster(folder, 1)
-                        .with(ConfigKeys.ARCHIVE_URL, store.toString())
+                        .with(ArchiveKeys.ARCHIVE_URL, store.toString())
                         .startAll();
                 var admin = Admins.of(cluster.node(1))) {
             for (var some : Lists.partition(names, 100)) {

@@ -7,7 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.kafka.network.HandlerRegistry;
-import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.config.ControllerKeys;
+import io.weirlog.server.config.NodeKeys;
 import io.weirlog.server.fixture.TestNode;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -54,7 +55,7 @@ class DifferentialTest {
 
     @Test
     void answersAsKafkaDoes(@TempDir Path folder) throws Exception {
-        var setup = KafkaSetup.in(folder.resolve("weirlog")).with(ConfigKeys.KAFKA_GROUP_NAMES_STRICT, "true");
+        var setup = KafkaSetup.in(folder.resolve("weirlog")).with(NodeKeys.KAFKA_GROUP_NAMES_STRICT, "true");
         var node = new AtomicReference<TestNode>(setup.start());
         var served = KafkaSide.of(node.get()).apis();
         var scripts = Script.load(served);
@@ -100,9 +101,9 @@ class DifferentialTest {
         try (var kafka = new RealKafka(folder.resolve("kafka"), NODES);
                 var weirlog = KafkaSetup.cluster(folder.resolve("weirlog"), NODES)) {
             for (int id = 1; id <= NODES; id++) {
-                weirlog.with(id, ConfigKeys.BROKER_RACK, "rack-" + id);
+                weirlog.with(id, ControllerKeys.BROKER_RACK, "rack-" + id);
             }
-            weirlog.with(ConfigKeys.AUTO_LEADER_REBALANCE_ENABLE, "false").startAll();
+            weirlog.with(ControllerKeys.AUTO_LEADER_REBALANCE_ENABLE, "false").startAll();
             var served = KafkaSide.of(weirlog.node(1)).apis();
             var scripts = Script.load(served);
             var comparison = new Comparison(

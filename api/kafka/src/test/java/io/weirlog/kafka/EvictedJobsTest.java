@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.google.protobuf.ByteString;
 import io.weirlog.server.ProtoTimes;
-import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.config.ArchiveKeys;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.v1.FetchRequest;
 import io.weirlog.v1.JobOutcome;
@@ -34,10 +34,10 @@ class EvictedJobsTest {
     static void start(@TempDir Path folder) throws Exception {
         node = KafkaSetup.in(folder.resolve("node"))
                 .with(
-                        ConfigKeys.ARCHIVE_URL,
+                        ArchiveKeys.ARCHIVE_URL,
                         Files.createDirectory(folder.resolve("store")).toString())
-                .with(ConfigKeys.ARCHIVE_INTERVAL_MS, "100")
-                .with(ConfigKeys.ARCHIVE_CACHE_BYTES, "1MiB")
+                .with(ArchiveKeys.ARCHIVE_INTERVAL_MS, "100")
+                .with(ArchiveKeys.ARCHIVE_CACHE_BYTES, "1MiB")
                 .start();
         for (var topic : TOPICS) {
             node.create(topic, 1, Map.of("remote.storage.enable", "true", "local.retention.bytes", "0"));

@@ -2,7 +2,7 @@ package io.weirlog.kafka;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.config.NodeKeys;
 import io.weirlog.testing.FreePorts;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -37,9 +37,9 @@ class ExternalPortTest {
         var inside = "127.0.0.1:" + ports.getFirst();
         var outside = "localhost:" + ports.getLast();
         var setup = KafkaSetup.in(folder)
-                .with(ConfigKeys.KAFKA_PORT, ports.getFirst().toString())
-                .with(ConfigKeys.KAFKA_EXTERNAL_PORT, ports.getLast().toString())
-                .with(ConfigKeys.KAFKA_EXTERNAL_ADVERTISED_HOST, "localhost");
+                .with(NodeKeys.KAFKA_PORT, ports.getFirst().toString())
+                .with(NodeKeys.KAFKA_EXTERNAL_PORT, ports.getLast().toString())
+                .with(NodeKeys.KAFKA_EXTERNAL_ADVERTISED_HOST, "localhost");
         try (var node = setup.start()) {
             node.create("orders", 1);
             assertEquals(inside, toldAt(inside));
@@ -55,10 +55,10 @@ class ExternalPortTest {
     void eachPortIsMeasuredAndListsItsOwnClients(@TempDir Path folder) throws Exception {
         var ports = FreePorts.next(3);
         var setup = KafkaSetup.in(folder)
-                .with(ConfigKeys.KAFKA_PORT, ports.get(0).toString())
-                .with(ConfigKeys.KAFKA_EXTERNAL_PORT, ports.get(1).toString())
-                .with(ConfigKeys.KAFKA_EXTERNAL_ADVERTISED_HOST, "localhost")
-                .with(ConfigKeys.HTTP_PORT, ports.get(2).toString());
+                .with(NodeKeys.KAFKA_PORT, ports.get(0).toString())
+                .with(NodeKeys.KAFKA_EXTERNAL_PORT, ports.get(1).toString())
+                .with(NodeKeys.KAFKA_EXTERNAL_ADVERTISED_HOST, "localhost")
+                .with(NodeKeys.HTTP_PORT, ports.get(2).toString());
         var metrics = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + ports.get(2) + "/metrics"))
                 .build();
         var clients = HttpRequest.newBuilder(metrics.uri().resolve("/v1/ClusterService/ListClients"))

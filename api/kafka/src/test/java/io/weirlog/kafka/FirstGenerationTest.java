@@ -2,7 +2,7 @@ package io.weirlog.kafka;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.config.NodeKeys;
 import java.nio.file.Path;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.requests.JoinGroupResponse;
@@ -17,7 +17,7 @@ class FirstGenerationTest {
 
     @Test
     void waitsForFurtherMembers(@TempDir Path folder) throws Exception {
-        var setup = KafkaSetup.in(folder).with(ConfigKeys.GROUP_INITIAL_REBALANCE_DELAY_MS, "3000");
+        var setup = KafkaSetup.in(folder).with(NodeKeys.GROUP_INITIAL_REBALANCE_DELAY_MS, "3000");
         try (var node = setup.start();
                 var one = Wire.to(node);
                 var other = Wire.to(node)) {

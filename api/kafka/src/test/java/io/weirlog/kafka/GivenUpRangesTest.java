@@ -9,7 +9,7 @@ import io.weirlog.client.JobResult;
 import io.weirlog.client.RestoreOptions;
 import io.weirlog.client.RestoreSettings;
 import io.weirlog.client.StartAt;
-import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.config.ArchiveKeys;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.v1.ArchiveRange;
 import io.weirlog.v1.FetchPartition;
@@ -55,8 +55,8 @@ class GivenUpRangesTest {
     GivenUpRangesTest(@TempDir Path folder) throws Exception {
         store = Files.createDirectory(folder.resolve("store"));
         node = KafkaSetup.in(folder.resolve("node"))
-                .with(ConfigKeys.ARCHIVE_URL, store.toString())
-                .with(ConfigKeys.ARCHIVE_INTERVAL_MS, "100")
+                .with(ArchiveKeys.ARCHIVE_URL, store.toString())
+                .with(ArchiveKeys.ARCHIVE_INTERVAL_MS, "100")
                 .start();
         admin = Admins.of(node);
     }

@@ -9,7 +9,7 @@ import io.grpc.StatusRuntimeException;
 import io.weirlog.client.AccessOperation;
 import io.weirlog.client.AccessRule;
 import io.weirlog.client.ResourceType;
-import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.config.ControllerKeys;
 import io.weirlog.server.fixture.Shared;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.v1.AbortTransactionRequest;
@@ -179,7 +179,7 @@ class HangingTransactionTest {
     @Test
     @Tag("long")
     void theShellCommandEndsATransactionWhoseMarkerWasLost(@TempDir Path folder) throws Exception {
-        try (var cluster = KafkaSetup.cluster(folder, 3).with(ConfigKeys.INTERNAL_TOPICS_CHECK_INTERVAL, "1h")) {
+        try (var cluster = KafkaSetup.cluster(folder, 3).with(ControllerKeys.INTERNAL_TOPICS_CHECK_INTERVAL, "1h")) {
             cluster.start(1); // The coordinators stay on this node.
             var node = cluster.node(1);
             try (var admin = Admins.of(node);

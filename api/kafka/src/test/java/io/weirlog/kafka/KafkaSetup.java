@@ -1,6 +1,6 @@
 package io.weirlog.kafka;
 
-import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.config.NodeKeys;
 import io.weirlog.server.fixture.NodeSetup;
 import io.weirlog.server.fixture.Shared;
 import io.weirlog.server.fixture.TestCluster;
@@ -39,8 +39,8 @@ public final class KafkaSetup {
     }
 
     private static NodeSetup serving(NodeSetup setup, Optional<Authorizer> guard) {
-        return setup.with(ConfigKeys.KAFKA_PORT, "0")
-                .with(ConfigKeys.GROUP_INITIAL_REBALANCE_DELAY_MS, "0")
+        return setup.with(NodeKeys.KAFKA_PORT, "0")
+                .with(NodeKeys.GROUP_INITIAL_REBALANCE_DELAY_MS, "0")
                 .serving(() -> new KafkaSide(guard));
     }
 }

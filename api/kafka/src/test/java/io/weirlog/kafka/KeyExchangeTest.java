@@ -4,7 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.weirlog.client.TlsOptions;
-import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.config.NodeKeys;
+import io.weirlog.server.config.SecurityKeys;
 import io.weirlog.server.fixture.TestAuthority;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.tls.TlsKeys;
@@ -33,13 +34,13 @@ class KeyExchangeTest {
         var files = TestAuthority.in(folder).node();
         var own = files.own().orElseThrow();
         node = KafkaSetup.in(folder.resolve("data"))
-                .with(ConfigKeys.TLS_MODE, "on")
-                .with(ConfigKeys.TLS_CERTIFICATE, own.certificate().toString())
-                .with(ConfigKeys.TLS_KEY, own.key().toString())
-                .with(ConfigKeys.TLS_CA, files.authorities().toString())
-                .with(ConfigKeys.TLS_CLIENT_AUTH, "none")
-                .with(ConfigKeys.HTTP_PORT, "0")
-                .with(ConfigKeys.HTTP_TLS, "true")
+                .with(SecurityKeys.TLS_MODE, "on")
+                .with(SecurityKeys.TLS_CERTIFICATE, own.certificate().toString())
+                .with(SecurityKeys.TLS_KEY, own.key().toString())
+                .with(SecurityKeys.TLS_CA, files.authorities().toString())
+                .with(SecurityKeys.TLS_CLIENT_AUTH, "none")
+                .with(NodeKeys.HTTP_PORT, "0")
+                .with(NodeKeys.HTTP_TLS, "true")
                 .withClient(builder -> builder.tls(TlsOptions.trusting(files.authorities())))
                 .start();
         client = SSLContext.getInstance("TLS");

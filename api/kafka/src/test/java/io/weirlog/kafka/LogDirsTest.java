@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.weirlog.client.ConsumerOptions;
 import io.weirlog.client.PartitionRef;
 import io.weirlog.common.BrokerId;
-import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.config.NodeKeys;
 import io.weirlog.server.fixture.TestNode;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -53,7 +53,7 @@ class LogDirsTest {
         first = folder.resolve("first");
         second = folder.resolve("second");
         node = KafkaSetup.in(folder.resolve("node"))
-                .with(ConfigKeys.DATA_DIRS, first + "," + second)
+                .with(NodeKeys.DATA_DIRS, first + "," + second)
                 .start();
         admin = Admins.of(node);
         node.create("t", 1);

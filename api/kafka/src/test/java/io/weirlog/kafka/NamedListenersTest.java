@@ -10,8 +10,9 @@ import io.weirlog.client.AccessOperation;
 import io.weirlog.client.AccessRule;
 import io.weirlog.client.ResourceType;
 import io.weirlog.client.TlsOptions;
-import io.weirlog.server.config.ConfigKeys;
 import io.weirlog.server.config.KeyRules;
+import io.weirlog.server.config.NodeKeys;
+import io.weirlog.server.config.SecurityKeys;
 import io.weirlog.server.fixture.NodeSetup;
 import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.server.tls.DevelopmentCa;
@@ -126,7 +127,7 @@ class NamedListenersTest {
         var own = authority.node("outside", List.of("127.0.0.1"), valid);
         var service = Kdc.onLoopback("kafka");
         return with(
-                KafkaSetup.enforcing(folder).with(ConfigKeys.KAFKA_PORT, Integer.toString(first)),
+                KafkaSetup.enforcing(folder).with(NodeKeys.KAFKA_PORT, Integer.toString(first)),
                 "default.user=inside",
                 "outside.port=" + second,
                 "outside.tls.mode=on",
@@ -162,15 +163,15 @@ class NamedListenersTest {
         var own = authority.node("node", List.of("127.0.0.1"), valid);
         var trusted = Files.writeString(folder.resolve("ca.crt"), authority.certificatePem());
         var setup = KafkaSetup.in(folder.resolve("data"))
-                .with(ConfigKeys.TLS_MODE, "on")
-                .with(ConfigKeys.TLS_CA, trusted.toString())
-                .with(ConfigKeys.TLS_CLIENT_AUTH, "optional")
+                .with(SecurityKeys.TLS_MODE, "on")
+                .with(SecurityKeys.TLS_CA, trusted.toString())
+                .with(SecurityKeys.TLS_CLIENT_AUTH, "optional")
                 .with(
-                        ConfigKeys.TLS_CERTIFICATE,
+                        SecurityKeys.TLS_CERTIFICATE,
                         Files.writeString(folder.resolve("crt"), own.certificatePem())
                                 .toString())
                 .with(
-                        ConfigKeys.TLS_KEY,
+                        SecurityKeys.TLS_KEY,
                         Files.writeString(folder.resolve("key"), own.keyPem()).toString())
                 .withClient(builder -> builder.tls(TlsOptions.trusting(trusted)));
         try (var node = with(
@@ -199,7 +200,7 @@ class NamedListenersTest {
     void aListenersRulesKeepItsAuthorityFromNamingASuperUser() throws Exception {
         var own = authority.node("node", List.of("127.0.0.1"), valid);
         var partner = DevelopmentCa.create("Partner CA", valid);
-        var setup = KafkaSetup.enforcing(folder).with(ConfigKeys.AUTH_SUPER_USERS, "CN=root");
+        var setup = KafkaSetup.enforcing(folder).with(SecurityKeys.AUTH_SUPER_USERS, "CN=root");
         for (var name : List.of("trusted", "partner")) {
             setup = with(
                     setup,
@@ -232,7 +233,7 @@ class NamedListenersTest {
         var certificate = Files.writeString(folder.resolve("own.crt"), own.certificatePem());
         var key = Files.writeString(folder.resolve("own.key"), own.keyPem());
         var setup = with(
-                KafkaSetup.in(folder.resolve("data")).with(ConfigKeys.TLS_RELOAD_INTERVAL, "20ms"),
+                KafkaSetup.in(folder.resolve("data")).with(SecurityKeys.TLS_RELOAD_INTERVAL, "20ms"),
                 "outside.port=" + first,
                 "outside.tls.mode=on",
                 "outside.tls.certificate=" + certificate,
@@ -256,7 +257,7 @@ class NamedListenersTest {
     @Test
     @Tag("long")
     void aListenersRefusalIsNotRecordedAsObserved() throws Exception {
-        var setup = KafkaSetup.enforcing(folder).with(ConfigKeys.AUTH_MODE, "observe");
+        var setup = KafkaSetup.enforcing(folder).with(SecurityKeys.AUTH_MODE, "observe");
         try (var _ = with(setup, "outside.port=" + first, "outside.mechanisms=SCRAM-SHA-512")
                         .start();
                 var trail = LogLines.trail()) {
@@ -270,7 +271,7 @@ class NamedListenersTest {
     @Tag("long")
     void eachBrokerNamesTheListenerWithoutLoginsOfAnother() throws Exception {
         try (var cluster = KafkaSetup.cluster(folder, 2)
-                .with(ConfigKeys.AUTH_SUPER_USERS, "root")
+                .with(SecurityKeys.AUTH_SUPER_USERS, "root")
                 .with(2, KeyRules.find("kafka.listeners.default.user").orElseThrow(), "root")
                 .startAll()) {
             for (int id = 1; id <= 2; id++) {
@@ -298,8 +299,8 @@ class NamedListenersTest {
     void anAdvertisedWildcardIsReportedAtTheStartAndInHealth() throws Exception {
         try (var log = LogLines.collect();
                 var node = KafkaSetup.in(folder)
-                        .with(ConfigKeys.KAFKA_EXTERNAL_PORT, "0")
-                        .with(ConfigKeys.KAFKA_EXTERNAL_ADVERTISED_HOST, "0.0.0.0")
+                        .with(NodeKeys.KAFKA_EXTERNAL_PORT, "0")
+                        .with(NodeKeys.KAFKA_EXTERNAL_ADVERTISED_HOST, "0.0.0.0")
                         .start()) {
             log.only("kafka.external.advertised.host");
             var notices = node.client().admin().health().notices().toString();

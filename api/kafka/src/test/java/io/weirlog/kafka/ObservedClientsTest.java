@@ -6,7 +6,7 @@ import io.micrometer.core.instrument.Counter;
 import io.weirlog.client.AccessOperation;
 import io.weirlog.client.AccessRule;
 import io.weirlog.client.ResourceType;
-import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.config.SecurityKeys;
 import io.weirlog.server.fixture.TestNode;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -32,7 +32,7 @@ class ObservedClientsTest {
     @Test
     void aClientWithoutALoginIsCountedThoughARuleAllowsItsRequest(@TempDir Path folder) throws Exception {
         try (var node = KafkaSetup.in(folder)
-                        .with(ConfigKeys.AUTH_MODE, "observe")
+                        .with(SecurityKeys.AUTH_MODE, "observe")
                         .start();
                 var ann = Wire.to(node);
                 var nobody = Wire.to(node)) {

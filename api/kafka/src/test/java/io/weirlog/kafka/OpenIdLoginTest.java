@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import io.weirlog.client.AccessOperation;
 import io.weirlog.client.AccessRule;
 import io.weirlog.client.ResourceType;
-import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.config.SecurityKeys;
 import io.weirlog.server.fixture.SigningKey;
 import io.weirlog.server.fixture.TestNode;
 import java.nio.file.Files;
@@ -92,9 +92,9 @@ class OpenIdLoginTest {
         var key = SigningKey.named("first");
         var keys = Files.writeString(folder.resolve("keys.json"), key.published());
         var setup = KafkaSetup.enforcing(folder)
-                .with(ConfigKeys.AUTH_OIDC_ISSUER, ISSUER)
-                .with(ConfigKeys.AUTH_OIDC_AUDIENCE, "weirlog")
-                .with(ConfigKeys.AUTH_OIDC_KEYS, keys.toString());
+                .with(SecurityKeys.AUTH_OIDC_ISSUER, ISSUER)
+                .with(SecurityKeys.AUTH_OIDC_AUDIENCE, "weirlog")
+                .with(SecurityKeys.AUTH_OIDC_KEYS, keys.toString());
         try (var node = setup.start()) {
             node.create("orders", 1);
             var rule = AccessRule.allow("ann", AccessOperation.WRITE, ResourceType.TOPIC, "orders");

@@ -10,7 +10,7 @@ import io.weirlog.client.QuotaKey;
 import io.weirlog.client.QuotaSubject;
 import io.weirlog.client.ResourceType;
 import io.weirlog.kafka.GreedyClients.Client;
-import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.config.NodeKeys;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.wire.Problems;
 import java.nio.file.Path;
@@ -108,8 +108,8 @@ class RateQuotasTest {
     @Test
     void eachQuotaHoldsWithinTenPercentOverTenSeconds(@TempDir Path folder) throws Exception {
         try (var node = KafkaSetup.enforcing(folder)
-                        .with(ConfigKeys.HTTP_PORT, "0")
-                        .with(ConfigKeys.HTTP_RECORDS_ENABLE, "true")
+                        .with(NodeKeys.HTTP_PORT, "0")
+                        .with(NodeKeys.HTTP_RECORDS_ENABLE, "true")
                         .start();
                 var clients = new GreedyClients(node)) {
             try {

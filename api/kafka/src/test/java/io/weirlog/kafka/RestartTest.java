@@ -3,7 +3,7 @@ package io.weirlog.kafka;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.config.NodeKeys;
 import io.weirlog.server.fixture.TestNode;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -29,7 +29,7 @@ class RestartTest {
     void clientsGoOn(@TempDir Path folder) throws Exception {
         var node = KafkaSetup.in(folder).start();
         var again = KafkaSetup.in(folder)
-                .with(ConfigKeys.KAFKA_PORT, Integer.toString(KafkaSide.of(node).port()));
+                .with(NodeKeys.KAFKA_PORT, Integer.toString(KafkaSide.of(node).port()));
         node.create(TOPIC, 1);
         try (var producer = KafkaClients.producer(node, Map.of());
                 var consumer = KafkaClients.consumer(node, Map.of("fetch.max.wait.ms", 20_000))) {

@@ -11,7 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.client.AccessRule;
-import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.config.NodeKeys;
 import io.weirlog.server.fixture.TestNode;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -44,7 +44,7 @@ class RestrictedClientsTest {
     @BeforeAll
     static void start(@TempDir Path folder) throws Exception {
         node = KafkaSetup.enforcing(folder)
-                .with(ConfigKeys.AUTO_CREATE_TOPICS_ENABLE, "true")
+                .with(NodeKeys.AUTO_CREATE_TOPICS_ENABLE, "true")
                 .start();
         node.create("foreign", 1);
         node.create("results", 1);

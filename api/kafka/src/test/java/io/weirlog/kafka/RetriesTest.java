@@ -4,7 +4,7 @@ import static io.weirlog.testing.Await.await;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.config.NodeKeys;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.testing.FreePorts;
 import io.weirlog.testing.LossyProxy;
@@ -48,8 +48,8 @@ class RetriesTest {
     void batchesWhoseAnswersWereLostAreStoredOnceAcrossARestart(boolean upgrades) throws Exception {
         var ports = FreePorts.next(2);
         var setup = KafkaSetup.in(folder)
-                .with(ConfigKeys.KAFKA_ADVERTISED_PORT, ports.getFirst().toString())
-                .with(ConfigKeys.KAFKA_PORT, ports.getLast().toString());
+                .with(NodeKeys.KAFKA_ADVERTISED_PORT, ports.getFirst().toString())
+                .with(NodeKeys.KAFKA_PORT, ports.getLast().toString());
         var answers = new ArrayList<Future<RecordMetadata>>();
         try (var proxy = new LossyProxy(loopback(ports.getFirst()), loopback(ports.getLast()))) {
             var before = setup.start();

@@ -12,7 +12,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.kafka.ShareWire.Delivery;
-import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.config.RequestKeys;
 import io.weirlog.server.fixture.Shared;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.v1.ExplainRequest;
@@ -222,7 +222,7 @@ class ShareFetchTest {
     @Tag("long")
     void aSessionBeyondItsMemoryIsRefusedWithTheLimit(@TempDir Path folder) throws Exception {
         try (var node = KafkaSetup.in(folder)
-                .with(ConfigKeys.COORDINATOR_MEMORY_BYTES, "16777216")
+                .with(RequestKeys.COORDINATOR_MEMORY_BYTES, "16777216")
                 .start()) {
             node.create(topic, 1);
             try (var greedy = new ShareWire(node, topic, topic)) {

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.client.TlsOptions;
 import io.weirlog.server.NodeStartException;
-import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.config.SecurityKeys;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.server.tls.DevelopmentCa;
 import java.io.IOException;
@@ -40,11 +40,11 @@ class TlsPortTest {
         var certificate = Files.writeString(folder.resolve("node.crt"), own.certificatePem());
         var key = Files.writeString(folder.resolve("node.key"), own.keyPem());
         node = KafkaSetup.in(folder.resolve("data"))
-                .with(ConfigKeys.TLS_MODE, "on")
-                .with(ConfigKeys.TLS_CERTIFICATE, certificate.toString())
-                .with(ConfigKeys.TLS_KEY, key.toString())
-                .with(ConfigKeys.TLS_CLIENT_AUTH, "required")
-                .with(ConfigKeys.TLS_CA, trusted.toString())
+                .with(SecurityKeys.TLS_MODE, "on")
+                .with(SecurityKeys.TLS_CERTIFICATE, certificate.toString())
+                .with(SecurityKeys.TLS_KEY, key.toString())
+                .with(SecurityKeys.TLS_CLIENT_AUTH, "required")
+                .with(SecurityKeys.TLS_CA, trusted.toString())
                 .withClient(builder -> builder.tls(TlsOptions.trusting(trusted).withCertificate(certificate, key)))
                 .start();
         var client = authority.client("client", valid);

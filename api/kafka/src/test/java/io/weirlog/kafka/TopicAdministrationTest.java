@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.server.NodeStartException;
-import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.config.TopicKeys;
 import io.weirlog.server.fixture.TestNode;
 import java.nio.file.Path;
 import java.util.List;
@@ -56,7 +56,7 @@ class TopicAdministrationTest {
 
     @BeforeAll
     static void start(@TempDir Path folder) throws NodeStartException {
-        node = KafkaSetup.in(folder).with(ConfigKeys.NUM_PARTITIONS, "4").start();
+        node = KafkaSetup.in(folder).with(TopicKeys.NUM_PARTITIONS, "4").start();
         admin = Admins.of(node);
         PAGED.forEach((topic, partitions) -> node.create(topic, partitions));
     }

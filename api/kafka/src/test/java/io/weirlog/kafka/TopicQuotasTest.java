@@ -16,7 +16,7 @@ import io.weirlog.client.PartitionRef;
 import io.weirlog.client.QuotaKey;
 import io.weirlog.client.TopicListing;
 import io.weirlog.client.WeirlogException;
-import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.config.NodeKeys;
 import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.testing.Await;
@@ -68,7 +68,7 @@ class TopicQuotasTest {
     @BeforeAll
     static void start(@TempDir Path folder) {
         cluster = KafkaSetup.cluster(folder, BROKERS)
-                .with(ConfigKeys.AUTO_CREATE_TOPICS_ENABLE, "true")
+                .with(NodeKeys.AUTO_CREATE_TOPICS_ENABLE, "true")
                 .startAll();
         node = cluster.node(1);
         admin = node.client().admin();

@@ -13,7 +13,8 @@ import io.weirlog.client.AccessOperation;
 import io.weirlog.client.AccessRule;
 import io.weirlog.client.ResourceType;
 import io.weirlog.client.WeirlogClient;
-import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.config.NodeKeys;
+import io.weirlog.server.config.SecurityKeys;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.v1.CommitOffsetsRequest;
 import io.weirlog.v1.ConsumeRequest;
@@ -55,8 +56,8 @@ class TrailOfAllPortsTest {
     void start(@TempDir Path folder) throws Exception {
         trail = LogLines.trail();
         node = KafkaSetup.in(folder)
-                .with(ConfigKeys.AUTH_MODE, "observe")
-                .with(ConfigKeys.HTTP_PORT, "0")
+                .with(SecurityKeys.AUTH_MODE, "observe")
+                .with(NodeKeys.HTTP_PORT, "0")
                 .start();
         node.create("orders", 1);
         node.write("orders", 0, 0, 7);

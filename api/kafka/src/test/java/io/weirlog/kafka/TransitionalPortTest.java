@@ -7,7 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.server.NodeStartException;
-import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.config.NodeKeys;
+import io.weirlog.server.config.RequestKeys;
+import io.weirlog.server.config.SecurityKeys;
 import io.weirlog.server.fixture.NodeSetup;
 import io.weirlog.server.fixture.TestAuthority;
 import io.weirlog.server.fixture.TestNode;
@@ -59,18 +61,18 @@ class TransitionalPortTest {
         var files = signer.node();
         nodePorts = FreePorts.next(3);
         node = KafkaSetup.in(folder.resolve("data"))
-                .with(ConfigKeys.TLS_MODE, "allow")
+                .with(SecurityKeys.TLS_MODE, "allow")
                 .with(
-                        ConfigKeys.TLS_CERTIFICATE,
+                        SecurityKeys.TLS_CERTIFICATE,
                         files.own().orElseThrow().certificate().toString())
-                .with(ConfigKeys.TLS_KEY, files.own().orElseThrow().key().toString())
-                .with(ConfigKeys.TLS_CA, files.authorities().toString())
-                .with(ConfigKeys.TLS_CLIENT_AUTH, "required")
-                .with(ConfigKeys.HTTP_PORT, "0")
-                .with(ConfigKeys.INTERNAL_PORT, nodePorts.get(0).toString())
-                .with(ConfigKeys.RAFT_PORT, nodePorts.get(1).toString())
-                .with(ConfigKeys.KAFKA_EXTERNAL_PORT, nodePorts.get(2).toString())
-                .with(ConfigKeys.KAFKA_EXTERNAL_ADVERTISED_HOST, "localhost")
+                .with(SecurityKeys.TLS_KEY, files.own().orElseThrow().key().toString())
+                .with(SecurityKeys.TLS_CA, files.authorities().toString())
+                .with(SecurityKeys.TLS_CLIENT_AUTH, "required")
+                .with(NodeKeys.HTTP_PORT, "0")
+                .with(NodeKeys.INTERNAL_PORT, nodePorts.get(0).toString())
+                .with(NodeKeys.RAFT_PORT, nodePorts.get(1).toString())
+                .with(NodeKeys.KAFKA_EXTERNAL_PORT, nodePorts.get(2).toString())
+                .with(NodeKeys.KAFKA_EXTERNAL_ADVERTISED_HOST, "localhost")
                 .start();
     }
 
@@ -211,11 +213,11 @@ class TransitionalPortTest {
         var own = files.own().orElseThrow();
         var connections = new ArrayList<Wire>();
         try (var small = KafkaSetup.enforcing(folder)
-                .with(ConfigKeys.TLS_MODE, "allow")
-                .with(ConfigKeys.TLS_CERTIFICATE, own.certificate().toString())
-                .with(ConfigKeys.TLS_KEY, own.key().toString())
-                .with(ConfigKeys.TLS_CA, files.authorities().toString())
-                .with(ConfigKeys.CLIENT_MAX_CONNECTIONS, Integer.toString(connectionsMax))
+                .with(SecurityKeys.TLS_MODE, "allow")
+                .with(SecurityKeys.TLS_CERTIFICATE, own.certificate().toString())
+                .with(SecurityKeys.TLS_KEY, own.key().toString())
+                .with(SecurityKeys.TLS_CA, files.authorities().toString())
+                .with(RequestKeys.CLIENT_MAX_CONNECTIONS, Integer.toString(connectionsMax))
                 .start()) {
             var meters = KafkaSide.of(small).meters();
             for (int i = 1; i <= connectionsMax; i++) {

@@ -20,7 +20,7 @@ import io.weirlog.client.QuotaKey;
 import io.weirlog.client.QuotaSubject;
 import io.weirlog.client.ResourceType;
 import io.weirlog.client.WeirlogClient;
-import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.config.NodeKeys;
 import io.weirlog.server.fixture.NodeSetup;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.testing.Await;
@@ -65,8 +65,8 @@ class UserConnectionsTest {
     @BeforeAll
     static void start(@TempDir Path folder) throws Exception {
         node = KafkaSetup.enforcing(folder)
-                .with(ConfigKeys.HTTP_PORT, "0")
-                .with(ConfigKeys.HTTP_RECORDS_ENABLE, "true")
+                .with(NodeKeys.HTTP_PORT, "0")
+                .with(NodeKeys.HTTP_RECORDS_ENABLE, "true")
                 .start();
         node.create("orders", 1);
         http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();

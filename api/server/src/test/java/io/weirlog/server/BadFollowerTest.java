@@ -17,7 +17,7 @@ import io.weirlog.internal.v1.FollowRefusal;
 import io.weirlog.internal.v1.FollowRequest;
 import io.weirlog.internal.v1.FollowResponse;
 import io.weirlog.internal.v1.ReplicationServiceGrpc;
-import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.config.NodeKeys;
 import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.v1.CreateTopicRequest;
 import io.weirlog.v1.Replicas;
@@ -82,7 +82,7 @@ class BadFollowerTest {
     @Test
     @Tag("long")
     void badStreamsAreRefusedAndCountedAndThePartitionGoesOn() throws Exception {
-        try (var cluster = new TestCluster(folder, 2, 1).with(ConfigKeys.HTTP_PORT, "0")) {
+        try (var cluster = new TestCluster(folder, 2, 1).with(NodeKeys.HTTP_PORT, "0")) {
             cluster.start(1, 2);
             var topic = cluster.node(1)
                     .admin()

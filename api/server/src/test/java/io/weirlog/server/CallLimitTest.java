@@ -10,7 +10,7 @@ import io.grpc.health.v1.HealthCheckRequest;
 import io.grpc.health.v1.HealthGrpc;
 import io.grpc.reflection.v1.ServerReflectionGrpc;
 import io.grpc.reflection.v1.ServerReflectionResponse;
-import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.config.RequestKeys;
 import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.testing.RawHttp2;
@@ -39,7 +39,7 @@ class CallLimitTest {
 
     @Test
     void whoHasTooManyCallsOpenIsToldToTryAgain(@TempDir Path folder) throws Exception {
-        try (var cluster = new TestCluster(folder, 1, 1).with(ConfigKeys.CLIENT_MAX_CALLS_PER_ADDRESS, "1")) {
+        try (var cluster = new TestCluster(folder, 1, 1).with(RequestKeys.CLIENT_MAX_CALLS_PER_ADDRESS, "1")) {
             cluster.start(1);
             var node = cluster.node(1);
             var responses = new StreamProbe<ProduceResponse>();
@@ -77,7 +77,7 @@ class CallLimitTest {
     /// A client that keeps to what it is told waits by itself, and has some calls more than are let in.
     @Test
     void aConnectionMayOpenLittleMoreThanItsAddressMayHave(@TempDir Path folder) throws Exception {
-        try (var cluster = new TestCluster(folder, 1, 1).with(ConfigKeys.CLIENT_MAX_CALLS_PER_ADDRESS, "7")) {
+        try (var cluster = new TestCluster(folder, 1, 1).with(RequestKeys.CLIENT_MAX_CALLS_PER_ADDRESS, "7")) {
             cluster.start(1);
             var node = new InetSocketAddress(
                     InetAddress.getLoopbackAddress(), cluster.node(1).node.clientPort());

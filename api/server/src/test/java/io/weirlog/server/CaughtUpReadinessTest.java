@@ -2,7 +2,7 @@ package io.weirlog.server;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.config.NodeKeys;
 import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.testing.Await;
 import io.weirlog.v1.CreateTopicRequest;
@@ -31,7 +31,7 @@ class CaughtUpReadinessTest {
     @Test
     @Tag("long")
     void aBrokerIsReadyOnceItsReplicasAreInSyncAgain() throws Exception {
-        try (var cluster = new TestCluster(folder, 2, 1).with(ConfigKeys.HTTP_PORT, "0");
+        try (var cluster = new TestCluster(folder, 2, 1).with(NodeKeys.HTTP_PORT, "0");
                 var client = HttpClient.newHttpClient()) {
             cluster.start(1, 2);
             var _ = cluster.node(1)

@@ -6,9 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.common.BrokerId;
 import io.weirlog.metadata.image.Endpoint;
-import io.weirlog.server.config.ConfigKeys;
 import io.weirlog.server.config.EmbeddedConfigs;
 import io.weirlog.server.config.NodeConfig;
+import io.weirlog.server.config.NodeKeys;
+import io.weirlog.server.config.SecurityKeys;
 import io.weirlog.server.fixture.TestAuthority;
 import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.server.fixture.TestNode;
@@ -66,7 +67,7 @@ class ClientPortTest {
             }
         };
         var config =
-                new TestCluster(folder, 1, 1).with(ConfigKeys.KAFKA_PORT, "0").config(1);
+                new TestCluster(folder, 1, 1).with(NodeKeys.KAFKA_PORT, "0").config(1);
         assertThrows(
                 NoClassDefFoundError.class,
                 () -> Node.start(config, List.of(unlinked)).close());
@@ -79,9 +80,9 @@ class ClientPortTest {
     void itServesWithItsBrokerAndAllBrokersKnowWhere(@TempDir Path folder) throws Exception {
         var other = new LinePort();
         var cluster = new TestCluster(folder, 2, 1)
-                .with(ConfigKeys.KAFKA_PORT, "0")
-                .with(2, ConfigKeys.KAFKA_ADVERTISED_HOST, "localhost")
-                .with(2, ConfigKeys.KAFKA_ADVERTISED_PORT, "9092");
+                .with(NodeKeys.KAFKA_PORT, "0")
+                .with(2, NodeKeys.KAFKA_ADVERTISED_HOST, "localhost")
+                .with(2, NodeKeys.KAFKA_ADVERTISED_PORT, "9092");
         try (var first = TestNode.start(cluster.config(1), List.of(port));
                 var second = TestNode.start(cluster.config(2), List.of(other))) {
             assertEquals(List.of("open, unknown", "serve, in service"), port.life);
@@ -109,10 +110,10 @@ class ClientPortTest {
     void portsOpenServeAndDrainInOneOrderAndCloseInTheOther(@TempDir Path folder) throws Exception {
         var recording = new RecordingPort(new ArrayList<>());
         var config = new TestCluster(folder, 1, 1)
-                .with(ConfigKeys.KAFKA_PORT, "0")
-                .with(ConfigKeys.KAFKA_EXTERNAL_PORT, "0")
-                .with(ConfigKeys.KAFKA_EXTERNAL_ADVERTISED_HOST, "localhost")
-                .with(ConfigKeys.KAFKA_EXTERNAL_ADVERTISED_PORT, "9094")
+                .with(NodeKeys.KAFKA_PORT, "0")
+                .with(NodeKeys.KAFKA_EXTERNAL_PORT, "0")
+                .with(NodeKeys.KAFKA_EXTERNAL_ADVERTISED_HOST, "localhost")
+                .with(NodeKeys.KAFKA_EXTERNAL_ADVERTISED_PORT, "9094")
                 .config(1);
         try (var node = Node.start(config, List.of(recording))) {
             assertEquals(Optional.of(node.clientAddress()), node.address(ListenerNames.CLIENT));
@@ -161,12 +162,12 @@ class ClientPortTest {
         var node = authority.node();
         var own = node.own().orElseThrow();
         var config = new TestCluster(folder, 1, 1)
-                .with(ConfigKeys.KAFKA_PORT, "0")
-                .with(ConfigKeys.TLS_MODE, "on")
-                .with(ConfigKeys.TLS_CLIENT_AUTH, "required")
-                .with(ConfigKeys.TLS_CERTIFICATE, own.certificate().toString())
-                .with(ConfigKeys.TLS_KEY, own.key().toString())
-                .with(ConfigKeys.TLS_CA, node.authorities().toString())
+                .with(NodeKeys.KAFKA_PORT, "0")
+                .with(SecurityKeys.TLS_MODE, "on")
+                .with(SecurityKeys.TLS_CLIENT_AUTH, "required")
+                .with(SecurityKeys.TLS_CERTIFICATE, own.certificate().toString())
+                .with(SecurityKeys.TLS_KEY, own.key().toString())
+                .with(SecurityKeys.TLS_CA, node.authorities().toString())
                 .config(1);
         var keys = TlsKeys.open(authority.client("alice"));
         var tls = SSLContext.getInstance("TLS");
@@ -219,7 +220,7 @@ class ClientPortTest {
     }
 
     private static NodeConfig withKafka(Path folder, int port) {
-        return EmbeddedConfigs.with(folder, ConfigKeys.KAFKA_PORT, port);
+        return EmbeddedConfigs.with(folder, NodeKeys.KAFKA_PORT, port);
     }
 
     /// Binds nothing, and notes the calls to its listeners.

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.config.ControllerKeys;
 import io.weirlog.server.config.NodeConfig;
 import io.weirlog.server.fixture.Shared;
 import io.weirlog.server.fixture.TestCluster;
@@ -177,7 +177,7 @@ class ClusterTest {
     @Tag("long")
     void leadershipsComeBackToABrokerThatWasAway() throws Exception {
         try (var cluster =
-                new TestCluster(folder, 3, 3).with(ConfigKeys.LEADER_IMBALANCE_CHECK_INTERVAL_SECONDS, "1")) {
+                new TestCluster(folder, 3, 3).with(ControllerKeys.LEADER_IMBALANCE_CHECK_INTERVAL_SECONDS, "1")) {
             cluster.start(1, 2, 3);
             create(cluster.node(1), "balanced", 6, 3);
             cluster.stop(3);

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.grpc.Status;
-import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.config.ControllerKeys;
 import io.weirlog.server.fixture.Shared;
 import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.v1.Commit;
@@ -67,7 +67,7 @@ class CommitBeyondEndTest {
     /// A test that stops a node calls this first.
     private void useOwnCluster(Path folder) {
         cluster = new TestCluster(folder, BROKERS, BROKERS)
-                .with(ConfigKeys.AUTO_LEADER_REBALANCE_ENABLE, "false")
+                .with(ControllerKeys.AUTO_LEADER_REBALANCE_ENABLE, "false")
                 .startAll();
         fillTopic();
     }

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import com.google.protobuf.ByteString;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
-import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.config.RequestKeys;
 import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.v1.AppendRequest;
 import io.weirlog.v1.Compression;
@@ -48,7 +48,7 @@ class CompressedReadTest {
 
     @BeforeAll
     void write(@TempDir Path folder) {
-        cluster = new TestCluster(folder, 2, 1).with(ConfigKeys.MAX_REQUEST_BYTES, "16MiB");
+        cluster = new TestCluster(folder, 2, 1).with(RequestKeys.MAX_REQUEST_BYTES, "16MiB");
         cluster.start(1, 2);
         cluster.node(1)
                 .admin()

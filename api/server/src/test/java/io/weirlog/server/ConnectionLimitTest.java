@@ -10,7 +10,9 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.NettyChannelBuilder;
-import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.config.NodeKeys;
+import io.weirlog.server.config.RequestKeys;
+import io.weirlog.server.config.SecurityKeys;
 import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.server.tls.DevelopmentCa;
 import io.weirlog.server.tls.DevelopmentCa.Validity;
@@ -64,9 +66,9 @@ class ConnectionLimitTest {
     @BeforeEach
     void limit() {
         cluster = new TestCluster(folder.resolve("cluster"), 1, 1)
-                .with(ConfigKeys.HTTP_PORT, "0")
-                .with(ConfigKeys.CLIENT_MAX_CONNECTIONS, "3")
-                .with(ConfigKeys.CLIENT_MAX_CONNECTIONS_PER_ADDRESS, "2");
+                .with(NodeKeys.HTTP_PORT, "0")
+                .with(RequestKeys.CLIENT_MAX_CONNECTIONS, "3")
+                .with(RequestKeys.CLIENT_MAX_CONNECTIONS_PER_ADDRESS, "2");
     }
 
     @AfterEach
@@ -176,10 +178,10 @@ class ConnectionLimitTest {
         var valid = new Validity(Instant.now(), Duration.ofDays(1));
         var authority = DevelopmentCa.create("CA", valid);
         var own = authority.node("node", List.of(ONE, "localhost"), valid);
-        cluster.with(ConfigKeys.TLS_MODE, "on")
-                .with(ConfigKeys.TLS_CA, file("ca.crt", authority.certificatePem()))
-                .with(ConfigKeys.TLS_CERTIFICATE, file("own.crt", own.certificatePem()))
-                .with(ConfigKeys.TLS_KEY, file("own.key", own.keyPem()))
+        cluster.with(SecurityKeys.TLS_MODE, "on")
+                .with(SecurityKeys.TLS_CA, file("ca.crt", authority.certificatePem()))
+                .with(SecurityKeys.TLS_CERTIFICATE, file("own.crt", own.certificatePem()))
+                .with(SecurityKeys.TLS_KEY, file("own.key", own.keyPem()))
                 .start(1);
         var trusting = GrpcSslContexts.forClient()
                 .trustManager(folder.resolve("ca.crt").toFile())

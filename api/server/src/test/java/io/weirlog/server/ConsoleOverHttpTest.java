@@ -9,7 +9,7 @@ import com.google.gson.Gson;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
-import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.config.NodeKeys;
 import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.server.http.HttpPort;
 import java.net.URI;
@@ -52,9 +52,9 @@ class ConsoleOverHttpTest {
     @BeforeAll
     void start(@TempDir Path folder) {
         cluster = new TestCluster(folder, 2, 1)
-                .with(ConfigKeys.HTTP_PORT, "0")
-                .with(ConfigKeys.HTTP_RECORDS_MASK, "iban, secret");
-        cluster.with(1, ConfigKeys.HTTP_RECORDS_ENABLE, "true").start(1, 2);
+                .with(NodeKeys.HTTP_PORT, "0")
+                .with(NodeKeys.HTTP_RECORDS_MASK, "iban, secret");
+        cluster.with(1, NodeKeys.HTTP_RECORDS_ENABLE, "true").start(1, 2);
         cluster.node(1).createTopic("orders", 4, Map.of());
     }
 
@@ -244,7 +244,7 @@ class ConsoleOverHttpTest {
     void aBackwardSearchGetsThroughLargeRecords(@TempDir Path folder) throws Exception {
         var shared = cluster;
         try (var own = new TestCluster(folder, 1, 1)) {
-            cluster = own.with(ConfigKeys.HTTP_PORT, "0").with(ConfigKeys.HTTP_RECORDS_ENABLE, "true");
+            cluster = own.with(NodeKeys.HTTP_PORT, "0").with(NodeKeys.HTTP_RECORDS_ENABLE, "true");
             own.start(1);
             own.node(1).createTopic("heavy", 1, Map.of());
             for (int i = 10; i < 60; i++) {
@@ -460,9 +460,8 @@ class ConsoleOverHttpTest {
     @Test
     @Tag("long")
     void itCanBeSwitchedOff(@TempDir Path folder) throws Exception {
-        try (var quiet = new TestCluster(folder, 1, 1)
-                .with(ConfigKeys.HTTP_PORT, "0")
-                .with(ConfigKeys.CONSOLE_ENABLE, "false")) {
+        try (var quiet =
+                new TestCluster(folder, 1, 1).with(NodeKeys.HTTP_PORT, "0").with(NodeKeys.CONSOLE_ENABLE, "false")) {
             quiet.start(1);
             var port = quiet.node(1).node.httpPort().orElseThrow();
             for (var path : List.of("/", "/console/", "/v1/")) {

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.config.ArchiveKeys;
 import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.server.fixture.TestQueue;
 import io.weirlog.v1.CreateTopicRequest;
@@ -77,8 +77,8 @@ class DeleteRecordsTest {
     @Test
     void requestsAndQueuesDeleteRecordsThatOnlyTheArchiveHas(@TempDir Path archive) throws Exception {
         try (var cluster = new TestCluster(folder, 3, 1)) {
-            cluster.with(ConfigKeys.ARCHIVE_URL, archive.toString())
-                    .with(ConfigKeys.ARCHIVE_INTERVAL_MS, "1000")
+            cluster.with(ArchiveKeys.ARCHIVE_URL, archive.toString())
+                    .with(ArchiveKeys.ARCHIVE_INTERVAL_MS, "1000")
                     .startAll();
             var node = cluster.node(1);
             node.admin()

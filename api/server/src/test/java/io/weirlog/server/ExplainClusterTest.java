@@ -7,7 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.grpc.StatusRuntimeException;
-import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.config.NodeKeys;
+import io.weirlog.server.config.StorageKeys;
 import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.v1.ClusterSubject;
 import io.weirlog.v1.CreateTopicRequest;
@@ -58,7 +59,7 @@ class ExplainClusterTest {
         assumeTrue(folder.toFile().getUsableSpace() >> 30 < RESERVE_GIB, "the disk is too large to be called full");
         lost = folder.resolve("lost");
         cluster = new TestCluster(folder, 4, 1)
-                .with(LOST_A_DISK, ConfigKeys.DATA_DIRS, folder.resolve("node-" + LOST_A_DISK) + "," + lost);
+                .with(LOST_A_DISK, NodeKeys.DATA_DIRS, folder.resolve("node-" + LOST_A_DISK) + "," + lost);
         cluster.start(WELL, LOST_A_DISK, FULL, GONE);
         // The directories get one partition each.
         create("spread", Map.of(), replicas(WELL, LOST_A_DISK), replicas(WELL, LOST_A_DISK));
@@ -73,7 +74,7 @@ class ExplainClusterTest {
         delete(lost);
         // Nothing can be read there.
         Files.createFile(lost);
-        cluster.with(FULL, ConfigKeys.DISK_RESERVE, RESERVE_GIB + "GiB");
+        cluster.with(FULL, StorageKeys.DISK_RESERVE, RESERVE_GIB + "GiB");
         cluster.start(LOST_A_DISK, FULL);
     }
 

@@ -4,7 +4,8 @@ import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.config.NodeKeys;
+import io.weirlog.server.config.StorageKeys;
 import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.testing.LossyProxy;
@@ -41,9 +42,9 @@ class ExplainLagTest {
     @Test
     void aReplicaIsNotInSyncSinceItLags(@TempDir Path folder) throws Exception {
         var cluster = new TestCluster(folder, 2, 1)
-                .with(ConfigKeys.REPLICA_LAG_TIME_MAX_MS, "1000")
-                .with(LEADER, ConfigKeys.INTERNAL_HOST, "127.0.0.1")
-                .with(LEADER, ConfigKeys.INTERNAL_ADVERTISED_HOST, PROXY_HOST);
+                .with(StorageKeys.REPLICA_LAG_TIME_MAX_MS, "1000")
+                .with(LEADER, NodeKeys.INTERNAL_HOST, "127.0.0.1")
+                .with(LEADER, NodeKeys.INTERNAL_ADVERTISED_HOST, PROXY_HOST);
         int port = cluster.config(LEADER).network().internalPort();
         var leaderAddress = new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), port);
         try (var proxy = new LossyProxy(new InetSocketAddress(PROXY_HOST, port), leaderAddress);

@@ -7,7 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.Duration;
-import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.config.ControllerKeys;
+import io.weirlog.server.config.StorageKeys;
 import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.v1.AlterReassignmentsRequest;
 import io.weirlog.v1.CreateTopicRequest;
@@ -35,10 +36,10 @@ class FollowerReadsTest {
     private Path folder;
 
     private TestCluster start() throws Exception {
-        var cluster = new TestCluster(folder, 3, 1).with(ConfigKeys.REASSIGNMENT_BYTES_PER_SECOND, "1KiB");
-        cluster.with(ConfigKeys.BROKER_RACK, "a").start(1);
-        cluster.with(ConfigKeys.BROKER_RACK, "b").start(2);
-        cluster.with(ConfigKeys.BROKER_RACK, "c").start(3);
+        var cluster = new TestCluster(folder, 3, 1).with(StorageKeys.REASSIGNMENT_BYTES_PER_SECOND, "1KiB");
+        cluster.with(ControllerKeys.BROKER_RACK, "a").start(1);
+        cluster.with(ControllerKeys.BROKER_RACK, "b").start(2);
+        cluster.with(ControllerKeys.BROKER_RACK, "c").start(3);
         cluster.node(1)
                 .admin()
                 .createTopic(CreateTopicRequest.newBuilder()

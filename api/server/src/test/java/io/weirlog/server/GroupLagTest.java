@@ -6,7 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Timestamp;
-import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.config.NodeKeys;
+import io.weirlog.server.config.TopicKeys;
 import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.v1.AppendRequest;
@@ -56,8 +57,8 @@ class GroupLagTest {
     @BeforeAll
     void start(@TempDir Path folder) throws Exception {
         cluster = new TestCluster(folder, 2, 1)
-                .with(ConfigKeys.HTTP_PORT, "0")
-                .with(ConfigKeys.METRICS_GROUP_LAG_INTERVAL, "1s");
+                .with(NodeKeys.HTTP_PORT, "0")
+                .with(TopicKeys.METRICS_GROUP_LAG_INTERVAL, "1s");
         cluster.start(1, 2);
         node = cluster.node(2);
     }

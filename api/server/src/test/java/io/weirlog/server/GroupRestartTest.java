@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.grpc.StatusRuntimeException;
-import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.config.RequestKeys;
 import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.v1.CreateTopicRequest;
@@ -145,7 +145,7 @@ class GroupRestartTest {
     @Tag("long")
     void noCommittedOffsetIsLostOrGoesBackWhileEveryBrokerIsRestarted() throws Exception {
         // The second stops without waiting until others lead in its place.
-        try (var cluster = new TestCluster(folder, NODES, NODES).with(2, ConfigKeys.SHUTDOWN_GRACE, "0s")) {
+        try (var cluster = new TestCluster(folder, NODES, NODES).with(2, RequestKeys.SHUTDOWN_GRACE, "0s")) {
             cluster.start(1, 2, 3);
             for (int id = 1; id <= NODES; id++) {
                 running.put(id, cluster.node(id));

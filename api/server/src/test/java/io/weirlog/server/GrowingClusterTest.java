@@ -4,7 +4,7 @@ import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
-import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.config.ControllerKeys;
 import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.v1.CheckHealthRequest;
@@ -51,7 +51,7 @@ class GrowingClusterTest {
 
     @Test
     void theInternalTopicsGetTheirReplicasAndHealthNamesThemUntilThen(@TempDir Path folder) {
-        try (var cluster = new TestCluster(folder, 3, 1).with(ConfigKeys.INTERNAL_TOPICS_CHECK_INTERVAL, "1h")) {
+        try (var cluster = new TestCluster(folder, 3, 1).with(ControllerKeys.INTERNAL_TOPICS_CHECK_INTERVAL, "1h")) {
             cluster.start(1);
             var first = cluster.node(1);
             first.create("orders", 1);
@@ -73,7 +73,7 @@ class GrowingClusterTest {
                                     List.of(
                                             "2 internal topics are less replicated than the cluster allows: __offsets has 1 of 3 replicas, __transactions has 1 of 3 replicas")));
 
-            cluster.with(ConfigKeys.INTERNAL_TOPICS_CHECK_INTERVAL, "100ms").restart(1);
+            cluster.with(ControllerKeys.INTERNAL_TOPICS_CHECK_INTERVAL, "100ms").restart(1);
             var node = cluster.node(1);
             await(() -> hasReplicas(node, 3) && problems(node).isEmpty());
 

@@ -9,7 +9,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.weirlog.client.TlsOptions;
 import io.weirlog.client.WeirlogClient;
 import io.weirlog.client.WeirlogException;
-import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.config.NodeKeys;
+import io.weirlog.server.config.SecurityKeys;
 import io.weirlog.server.fixture.NodeSetup;
 import io.weirlog.server.fixture.TestAuthority;
 import io.weirlog.server.fixture.TestHttps;
@@ -62,7 +63,7 @@ class HttpsTest {
         var metricsToken = Files.writeString(folder.resolve("metrics-token"), METRICS_TOKEN);
         return NodeSetup.secured(folder, authMode)
                 .with(TestHttps.settings(authority.node()))
-                .with(ConfigKeys.AUTH_METRICS_TOKEN_FILE, metricsToken.toString())
+                .with(SecurityKeys.AUTH_METRICS_TOKEN_FILE, metricsToken.toString())
                 .withClient(client -> client.tls(TlsOptions.trusting(folder.resolve("ca.crt"))));
     }
 
@@ -101,7 +102,7 @@ class HttpsTest {
 
     @Test
     void servesEverythingWithTlsAndOnlyProbesWithout() throws Exception {
-        try (var node = start(setup("on").with(ConfigKeys.HTTP_RECORDS_ENABLE, "true"))) {
+        try (var node = start(setup("on").with(NodeKeys.HTTP_RECORDS_ENABLE, "true"))) {
             assertEquals(Optional.of("https://127.0.0.1:" + port + "/"), node.node.consoleAddress());
             assertEquals(200, ask(anybody, https("/console/")).statusCode());
             assertAnswer(200, "orders", ask(ADMIN, post("/v1/AdminService/CreateTopic", "{\"name\": \"orders\"}")));
@@ -122,7 +123,7 @@ class HttpsTest {
 
     @Test
     void aTransitionalModeAlsoServesPlainTextAndCountsAllButProbes() throws Exception {
-        try (var _ = start(setup("on").with(ConfigKeys.TLS_MODE, "prefer"))) {
+        try (var _ = start(setup("on").with(SecurityKeys.TLS_MODE, "prefer"))) {
             assertAnswer(200, "alive", ask(anybody, plain("/healthz")));
             assertAnswer(200, "weirlog_version", ask(ADMIN, plain("/metrics")));
             assertAnswer(401, "NOT_LOGGED_IN", ask(anybody, plain("/v1/topics")));
@@ -165,8 +166,8 @@ class HttpsTest {
     @ValueSource(strings = {"on", "observe"})
     void theMetricsTokenAloneMayScrapeInPlaintext(String authMode) throws Exception {
         var setup = setup(authMode)
-                .with(ConfigKeys.TLS_CLIENT_AUTH, "required")
-                .with(ConfigKeys.HTTP_METRICS_PLAINTEXT, "true");
+                .with(SecurityKeys.TLS_CLIENT_AUTH, "required")
+                .with(NodeKeys.HTTP_METRICS_PLAINTEXT, "true");
         try (var _ = start(setup)) {
             var token = "Bearer " + METRICS_TOKEN;
             assertAnswer(200, "weirlog_version", ask(token, plain("/metrics")));
@@ -184,8 +185,9 @@ class HttpsTest {
 
     @Test
     void aRequiredCertificateIsNeededForAllButProbesAndLogsIn() throws Exception {
-        var setup =
-                setup("on").with(ConfigKeys.TLS_CLIENT_AUTH, "required").with(ConfigKeys.AUTH_SUPER_USERS, "CN=ops");
+        var setup = setup("on")
+                .with(SecurityKeys.TLS_CLIENT_AUTH, "required")
+                .with(SecurityKeys.AUTH_SUPER_USERS, "CN=ops");
         try (var _ = start(setup)) {
             assertAnswer(200, "alive", ask(anybody, https("/healthz")));
             for (var path : List.of("/", "/console/", "/metrics", "/v1/")) {
@@ -218,7 +220,7 @@ class HttpsTest {
     @Test
     void takesANewCertificateAndBoundsHandshakes() throws Exception {
         var stalled = new ArrayList<Socket>();
-        try (var _ = start(setup("off").with(ConfigKeys.TLS_RELOAD_INTERVAL, "50ms"))) {
+        try (var _ = start(setup("off").with(SecurityKeys.TLS_RELOAD_INTERVAL, "50ms"))) {
             var first = shown();
             authority.node();
             Await.await("the new certificate", () -> !shown().equals(first));
@@ -242,7 +244,7 @@ class HttpsTest {
 
     @Test
     void recordsCanBeReadWithoutAllowingChanges() throws Exception {
-        try (var node = start(setup("off").with(ConfigKeys.HTTP_RECORDS_READ, "true"))) {
+        try (var node = start(setup("off").with(NodeKeys.HTTP_RECORDS_READ, "true"))) {
             node.create("orders", 1);
             node.write("orders", 0, 7, 8);
             assertAnswer(200, "\"value\":\"7\"", ask(anybody, https("/v1/topics/orders/records?partition=0")));

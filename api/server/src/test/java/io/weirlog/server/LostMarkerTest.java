@@ -12,7 +12,8 @@ import io.weirlog.coordinator.transaction.Producer;
 import io.weirlog.coordinator.transaction.TransactionRequest;
 import io.weirlog.coordinator.transaction.TransactionalId;
 import io.weirlog.record.TransactionMarker.Outcome;
-import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.config.ControllerKeys;
+import io.weirlog.server.config.NodeKeys;
 import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.server.transaction.ForgottenIds;
@@ -63,8 +64,8 @@ class LostMarkerTest {
     @BeforeEach
     void start(@TempDir Path folder) throws NodeStartException {
         cluster = new TestCluster(folder, 3, 1)
-                .with(ConfigKeys.INTERNAL_TOPICS_CHECK_INTERVAL, "1h")
-                .with(COORDINATOR, ConfigKeys.KAFKA_PORT, "0");
+                .with(ControllerKeys.INTERNAL_TOPICS_CHECK_INTERVAL, "1h")
+                .with(COORDINATOR, NodeKeys.KAFKA_PORT, "0");
         startCoordinator();
         init("billing"); // Creates `__transactions` while there is no other broker.
         cluster.start(LEADER, FOLLOWER);

@@ -11,7 +11,7 @@ import io.grpc.Attributes;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.netty.NettyChannelBuilder;
-import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.config.RequestKeys;
 import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.v1.AppendRequest;
@@ -53,9 +53,9 @@ class MemoryHogTest {
     @EnabledOnOs(value = OS.LINUX, disabledReason = "only Linux has loopback addresses beside 127.0.0.1")
     void whoHoldsItsShareLeavesTheRestToOthers(@TempDir Path folder) throws Exception {
         try (var cluster = new TestCluster(folder, 2, 1)
-                .with(ConfigKeys.MAX_REQUEST_BYTES, "1MiB")
-                .with(ConfigKeys.REQUEST_MEMORY_BYTES, "4MiB")
-                .with(ConfigKeys.REQUEST_MEMORY_PERCENT_PER_ADDRESS, "50")) {
+                .with(RequestKeys.MAX_REQUEST_BYTES, "1MiB")
+                .with(RequestKeys.REQUEST_MEMORY_BYTES, "4MiB")
+                .with(RequestKeys.REQUEST_MEMORY_PERCENT_PER_ADDRESS, "50")) {
             cluster.start(1, 2);
             create(cluster.node(1), LOST, 2);
             create(cluster.node(1), FINE, 1);
@@ -94,8 +94,8 @@ class MemoryHogTest {
     @Test
     void whoIsRefusedForAnImpossibleTimeHoldsNothing(@TempDir Path folder) throws Exception {
         try (var cluster = new TestCluster(folder, 1, 1)
-                .with(ConfigKeys.MAX_REQUEST_BYTES, "1MiB")
-                .with(ConfigKeys.REQUEST_MEMORY_BYTES, "4MiB")) {
+                .with(RequestKeys.MAX_REQUEST_BYTES, "1MiB")
+                .with(RequestKeys.REQUEST_MEMORY_BYTES, "4MiB")) {
             cluster.start(1);
             create(cluster.node(1), FINE, 1);
             var client = channel(cluster.node(1), "127.0.0.1");

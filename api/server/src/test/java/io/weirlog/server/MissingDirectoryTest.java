@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.client.PartitionRef;
 import io.weirlog.common.BrokerId;
-import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.config.NodeKeys;
 import io.weirlog.server.fixture.TestCluster;
 import java.io.IOException;
 import java.net.URI;
@@ -35,7 +35,7 @@ class MissingDirectoryTest {
         first = folder.resolve("first");
         second = folder.resolve("second");
         cluster = new TestCluster(folder, 3, 1)
-                .with(2, ConfigKeys.DATA_DIRS, first + "," + second)
+                .with(2, NodeKeys.DATA_DIRS, first + "," + second)
                 .withFixedClientPorts();
         cluster.start(1);
         var node = cluster.node(1);
@@ -56,7 +56,7 @@ class MissingDirectoryTest {
     }
 
     private void restartWith(String directories) {
-        cluster.with(2, ConfigKeys.DATA_DIRS, directories).restart(2);
+        cluster.with(2, NodeKeys.DATA_DIRS, directories).restart(2);
     }
 
     private void awaitHealth() {
@@ -80,8 +80,8 @@ class MissingDirectoryTest {
     void aLeftOutDirectoryIsOfflineWhileAReplicaWaitsForIt() throws Exception {
         cluster.stop(2);
         cluster.stop(3);
-        cluster.with(2, ConfigKeys.DATA_DIRS, first.toString())
-                .with(2, ConfigKeys.HTTP_PORT, "0")
+        cluster.with(2, NodeKeys.DATA_DIRS, first.toString())
+                .with(2, NodeKeys.HTTP_PORT, "0")
                 .start(2);
         var path = second.resolve("partitions").toString();
         var gauge = "weirlog_data_directory_offline{directory=\"" + path + "\",node=\"2\"} ";

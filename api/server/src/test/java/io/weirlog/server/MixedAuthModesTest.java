@@ -16,7 +16,7 @@ import io.grpc.stub.StreamObserver;
 import io.weirlog.record.Compression;
 import io.weirlog.record.RecordBatch;
 import io.weirlog.record.RecordBatchBuilder;
-import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.config.SecurityKeys;
 import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.v1.AccessServiceGrpc;
@@ -80,8 +80,8 @@ class MixedAuthModesTest {
     @BeforeAll
     void start(@TempDir Path folder) throws Exception {
         cluster = new TestCluster(folder, 3, 1)
-                .with(OBSERVE, ConfigKeys.AUTH_MODE, "observe")
-                .with(ON, ConfigKeys.AUTH_MODE, "on");
+                .with(OBSERVE, SecurityKeys.AUTH_MODE, "observe")
+                .with(ON, SecurityKeys.AUTH_MODE, "on");
         cluster.start(OFF, OBSERVE, ON);
         var _ = cluster.node(OFF)
                 .admin()

@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Duration;
 import io.grpc.Metadata;
 import io.grpc.stub.MetadataUtils;
-import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.config.SecurityKeys;
 import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.v1.AccessServiceGrpc;
@@ -28,8 +28,8 @@ class NewUsersTest {
     @Test
     void allBrokersKnowATokenOnceItIsCreated(@TempDir Path folder) throws Exception {
         try (var cluster = new TestCluster(folder, 3, 3)
-                .with(2, ConfigKeys.AUTH_MODE, "on")
-                .with(3, ConfigKeys.AUTH_MODE, "on")) {
+                .with(2, SecurityKeys.AUTH_MODE, "on")
+                .with(3, SecurityKeys.AUTH_MODE, "on")) {
             cluster.start(1, 2, 3);
             for (int user = 0; user < USERS; user++) {
                 var token = createToken(cluster.node(1), "user-" + user);

@@ -8,9 +8,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.log.storage.FileStorage;
 import io.weirlog.log.storage.SmallFiles;
-import io.weirlog.server.config.ConfigKeys;
 import io.weirlog.server.config.EmbeddedConfigs;
 import io.weirlog.server.config.NodeConfig;
+import io.weirlog.server.config.NodeKeys;
+import io.weirlog.server.config.StorageKeys;
 import io.weirlog.server.fixture.NodeSetup;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.server.node.Node;
@@ -58,7 +59,7 @@ class NodeStartTest {
     void portInUse() throws IOException {
         try (var taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             assertRefused(
-                    EmbeddedConfigs.with(dataDir, ConfigKeys.CLIENT_PORT, taken.getLocalPort()),
+                    EmbeddedConfigs.with(dataDir, NodeKeys.CLIENT_PORT, taken.getLocalPort()),
                     "cannot listen on 127.0.0.1:" + taken.getLocalPort());
         }
         assertStarts();
@@ -83,14 +84,14 @@ class NodeStartTest {
     @Tag("long")
     void folderOfAnotherNode() throws NodeStartException {
         assertStarts();
-        assertRefused(EmbeddedConfigs.with(dataDir, ConfigKeys.NODE_ID, 7), "belongs to node 1, this is node 7");
+        assertRefused(EmbeddedConfigs.with(dataDir, NodeKeys.NODE_ID, 7), "belongs to node 1, this is node 7");
         assertStarts();
     }
 
     @Test
     void folderOfAnotherCluster() throws NodeStartException {
         assertStarts();
-        assertRefused(EmbeddedConfigs.with(dataDir, ConfigKeys.CLUSTER_ID, "elsewhere"), "not to elsewhere");
+        assertRefused(EmbeddedConfigs.with(dataDir, NodeKeys.CLUSTER_ID, "elsewhere"), "not to elsewhere");
         assertStarts();
     }
 
@@ -107,7 +108,7 @@ class NodeStartTest {
         var paths = List.of(folders).stream()
                 .map(folder -> dataDir.resolve(folder).toString())
                 .toList();
-        return EmbeddedConfigs.with(dataDir.resolve("home"), ConfigKeys.DATA_DIRS, String.join(",", paths));
+        return EmbeddedConfigs.with(dataDir.resolve("home"), NodeKeys.DATA_DIRS, String.join(",", paths));
     }
 
     @Test
@@ -134,8 +135,8 @@ class NodeStartTest {
     @Tag("long")
     void dataDirectoriesOfOthersAreRefusedByName() throws IOException, NodeStartException {
         TestNode.start(spread("a", "b")).close();
-        try (var other = TestNode.start(
-                EmbeddedConfigs.with(dataDir.resolve("x"), ConfigKeys.DATA_DIRS, dataDir.resolve("c")))) {
+        try (var other =
+                TestNode.start(EmbeddedConfigs.with(dataDir.resolve("x"), NodeKeys.DATA_DIRS, dataDir.resolve("c")))) {
             assertRefused(spread("a", "c"), dataDir.resolve("c") + " is in use");
             other.createTopic("still-alive", 1, Map.of());
         }
@@ -263,7 +264,7 @@ class NodeStartTest {
         Files.createDirectories(foreign);
         Files.writeString(foreign.resolve("precious"), "data");
         try (var node = NodeSetup.in(dataDir)
-                .with(ConfigKeys.HIGH_WATERMARK_CHECKPOINT_INTERVAL_MS, "10")
+                .with(StorageKeys.HIGH_WATERMARK_CHECKPOINT_INTERVAL_MS, "10")
                 .start()) {
             var notice = "broker 1 keeps 4 B in " + foreign.getParent() + "/*.stray*";
             await(() -> node.client().admin().health().notices().stream().anyMatch(one -> one.startsWith(notice)));
@@ -276,7 +277,7 @@ class NodeStartTest {
     @Test
     @Tag("long")
     void tellsWatchersHowItAndTheClusterAre() throws Exception {
-        var config = EmbeddedConfigs.with(dataDir, ConfigKeys.HTTP_PORT, 0);
+        var config = EmbeddedConfigs.with(dataDir, NodeKeys.HTTP_PORT, 0);
         try (var node = TestNode.start(config);
                 var client = HttpClient.newHttpClient()) {
             node.createTopic("orders", 3, Map.of());

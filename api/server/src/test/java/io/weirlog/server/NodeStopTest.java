@@ -13,7 +13,7 @@ import io.weirlog.internal.v1.AwaitTopicRequest;
 import io.weirlog.internal.v1.BrokerServiceGrpc;
 import io.weirlog.internal.v1.Caller;
 import io.weirlog.internal.v1.DescribeBrokerRequest;
-import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.config.RequestKeys;
 import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.v1.ConsumerServiceGrpc;
@@ -75,7 +75,7 @@ class NodeStopTest {
     @Timeout(60)
     @Tag("long")
     void whoWatchesTheHealthDoesNotHoldUpTheStop() throws Exception {
-        try (var cluster = new TestCluster(directory, 1, 1).with(ConfigKeys.SHUTDOWN_GRACE, "1m")) {
+        try (var cluster = new TestCluster(directory, 1, 1).with(RequestKeys.SHUTDOWN_GRACE, "1m")) {
             cluster.start(1);
             var node = cluster.node(1);
             var watch = new StreamProbe<HealthCheckResponse>();

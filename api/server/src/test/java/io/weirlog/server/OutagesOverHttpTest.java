@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
-import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.config.NodeKeys;
 import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.v1.CreateTopicRequest;
 import io.weirlog.v1.Replicas;
@@ -37,9 +37,8 @@ class OutagesOverHttpTest {
 
     @BeforeEach
     void start(@TempDir Path folder) {
-        cluster = new TestCluster(folder, 2, 1)
-                .with(ConfigKeys.HTTP_PORT, "0")
-                .with(ConfigKeys.HTTP_RECORDS_ENABLE, "true");
+        cluster =
+                new TestCluster(folder, 2, 1).with(NodeKeys.HTTP_PORT, "0").with(NodeKeys.HTTP_RECORDS_ENABLE, "true");
         cluster.start(CONTROLLER, BROKER);
         var _ = cluster.node(CONTROLLER)
                 .admin()

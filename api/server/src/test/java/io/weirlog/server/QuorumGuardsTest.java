@@ -8,7 +8,9 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.weirlog.metadata.PreviousVoterState;
 import io.weirlog.metadata.quorum.MetadataQuorum;
-import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.config.ControllerKeys;
+import io.weirlog.server.config.NodeKeys;
+import io.weirlog.server.config.RequestKeys;
 import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.server.node.Node;
@@ -117,8 +119,7 @@ class QuorumGuardsTest {
     void aNodeThatWaitedInVainToBecomeAControllerStartsAsABroker() throws Exception {
         try (var cluster = new TestCluster(folder, 3, 1)) {
             cluster.start(1);
-            var mistaken =
-                    cluster.with(3, ConfigKeys.ROLES, "broker,controller").config(3);
+            var mistaken = cluster.with(3, NodeKeys.ROLES, "broker,controller").config(3);
             var start = new FutureTask<>(() -> Node.start(mistaken));
             var waiting = Thread.ofPlatform().start(start);
             Await.await(
@@ -126,7 +127,7 @@ class QuorumGuardsTest {
             waiting.interrupt();
             assertThrows(ExecutionException.class, start::get);
 
-            cluster.with(3, ConfigKeys.ROLES, "broker").start(3);
+            cluster.with(3, NodeKeys.ROLES, "broker").start(3);
 
             assertEquals(List.of(1), voters(cluster.node(3)));
             assertTrue(Files.exists(mistaken.dataDir().resolve("metadata.removed1/raft")));
@@ -148,7 +149,7 @@ class QuorumGuardsTest {
             var elsewhere = other.config(1).cluster().controllers().getFirst();
             cluster.with(
                     2,
-                    ConfigKeys.CONTROLLER_QUORUM,
+                    ControllerKeys.CONTROLLER_QUORUM,
                     "1@127.0.0.1:" + elsewhere.raftPort() + ":" + elsewhere.internalPort());
 
             var refusal = assertThrows(
@@ -173,14 +174,14 @@ class QuorumGuardsTest {
             var quorum = "9@127.0.0.1:" + elsewhere.raftPort() + ":" + elsewhere.internalPort();
 
             cluster.stop(2);
-            cluster.with(2, ConfigKeys.CONTROLLER_QUORUM, quorum.replace("9@", "1@"));
+            cluster.with(2, ControllerKeys.CONTROLLER_QUORUM, quorum.replace("9@", "1@"));
             var broker = assertThrows(
                     NodeStartException.class,
                     () -> Node.start(cluster.config(2)).close());
             assertTrue(String.valueOf(broker.getMessage()).contains("the metadata has no broker 2"));
 
             cluster.stop(1);
-            cluster.with(1, ConfigKeys.CONTROLLER_QUORUM, quorum).with(1, ConfigKeys.ROLES, "broker");
+            cluster.with(1, ControllerKeys.CONTROLLER_QUORUM, quorum).with(1, NodeKeys.ROLES, "broker");
             var controller = assertThrows(
                     NodeStartException.class,
                     () -> Node.start(cluster.config(1)).close());
@@ -195,8 +196,8 @@ class QuorumGuardsTest {
     @Tag("long")
     void aControllerThatStopsWaitsUntilTheOthersAreAMajority() throws Exception {
         try (var cluster = new TestCluster(folder, 3, 3)
-                .with(ConfigKeys.ROLES, "controller")
-                .with(ConfigKeys.SHUTDOWN_GRACE, "8s")) {
+                .with(NodeKeys.ROLES, "controller")
+                .with(RequestKeys.SHUTDOWN_GRACE, "8s")) {
             cluster.start(1, 2, 3);
             cluster.node(3).node.close();
             // Only the active controller knows who is in sync. Right after an election it misses the running one too.

@@ -9,7 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.ByteString;
 import io.weirlog.client.WeirlogException;
 import io.weirlog.common.BrokerId;
-import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.config.StorageKeys;
 import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.v1.AlterReassignmentsRequest;
 import io.weirlog.v1.CheckHealthRequest;
@@ -53,7 +53,7 @@ class ReassignmentTest {
     @Test
     void whatIsAddedIsThrottledAndWhatIsInSyncIsNot() throws Exception {
         try (var cluster = new TestCluster(folder, 3, 1)
-                .with(ConfigKeys.REASSIGNMENT_BYTES_PER_SECOND, Long.toString(BYTES_PER_SECOND))) {
+                .with(StorageKeys.REASSIGNMENT_BYTES_PER_SECOND, Long.toString(BYTES_PER_SECOND))) {
             cluster.start(1, 2, 3);
             create(cluster, "busy", 1, 2);
             create(cluster, "large", 1);
@@ -89,7 +89,7 @@ class ReassignmentTest {
 
     @Test
     void aMoveUnderWayIsKeptSeenAndCalledOff() throws Exception {
-        try (var cluster = new TestCluster(folder, 3, 1).with(ConfigKeys.REASSIGNMENT_BYTES_PER_SECOND, "1KiB")) {
+        try (var cluster = new TestCluster(folder, 3, 1).with(StorageKeys.REASSIGNMENT_BYTES_PER_SECOND, "1KiB")) {
             cluster.start(1, 2, 3);
             create(cluster, "large", 1);
             for (int i = 0; i < VALUES; i++) {
@@ -163,7 +163,7 @@ class ReassignmentTest {
 
     @Test
     void aRebalanceStaysWhileItsPartialCopyMayBeTheLastGoodOne() throws Exception {
-        try (var cluster = new TestCluster(folder, 2, 1).with(ConfigKeys.REASSIGNMENT_BYTES_PER_SECOND, "65536")) {
+        try (var cluster = new TestCluster(folder, 2, 1).with(StorageKeys.REASSIGNMENT_BYTES_PER_SECOND, "65536")) {
             cluster.start(1, 2);
             create(cluster, "orders", 1);
             for (int i = 0; i < 2 * VALUES; i++) {

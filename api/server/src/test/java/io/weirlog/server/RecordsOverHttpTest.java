@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import com.google.protobuf.util.Durations;
-import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.config.NodeKeys;
 import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.testing.Await;
 import io.weirlog.v1.FetchPartition;
@@ -54,9 +54,8 @@ class RecordsOverHttpTest {
 
     @BeforeAll
     void start(@TempDir Path folder) throws IOException {
-        cluster = new TestCluster(folder, 2, 1)
-                .with(ConfigKeys.HTTP_PORT, "0")
-                .with(ConfigKeys.HTTP_RECORDS_ENABLE, "true");
+        cluster =
+                new TestCluster(folder, 2, 1).with(NodeKeys.HTTP_PORT, "0").with(NodeKeys.HTTP_RECORDS_ENABLE, "true");
         cluster.start(1, 2);
         cluster.node(1).createTopic("orders", PARTITIONS, Map.of());
     }
@@ -427,7 +426,7 @@ class RecordsOverHttpTest {
 
     @Test
     void itIsOffUnlessItIsWanted(@TempDir Path folder) throws Exception {
-        try (var quiet = new TestCluster(folder, 1, 1).with(ConfigKeys.HTTP_PORT, "0")) {
+        try (var quiet = new TestCluster(folder, 1, 1).with(NodeKeys.HTTP_PORT, "0")) {
             quiet.start(1);
             var port = quiet.node(1).node.httpPort().orElseThrow();
             var asked = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + "/v1/topics"))

@@ -9,7 +9,7 @@ import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
 import io.weirlog.client.WeirlogClient;
 import io.weirlog.common.BrokerId;
-import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.config.RequestKeys;
 import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.testing.Await;
@@ -47,7 +47,7 @@ class RepeatedRemovalTest {
 
     @Test
     void aLostAnswerNeitherRemovesTheRejoinedControllerNorFailsTheCall() throws Exception {
-        try (var cluster = new TestCluster(folder, 3, 3).with(ConfigKeys.SHUTDOWN_GRACE, "1s")) {
+        try (var cluster = new TestCluster(folder, 3, 3).with(RequestKeys.SHUTDOWN_GRACE, "1s")) {
             cluster.start(1, 2, 3);
             cluster.stop(3);
             Files.move(folder.resolve("node-3/metadata"), folder.resolve("aside"));

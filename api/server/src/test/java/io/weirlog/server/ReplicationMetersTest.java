@@ -4,7 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.config.NodeKeys;
+import io.weirlog.server.config.TopicKeys;
 import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.v1.CreateTopicRequest;
 import io.weirlog.v1.Replicas;
@@ -35,8 +36,8 @@ class ReplicationMetersTest {
     @Test
     void metricsTellOfFollowersThatComeAndGo() throws Exception {
         try (var cluster = new TestCluster(folder, 3, 1)
-                .with(ConfigKeys.HTTP_PORT, "0")
-                .with(ConfigKeys.METRICS_PER_PARTITION, "true")) {
+                .with(NodeKeys.HTTP_PORT, "0")
+                .with(TopicKeys.METRICS_PER_PARTITION, "true")) {
             cluster.start(1, 2, 3);
             cluster.node(1)
                     .admin()

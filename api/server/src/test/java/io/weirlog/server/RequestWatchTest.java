@@ -13,7 +13,8 @@ import io.grpc.ClientInterceptors;
 import io.grpc.Metadata;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.MetadataUtils;
-import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.config.NodeKeys;
+import io.weirlog.server.config.RequestKeys;
 import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.v1.CreateTopicRequest;
@@ -87,7 +88,7 @@ class RequestWatchTest {
     @Tag("slow")
     void aSlowAppendIsToldOfByItsLeaderWithTheTraceOfItsProducer(@TempDir Path folder) throws Exception {
         try (var cluster =
-                new TestCluster(folder, 2, 1).with(ConfigKeys.HTTP_PORT, "0").with(ConfigKeys.SLOW_REQUEST_MS, "1")) {
+                new TestCluster(folder, 2, 1).with(NodeKeys.HTTP_PORT, "0").with(RequestKeys.SLOW_REQUEST_MS, "1")) {
             cluster.start(1, 2);
             cluster.node(1)
                     .admin()

@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.metadata.inspect.MetadataFiles;
 import io.weirlog.metadata.inspect.SoleVoter;
-import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.config.RequestKeys;
 import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.server.node.Node;
 import io.weirlog.v1.CreateTopicRequest;
@@ -40,7 +40,7 @@ class ReturningVotersTest {
     @BeforeEach
     void start() {
         cluster = new TestCluster(folder, 3, 3)
-                .with(ConfigKeys.SHUTDOWN_GRACE, "0ms")
+                .with(RequestKeys.SHUTDOWN_GRACE, "0ms")
                 .startAll();
     }
 

@@ -6,7 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.common.BrokerId;
-import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.config.ControllerKeys;
+import io.weirlog.server.config.NodeKeys;
 import io.weirlog.server.fixture.TestCluster;
 import java.nio.file.Path;
 import java.util.Map;
@@ -21,8 +22,8 @@ class SafeDefaultsTest {
     @Test
     void aTopicFromARestartGetsThreeReplicasAndHealthNamesWeakDefaults(@TempDir Path folder) {
         try (var cluster = new TestCluster(folder, 3, 1)
-                .with(2, ConfigKeys.CLIENT_ADVERTISED_HOST, "localhost")
-                .with(2, ConfigKeys.BROKER_RACK, "west")
+                .with(2, NodeKeys.CLIENT_ADVERTISED_HOST, "localhost")
+                .with(2, ControllerKeys.BROKER_RACK, "west")
                 .startAll()) {
             var node = cluster.node(1);
             var admin = node.client().admin();

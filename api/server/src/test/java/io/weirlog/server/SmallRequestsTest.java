@@ -1,6 +1,6 @@
 package io.weirlog.server;
 
-import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.config.RequestKeys;
 import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.testing.Await;
 import io.weirlog.v1.CreateTopicRequest;
@@ -20,7 +20,7 @@ class SmallRequestsTest {
     /// It gets several batches in one message, which is larger than any request.
     @Test
     void aFollowerThatWasAwayCatchesUp(@TempDir Path folder) throws Exception {
-        try (var cluster = new TestCluster(folder, 2, 1).with(ConfigKeys.MAX_REQUEST_BYTES, "64KiB")) {
+        try (var cluster = new TestCluster(folder, 2, 1).with(RequestKeys.MAX_REQUEST_BYTES, "64KiB")) {
             cluster.start(1, 2);
             var admin = cluster.node(1).admin();
             var _ = admin.createTopic(CreateTopicRequest.newBuilder()
@@ -42,7 +42,7 @@ class SmallRequestsTest {
 
     @Test
     void aFollowerTakesAStoredBatchAboveItsOwnLimit(@TempDir Path folder) throws Exception {
-        try (var cluster = new TestCluster(folder, 2, 1).with(2, ConfigKeys.MAX_REQUEST_BYTES, "64KiB")) {
+        try (var cluster = new TestCluster(folder, 2, 1).with(2, RequestKeys.MAX_REQUEST_BYTES, "64KiB")) {
             cluster.start(1, 2);
             var admin = cluster.node(1).admin();
             var _ = admin.createTopic(CreateTopicRequest.newBuilder()

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.Timestamp;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
-import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.config.ControllerKeys;
 import io.weirlog.server.fixture.Shared;
 import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.server.fixture.TestNode;
@@ -59,7 +59,7 @@ abstract class StreamRelay {
     /// Leaders that come back do not get their partitions back: the test says who leads.
     private static TestCluster startCluster(Path folder) {
         return new TestCluster(folder, 3, 1)
-                .with(ConfigKeys.AUTO_LEADER_REBALANCE_ENABLE, "false")
+                .with(ControllerKeys.AUTO_LEADER_REBALANCE_ENABLE, "false")
                 .startAll();
     }
 

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import io.grpc.stub.StreamObserver;
-import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.config.RequestKeys;
 import io.weirlog.server.fixture.NodeSetup;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.v1.AccessServiceGrpc;
@@ -40,8 +40,8 @@ class ThrottledMemoryTest {
     @Test
     void heldStreamsFillTheirOwnMemoryAndNotThatOfOthers(@TempDir Path folder) throws Exception {
         try (var node = NodeSetup.in(folder)
-                .with(ConfigKeys.MAX_REQUEST_BYTES, "1200000")
-                .with(ConfigKeys.REQUEST_MEMORY_BYTES, "1500000")
+                .with(RequestKeys.MAX_REQUEST_BYTES, "1200000")
+                .with(RequestKeys.REQUEST_MEMORY_BYTES, "1500000")
                 .start()) {
             node.create("orders", 1);
             AccessServiceGrpc.newBlockingStub(node.channel)

@@ -11,7 +11,8 @@ import io.weirlog.client.NewTopic;
 import io.weirlog.client.ProducerRecord;
 import io.weirlog.client.TlsOptions;
 import io.weirlog.client.WeirlogClient;
-import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.config.NodeKeys;
+import io.weirlog.server.config.SecurityKeys;
 import io.weirlog.server.fixture.TestAuthority;
 import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.v1.ClusterSubject;
@@ -49,10 +50,10 @@ class TlsTransitionTest {
         var own = files.own().orElseThrow();
         try (var cluster = new TestCluster(folder, 3, 3)
                 .withFixedClientPorts()
-                .with(1, ConfigKeys.ROLES, "controller")
-                .with(ConfigKeys.TLS_CERTIFICATE, own.certificate().toString())
-                .with(ConfigKeys.TLS_KEY, own.key().toString())
-                .with(ConfigKeys.TLS_CA, files.authorities().toString())
+                .with(1, NodeKeys.ROLES, "controller")
+                .with(SecurityKeys.TLS_CERTIFICATE, own.certificate().toString())
+                .with(SecurityKeys.TLS_KEY, own.key().toString())
+                .with(SecurityKeys.TLS_CA, files.authorities().toString())
                 .startAll()) {
             cluster.node(2).client().admin().createTopic(new NewTopic(TOPIC, 1, 2, Map.of()));
 
@@ -88,7 +89,7 @@ class TlsTransitionTest {
     private void change(TestCluster cluster, String mode, int... nodes) {
         for (int node : nodes) {
             modes.put(node, mode);
-            cluster.with(node, ConfigKeys.TLS_MODE, mode).restart(node);
+            cluster.with(node, SecurityKeys.TLS_MODE, mode).restart(node);
             for (int broker : BROKERS) {
                 try (var client = connect(cluster, broker)) {
                     await(

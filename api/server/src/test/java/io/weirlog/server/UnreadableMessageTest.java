@@ -9,7 +9,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ClientCalls;
-import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.config.RequestKeys;
 import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.testing.RawBytes;
@@ -42,7 +42,7 @@ class UnreadableMessageTest {
 
     @Test
     void itsCallCountsForItsAddressNoMore(@TempDir Path folder) {
-        try (var cluster = new TestCluster(folder, 1, 1).with(ConfigKeys.CLIENT_MAX_CALLS_PER_ADDRESS, "1")) {
+        try (var cluster = new TestCluster(folder, 1, 1).with(RequestKeys.CLIENT_MAX_CALLS_PER_ADDRESS, "1")) {
             cluster.start(1);
             var node = cluster.node(1);
             var method = raw(ProducerServiceGrpc.getAppendMethod());

@@ -5,7 +5,7 @@ import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.image.RebalanceImage;
 import io.weirlog.server.InternalTopicRules;
 import io.weirlog.server.InternalTopics;
-import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.config.StorageKeys;
 import io.weirlog.v1.AlterRebalanceRequest;
 import io.weirlog.v1.AlterSettingsRequest;
 import io.weirlog.v1.BalanceServiceGrpc;
@@ -103,7 +103,7 @@ final class SimBalancing implements Activity {
     }
 
     private boolean isAuto() {
-        return cluster.controller.tasks.config.get(ConfigKeys.BALANCE_AUTO);
+        return cluster.controller.tasks.config.get(StorageKeys.BALANCE_AUTO);
     }
 
     private Optional<RebalanceImage> active() {

@@ -10,6 +10,8 @@ import io.weirlog.server.config.ConfigSources;
 import io.weirlog.server.config.ConfigSources.Flag;
 import io.weirlog.server.config.NodeConfig;
 import io.weirlog.server.config.NodeConfigLoader;
+import io.weirlog.server.config.NodeKeys;
+import io.weirlog.server.config.StorageKeys;
 import io.weirlog.server.listener.ClientPort;
 import io.weirlog.server.node.Node;
 import java.io.IOException;
@@ -25,17 +27,17 @@ import java.util.ServiceLoader;
 /// Java can still load the other classes and report the version mismatch.
 final class EmbeddedNode implements AutoCloseable {
     private static final Map<String, String> DEFAULTS = Map.ofEntries(
-            entry(ConfigKeys.CLIENT_HOST.name(), "127.0.0.1"),
-            entry(ConfigKeys.CLIENT_PORT.name(), "0"),
-            entry(ConfigKeys.INTERNAL_PORT.name(), "0"),
-            entry(ConfigKeys.RAFT_PORT.name(), "0"),
-            entry(ConfigKeys.HTTP_PORT.name(), "off"),
-            entry(ConfigKeys.KAFKA_PORT.name(), "0"),
-            entry(ConfigKeys.AUTO_CREATE_TOPICS_ENABLE.name(), "true"),
-            entry(ConfigKeys.GROUP_INITIAL_REBALANCE_DELAY_MS.name(), "0"),
+            entry(NodeKeys.CLIENT_HOST.name(), "127.0.0.1"),
+            entry(NodeKeys.CLIENT_PORT.name(), "0"),
+            entry(NodeKeys.INTERNAL_PORT.name(), "0"),
+            entry(NodeKeys.RAFT_PORT.name(), "0"),
+            entry(NodeKeys.HTTP_PORT.name(), "off"),
+            entry(NodeKeys.KAFKA_PORT.name(), "0"),
+            entry(NodeKeys.AUTO_CREATE_TOPICS_ENABLE.name(), "true"),
+            entry(NodeKeys.GROUP_INITIAL_REBALANCE_DELAY_MS.name(), "0"),
             // The data does not outlive the process, so writes need no fsync.
             entry(ConfigKeys.TOPIC_DEFAULTS_PREFIX + "durability", "page-cache"),
-            entry(ConfigKeys.DISK_RESERVE.name(), "0"));
+            entry(StorageKeys.DISK_RESERVE.name(), "0"));
 
     private final Path folder;
     private final Node node;
@@ -67,7 +69,7 @@ final class EmbeddedNode implements AutoCloseable {
                 .map(setting -> new Flag(setting.getKey(), setting.getValue(), "setting of the embedded broker"))
                 .toList();
         var sources = new ConfigSources(Optional.empty(), Map.of(), given, DEFAULTS)
-                .withFlag(ConfigKeys.DATA_DIR, folder.toString());
+                .withFlag(NodeKeys.DATA_DIR, folder.toString());
         var result = NodeConfigLoader.load(sources);
         if (result instanceof ConfigResult.Valid valid) {
             return valid.config();

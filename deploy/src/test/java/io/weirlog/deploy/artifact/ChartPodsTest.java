@@ -7,9 +7,9 @@ import com.google.gson.JsonObject;
 import io.weirlog.deploy.DevNode;
 import io.weirlog.deploy.Repository;
 import io.weirlog.deploy.Run;
-import io.weirlog.server.config.ConfigKeys;
 import io.weirlog.server.config.ListenerConfig;
 import io.weirlog.server.config.NodeConfig;
+import io.weirlog.server.config.RequestKeys;
 import io.weirlog.server.config.Role;
 import io.weirlog.server.config.TlsMode;
 import java.io.IOException;
@@ -232,7 +232,7 @@ class ChartPodsTest {
         var environment = Chart.environment(set, 0, "");
         int drain = Integer.parseInt(environment.getOrDefault("DRAIN_WAIT_SECONDS", ""))
                 + Integer.parseInt(environment.getOrDefault("DRAIN_TIMEOUT_SECONDS", ""));
-        int grace = Settings.seconds(Settings.byDefault(ConfigKeys.SHUTDOWN_GRACE));
+        int grace = Settings.seconds(Settings.byDefault(RequestKeys.SHUTDOWN_GRACE));
         assertTrue(Documents.at(Chart.pod(set), "terminationGracePeriodSeconds").getAsInt() > drain + 2 * grace);
     }
 

@@ -6,9 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.gson.JsonObject;
 import io.weirlog.deploy.Repository;
 import io.weirlog.metadata.image.Endpoint;
-import io.weirlog.server.config.ConfigKeys;
 import io.weirlog.server.config.ListenerConfig;
 import io.weirlog.server.config.NodeConfig;
+import io.weirlog.server.config.NodeKeys;
+import io.weirlog.server.config.RequestKeys;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -69,10 +70,10 @@ class ComposeTest {
                 assertTrue(port.startsWith("127.0.0.1:"), port);
                 assertTrue(published.add(port.substring(0, port.lastIndexOf(':'))), port);
             }
-            assertTrue(published(service).containsKey(Integer.valueOf(Settings.byDefault(ConfigKeys.CLIENT_PORT))));
+            assertTrue(published(service).containsKey(Integer.valueOf(Settings.byDefault(NodeKeys.CLIENT_PORT))));
             var grace = Documents.string(service, "stop_grace_period");
             assertTrue(
-                    Settings.seconds(grace) > Settings.seconds(Settings.byDefault(ConfigKeys.SHUTDOWN_GRACE)), grace);
+                    Settings.seconds(grace) > Settings.seconds(Settings.byDefault(RequestKeys.SHUTDOWN_GRACE)), grace);
         }
     }
 
@@ -112,7 +113,7 @@ class ComposeTest {
         var targets = Documents.objects(job, "static_configs").getFirst();
         assertEquals(
                 NODES.stream()
-                        .map(name -> name + ":" + Settings.byDefault(ConfigKeys.HTTP_PORT))
+                        .map(name -> name + ":" + Settings.byDefault(NodeKeys.HTTP_PORT))
                         .toList(),
                 Documents.strings(targets, "targets"));
         var rules = Documents.strings(prometheus, "rule_files").getFirst();

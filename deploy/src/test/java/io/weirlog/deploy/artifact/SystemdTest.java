@@ -7,8 +7,8 @@ import io.weirlog.deploy.Needs;
 import io.weirlog.deploy.Repository;
 import io.weirlog.deploy.Run;
 import io.weirlog.deploy.Tool;
-import io.weirlog.server.config.ConfigKeys;
 import io.weirlog.server.config.LoggingFormat;
+import io.weirlog.server.config.RequestKeys;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -32,7 +32,7 @@ class SystemdTest {
 
     @Test
     void aStopHasTheTimeThatTheNodeTakes() {
-        var grace = Settings.seconds(Settings.byDefault(ConfigKeys.SHUTDOWN_GRACE));
+        var grace = Settings.seconds(Settings.byDefault(RequestKeys.SHUTDOWN_GRACE));
         // Draining and closing come on top of the grace for open requests.
         assertTrue(Settings.seconds(setting("TimeoutStopSec")) >= 3 * grace, setting("TimeoutStopSec"));
         assertTrue(Integer.parseInt(setting("LimitNOFILE")) > 10 * FILES_BEYOND_PARTITIONS, setting("LimitNOFILE"));

@@ -4,7 +4,7 @@ import io.weirlog.log.store.StoreLocation;
 import java.nio.file.Path;
 import java.time.Duration;
 
-/// The values of the keys `archive.…`, which [ConfigKeys] describes.
+/// The values of the keys `archive.…`, which [ArchiveKeys] describes.
 public record ArchiveConfig(
         StoreLocation location,
         Duration interval,

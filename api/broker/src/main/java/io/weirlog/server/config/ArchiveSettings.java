@@ -25,26 +25,26 @@ final class ArchiveSettings {
                 != credentials.file().isPresent()) {
             problems.add(problem(
                     settings,
-                    ConfigKeys.ARCHIVE_S3_CREDENTIALS_SOURCE,
+                    ArchiveKeys.ARCHIVE_S3_CREDENTIALS_SOURCE,
                     credentials.file().isPresent()
                             ? "must be 'file' if archive.s3.credentials.file is set"
                             : "needs archive.s3.credentials.file"));
         }
         var uploads = uploads(settings);
         if (uploads.kmsKey().isPresent() && !uploads.encryption().orElse("").startsWith("aws:kms")) {
-            problems.add(problem(settings, ConfigKeys.ARCHIVE_S3_KMS_KEY, "needs archive.s3.encryption=aws:kms"));
+            problems.add(problem(settings, ArchiveKeys.ARCHIVE_S3_KMS_KEY, "needs archive.s3.encryption=aws:kms"));
         }
         of(settings).ifPresent(archive -> {
             if (archive.location() instanceof StoreLocation.Folder(var root)) {
-                if (optional(settings, ConfigKeys.ARCHIVE_S3_ENDPOINT).isPresent()) {
+                if (optional(settings, ArchiveKeys.ARCHIVE_S3_ENDPOINT).isPresent()) {
                     problems.add(problem(
                             settings,
-                            ConfigKeys.ARCHIVE_URL,
+                            ArchiveKeys.ARCHIVE_URL,
                             "names a directory, but archive.s3.endpoint is set: write s3://BUCKET"));
                 }
                 if (root.startsWith(absolute(archive.cacheDir()))) {
                     problems.add(
-                            problem(settings, ConfigKeys.ARCHIVE_URL, "lies in the cache, which each start empties"));
+                            problem(settings, ArchiveKeys.ARCHIVE_URL, "lies in the cache, which each start empties"));
                 }
             }
         });
@@ -52,54 +52,54 @@ final class ArchiveSettings {
     }
 
     static Optional<ArchiveConfig> of(Map<String, Setting> settings) {
-        return optional(settings, ConfigKeys.ARCHIVE_URL)
+        return optional(settings, ArchiveKeys.ARCHIVE_URL)
                 .map(url -> new ArchiveConfig(
                         location(settings, url),
-                        Duration.ofMillis(value(settings, ConfigKeys.ARCHIVE_INTERVAL_MS)),
-                        value(settings, ConfigKeys.ARCHIVE_ROUND_BYTES),
-                        Duration.ofMillis(value(settings, ConfigKeys.ARCHIVE_KEEP_MS)),
-                        Duration.ofMillis(value(settings, ConfigKeys.ARCHIVE_CHECKPOINT_INTERVAL_MS)),
+                        Duration.ofMillis(value(settings, ArchiveKeys.ARCHIVE_INTERVAL_MS)),
+                        value(settings, ArchiveKeys.ARCHIVE_ROUND_BYTES),
+                        Duration.ofMillis(value(settings, ArchiveKeys.ARCHIVE_KEEP_MS)),
+                        Duration.ofMillis(value(settings, ArchiveKeys.ARCHIVE_CHECKPOINT_INTERVAL_MS)),
                         cacheDir(settings),
-                        value(settings, ConfigKeys.ARCHIVE_CACHE_BYTES),
-                        value(settings, ConfigKeys.ARCHIVE_UPLOAD_THREADS),
-                        value(settings, ConfigKeys.ARCHIVE_READ_THREADS)));
+                        value(settings, ArchiveKeys.ARCHIVE_CACHE_BYTES),
+                        value(settings, ArchiveKeys.ARCHIVE_UPLOAD_THREADS),
+                        value(settings, ArchiveKeys.ARCHIVE_READ_THREADS)));
     }
 
     /// The cache is emptied at each start, so it gets a directory of its own below the configured one.
     private static Path cacheDir(Map<String, Setting> settings) {
-        return optional(settings, ConfigKeys.ARCHIVE_CACHE_DIR)
-                .orElseGet(() -> value(settings, ConfigKeys.DATA_DIR))
-                .resolve("archive-cache." + value(settings, ConfigKeys.NODE_ID));
+        return optional(settings, ArchiveKeys.ARCHIVE_CACHE_DIR)
+                .orElseGet(() -> value(settings, NodeKeys.DATA_DIR))
+                .resolve("archive-cache." + value(settings, NodeKeys.NODE_ID));
     }
 
     private static StoreLocation location(Map<String, Setting> settings, ArchiveTypes.Url url) {
         if (url.bucket().isEmpty()) {
             return new StoreLocation.Folder(absolute(Path.of(url.folder())));
         }
-        var endpoint = optional(settings, ConfigKeys.ARCHIVE_S3_ENDPOINT);
+        var endpoint = optional(settings, ArchiveKeys.ARCHIVE_S3_ENDPOINT);
         var service = new StoreLocation.Service(
                 endpoint,
-                value(settings, ConfigKeys.ARCHIVE_S3_REGION),
-                optional(settings, ConfigKeys.ARCHIVE_S3_PATH_STYLE).orElse(endpoint.isPresent()),
-                optional(settings, ConfigKeys.ARCHIVE_S3_CA),
-                Duration.ofMillis(value(settings, ConfigKeys.ARCHIVE_S3_TIMEOUT_MS)),
-                optional(settings, ConfigKeys.ARCHIVE_S3_PROXY));
+                value(settings, ArchiveKeys.ARCHIVE_S3_REGION),
+                optional(settings, ArchiveKeys.ARCHIVE_S3_PATH_STYLE).orElse(endpoint.isPresent()),
+                optional(settings, ArchiveKeys.ARCHIVE_S3_CA),
+                Duration.ofMillis(value(settings, ArchiveKeys.ARCHIVE_S3_TIMEOUT_MS)),
+                optional(settings, ArchiveKeys.ARCHIVE_S3_PROXY));
         return new StoreLocation.Bucket(
                 url.bucket().get(), url.folder(), service, credentials(settings), uploads(settings));
     }
 
     private static StoreLocation.Uploads uploads(Map<String, Setting> settings) {
         return new StoreLocation.Uploads(
-                value(settings, ConfigKeys.ARCHIVE_S3_CHECKSUM),
-                optional(settings, ConfigKeys.ARCHIVE_S3_ENCRYPTION),
-                optional(settings, ConfigKeys.ARCHIVE_S3_KMS_KEY),
-                optional(settings, ConfigKeys.ARCHIVE_S3_STORAGE_CLASS));
+                value(settings, ArchiveKeys.ARCHIVE_S3_CHECKSUM),
+                optional(settings, ArchiveKeys.ARCHIVE_S3_ENCRYPTION),
+                optional(settings, ArchiveKeys.ARCHIVE_S3_KMS_KEY),
+                optional(settings, ArchiveKeys.ARCHIVE_S3_STORAGE_CLASS));
     }
 
     private static StoreLocation.Credentials credentials(Map<String, Setting> settings) {
-        var file = optional(settings, ConfigKeys.ARCHIVE_S3_CREDENTIALS_FILE);
+        var file = optional(settings, ArchiveKeys.ARCHIVE_S3_CREDENTIALS_FILE);
         return new StoreLocation.Credentials(
-                optional(settings, ConfigKeys.ARCHIVE_S3_CREDENTIALS_SOURCE)
+                optional(settings, ArchiveKeys.ARCHIVE_S3_CREDENTIALS_SOURCE)
                         .orElse(file.isPresent() ? CredentialSource.FILE : CredentialSource.ENVIRONMENT),
                 file);
     }

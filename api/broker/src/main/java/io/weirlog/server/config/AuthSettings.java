@@ -13,13 +13,13 @@ final class AuthSettings {
 
     static NodeConfig.Auth of(Map<String, Setting> settings) {
         return new NodeConfig.Auth(
-                value(settings, ConfigKeys.AUTH_MODE),
-                optional(settings, ConfigKeys.AUTH_SUPER_USERS).orElse(Set.of()),
-                optional(settings, ConfigKeys.AUTH_ADMIN_TOKEN_FILE),
-                value(settings, ConfigKeys.AUTH_CERTIFICATE_RULES),
+                value(settings, SecurityKeys.AUTH_MODE),
+                optional(settings, SecurityKeys.AUTH_SUPER_USERS).orElse(Set.of()),
+                optional(settings, SecurityKeys.AUTH_ADMIN_TOKEN_FILE),
+                value(settings, SecurityKeys.AUTH_CERTIFICATE_RULES),
                 ListenerSettings.certificateRules(settings),
                 OidcSettings.of(settings),
-                optional(settings, ConfigKeys.AUTH_TRAIL_FILE),
-                value(settings, ConfigKeys.AUTH_TOPIC_CONFIGS_STRICT));
+                optional(settings, SecurityKeys.AUTH_TRAIL_FILE),
+                value(settings, SecurityKeys.AUTH_TOPIC_CONFIGS_STRICT));
     }
 }

@@ -15,25 +15,25 @@ final class HttpSettings {
     private HttpSettings() {}
 
     static List<ConfigProblem> problems(Map<String, Setting> settings) {
-        var mode = value(settings, ConfigKeys.TLS_MODE);
-        boolean tls = value(settings, ConfigKeys.HTTP_TLS);
+        var mode = value(settings, SecurityKeys.TLS_MODE);
+        boolean tls = value(settings, NodeKeys.HTTP_TLS);
         if (tls && mode == TlsMode.OFF) {
             return List.of(problem(
                     settings,
-                    ConfigKeys.HTTP_TLS,
+                    NodeKeys.HTTP_TLS,
                     "uses the node's certificates, but tls.mode is off: set tls.mode, or leave it false"));
         }
-        if (value(settings, ConfigKeys.HTTP_METRICS_PLAINTEXT)
-                && optional(settings, ConfigKeys.AUTH_METRICS_TOKEN_FILE).isEmpty()) {
+        if (value(settings, NodeKeys.HTTP_METRICS_PLAINTEXT)
+                && optional(settings, SecurityKeys.AUTH_METRICS_TOKEN_FILE).isEmpty()) {
             return List.of(problem(
                     settings,
-                    ConfigKeys.HTTP_METRICS_PLAINTEXT,
+                    NodeKeys.HTTP_METRICS_PLAINTEXT,
                     "admits only the metrics token: set auth.metrics.token.file, or leave it false"));
         }
         if (tls || mode != TlsMode.ON) {
             return List.of();
         }
-        return Stream.of(ConfigKeys.HTTP_RECORDS_ENABLE, ConfigKeys.HTTP_RECORDS_READ)
+        return Stream.of(NodeKeys.HTTP_RECORDS_ENABLE, NodeKeys.HTTP_RECORDS_READ)
                 .filter(key -> value(settings, key))
                 .map(key -> problem(
                         settings,
@@ -44,18 +44,18 @@ final class HttpSettings {
 
     static HttpConfig of(Map<String, Setting> settings) {
         return new HttpConfig(
-                value(settings, ConfigKeys.HTTP_TLS),
+                value(settings, NodeKeys.HTTP_TLS),
                 records(settings),
-                value(settings, ConfigKeys.CONSOLE_ENABLE),
-                optional(settings, ConfigKeys.HTTP_RECORDS_MASK).orElse(Set.of()),
-                optional(settings, ConfigKeys.AUTH_METRICS_TOKEN_FILE),
-                value(settings, ConfigKeys.HTTP_METRICS_PLAINTEXT));
+                value(settings, NodeKeys.CONSOLE_ENABLE),
+                optional(settings, NodeKeys.HTTP_RECORDS_MASK).orElse(Set.of()),
+                optional(settings, SecurityKeys.AUTH_METRICS_TOKEN_FILE),
+                value(settings, NodeKeys.HTTP_METRICS_PLAINTEXT));
     }
 
     private static HttpConfig.Records records(Map<String, Setting> settings) {
-        if (value(settings, ConfigKeys.HTTP_RECORDS_ENABLE)) {
+        if (value(settings, NodeKeys.HTTP_RECORDS_ENABLE)) {
             return HttpConfig.Records.READ_AND_CHANGE;
         }
-        return value(settings, ConfigKeys.HTTP_RECORDS_READ) ? HttpConfig.Records.READ : HttpConfig.Records.NONE;
+        return value(settings, NodeKeys.HTTP_RECORDS_READ) ? HttpConfig.Records.READ : HttpConfig.Records.NONE;
     }
 }

@@ -37,7 +37,7 @@ public final class KafkaConversion {
                         KafkaKeys.advice(name).isEmpty() && KeyRules.find(name).isEmpty())) {
             throw new IllegalArgumentException("it has no line KEY=VALUE with a key of a Kafka broker");
         }
-        settings.put(ConfigKeys.AUTO_CREATE_TOPICS_ENABLE.name(), "true"); // Kafka's default differs from Weirlog's.
+        settings.put(NodeKeys.AUTO_CREATE_TOPICS_ENABLE.name(), "true"); // Kafka's default differs from Weirlog's.
         KafkaKeys.counterparts()
                 .filter(one -> KeyRules.find(one.key()).isPresent())
                 .forEach(one -> {
@@ -51,8 +51,8 @@ public final class KafkaConversion {
         convertAuthorizer();
         // The voters' ports are dropped, because controllers listen on raft.port.
         source.use("controller.quorum.voters")
-                .ifPresent(voters ->
-                        settings.put(ConfigKeys.CONTROLLER_QUORUM.name(), voters.replaceAll(":\\d+\\s*(?=,|$)", "")));
+                .ifPresent(voters -> settings.put(
+                        ControllerKeys.CONTROLLER_QUORUM.name(), voters.replaceAll(":\\d+\\s*(?=,|$)", "")));
         var listeners = ListenerConversion.convert(source, settings, portDifferences);
         portDifferences.addAll(new PortConversion(listeners, settings).convert());
     }
@@ -63,8 +63,8 @@ public final class KafkaConversion {
             source.use("allow.everyone.if.no.acl.found"); // Only an authorizer reads this key.
             return;
         }
-        settings.put(ConfigKeys.AUTH_MODE.name(), "on");
-        settings.putIfAbsent(ConfigKeys.AUTH_TOPIC_CONFIGS_STRICT.name(), "true");
+        settings.put(SecurityKeys.AUTH_MODE.name(), "on");
+        settings.putIfAbsent(SecurityKeys.AUTH_TOPIC_CONFIGS_STRICT.name(), "true");
         if (AUTHORIZERS_BY_ACLS.contains(authorizer.get())) {
             source.use(AUTHORIZER);
         }
@@ -80,7 +80,7 @@ public final class KafkaConversion {
 
     private List<String> differences() {
         var found = new ArrayList<String>();
-        if (!settings.containsKey(ConfigKeys.CONTROLLER_QUORUM.name()) && isOneOfSeveral()) {
+        if (!settings.containsKey(ControllerKeys.CONTROLLER_QUORUM.name()) && isOneOfSeveral()) {
             found.add("controller.quorum: is missing, so the node would be a cluster of its own: name the controllers");
         }
         found.addAll(portDifferences);
@@ -98,7 +98,7 @@ public final class KafkaConversion {
                 found.add("auth.super.users: '" + user + "' names a user here, but not in Kafka, which needs 'User:'");
             }
         }
-        if (setting(ConfigKeys.AUTH_OIDC_AUDIENCE).contains(",")) {
+        if (setting(SecurityKeys.AUTH_OIDC_AUDIENCE).contains(",")) {
             found.add("auth.oidc.audience: a provider has one audience: choose it");
         }
         settings.forEach((key, value) -> {

@@ -26,7 +26,7 @@ public final class KafkaKeys {
     /// @param unit the unit of Kafka's value; empty if the value can be copied
     record Counterpart(String kafkaName, String key, String unit) {
         String convert(String value) {
-            if (key.equals(ConfigKeys.AUTH_OIDC_KEYS.name())) {
+            if (key.equals(SecurityKeys.AUTH_OIDC_KEYS.name())) {
                 return value.replaceFirst("^file:(//(?=/))?", ""); // Kafka names a local file by a URL.
             }
             // Each negative retention means "for ever".

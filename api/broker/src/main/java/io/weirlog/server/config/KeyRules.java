@@ -57,10 +57,10 @@ public final class KeyRules {
 
     /// Returns whether `SettingsService` omits the key's value, because it names users or leads to credentials.
     public static boolean isHidden(String name) {
-        return name.equals(ConfigKeys.TLS_KEY.name())
+        return name.equals(SecurityKeys.TLS_KEY.name())
                 || ListenerKeys.isHidden(name)
-                || name.equals(ConfigKeys.ARCHIVE_S3_CREDENTIALS_FILE.name())
-                || (name.startsWith("auth.") && !name.equals(ConfigKeys.AUTH_MODE.name()));
+                || name.equals(ArchiveKeys.ARCHIVE_S3_CREDENTIALS_FILE.name())
+                || (name.startsWith("auth.") && !name.equals(SecurityKeys.AUTH_MODE.name()));
     }
 
     /// Validates a value of a node's own configuration.

@@ -114,9 +114,9 @@ final class ListenerConversion {
             // With SASL, Kafka ignores the broker's general ssl.client.auth (KIP-684).
             certificates = lower((sasl ? own("ssl.client.auth") : inherited("ssl.client.auth")).orElse("none"));
             set(ListenerKeys.TLS_MODE, "on");
-            set(ConfigKeys.TLS_CLIENT_AUTH, certificates.replace("requested", "optional"));
+            set(SecurityKeys.TLS_CLIENT_AUTH, certificates.replace("requested", "optional"));
             set(
-                    ConfigKeys.TLS_MIN_VERSION,
+                    SecurityKeys.TLS_MIN_VERSION,
                     inherited("ssl.enabled.protocols").orElse("").equals("TLSv1.3") ? "1.3" : "1.2");
         } else {
             set(ListenerKeys.TLS_MODE, "off");
@@ -137,21 +137,21 @@ final class ListenerConversion {
             var store = own(key);
             if (store.isPresent() && !store.equals(source.peek(key))) {
                 differs(
-                        ConfigKeys.TLS_CA,
+                        SecurityKeys.TLS_CA,
                         "would be the node's, but " + bound.listener() + " had its own trust store: name a PEM file");
             }
         }
     }
 
     private Set<Proof> convertWithoutSasl(String certificates) {
-        boolean authorizes = settings.containsKey(ConfigKeys.AUTH_MODE.name());
+        boolean authorizes = settings.containsKey(SecurityKeys.AUTH_MODE.name());
         if (certificates.equals("required")) {
             set(ListenerKeys.MECHANISMS, "none");
         } else if (authorizes && certificates.equals("none")) {
             set(ListenerKeys.USER, ANONYMOUS);
         } else if (authorizes) {
             differs(
-                    ConfigKeys.TLS_CLIENT_AUTH,
+                    SecurityKeys.TLS_CLIENT_AUTH,
                     "clients without a certificate must log in, but were ANONYMOUS in Kafka: give them a listener");
         }
         return Set.of(Proof.NONE);
@@ -199,7 +199,7 @@ final class ListenerConversion {
                     ListenerKeys.MECHANISMS,
                     "OAUTHBEARER checks tokens by auth.oidc.issuer, but Kafka took unsigned ones or asked a plugin");
         }
-        if (!settings.containsKey(ConfigKeys.AUTH_OIDC_ISSUER.name())) {
+        if (!settings.containsKey(SecurityKeys.AUTH_OIDC_ISSUER.name())) {
             differences.add("auth.oidc.issuer: is missing, so OAUTHBEARER would refuse the provider's tokens");
         }
         KafkaKeys.counterparts().filter(KafkaKeys.Counterpart::isOfOpenId).forEach(one -> {

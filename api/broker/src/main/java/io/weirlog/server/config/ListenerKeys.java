@@ -28,7 +28,7 @@ public final class ListenerKeys {
     static final ConfigKey<String> ADVERTISED_HOST =
             key("advertised.host", ConfigTypes.host(), "The host advertised to its clients.");
     static final ConfigKey<Integer> ADVERTISED_PORT =
-            key("advertised.port", ConfigKeys.KAFKA_ADVERTISED_PORT.type(), "The port advertised to its clients.");
+            key("advertised.port", NodeKeys.KAFKA_ADVERTISED_PORT.type(), "The port advertised to its clients.");
     static final ConfigKey<TlsMode> TLS_MODE = key(
             "tls.mode",
             ConfigTypes.oneOf(new TlsMode[] {TlsMode.OFF, TlsMode.ON}, "'off' or 'on'"),
@@ -56,11 +56,11 @@ public final class ListenerKeys {
 
     /// The node's keys that a listener can override.
     static final List<ConfigKey<?>> TLS = List.of(
-            ConfigKeys.TLS_CERTIFICATE,
-            ConfigKeys.TLS_KEY,
-            ConfigKeys.TLS_CA,
-            ConfigKeys.TLS_CLIENT_AUTH,
-            ConfigKeys.TLS_MIN_VERSION);
+            SecurityKeys.TLS_CERTIFICATE,
+            SecurityKeys.TLS_KEY,
+            SecurityKeys.TLS_CA,
+            SecurityKeys.TLS_CLIENT_AUTH,
+            SecurityKeys.TLS_MIN_VERSION);
 
     private static final List<ConfigKey<?>> ALL = Stream.<ConfigKey<?>>concat(
                     TLS.stream(),

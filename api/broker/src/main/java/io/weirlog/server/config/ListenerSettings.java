@@ -27,7 +27,7 @@ final class ListenerSettings {
 
     /// A node that is only a controller has no listeners, although it may share the brokers' file.
     private static Stream<ListenerSettings> all(Map<String, Setting> settings) {
-        if (!NodeConfigLoader.value(settings, ConfigKeys.ROLES).contains(Role.BROKER)) {
+        if (!NodeConfigLoader.value(settings, NodeKeys.ROLES).contains(Role.BROKER)) {
             return Stream.empty();
         }
         var named = settings.keySet().stream()
@@ -64,10 +64,10 @@ final class ListenerSettings {
     }
 
     static List<String> withUnrestrictedAuthority(Map<String, Setting> settings) {
-        var ofNode = NodeConfigLoader.optional(settings, ConfigKeys.TLS_CA);
+        var ofNode = NodeConfigLoader.optional(settings, SecurityKeys.TLS_CA);
         return open(settings).stream()
                 .filter(ListenerSettings::logsInByCertificate)
-                .filter(one -> !one.inherited(ConfigKeys.TLS_CA).equals(ofNode))
+                .filter(one -> !one.inherited(SecurityKeys.TLS_CA).equals(ofNode))
                 .filter(one -> one.own(ListenerKeys.CERTIFICATE_RULES).isEmpty())
                 .map(one -> ListenerKeys.endpoint(one.name))
                 .toList();
@@ -92,7 +92,7 @@ final class ListenerSettings {
     }
 
     private void checkAddress(List<ConfigProblem> problems) {
-        if (ofNode(ConfigKeys.KAFKA_PORT).isEmpty()) {
+        if (ofNode(NodeKeys.KAFKA_PORT).isEmpty()) {
             problems.add(problem(ListenerKeys.PORT, "needs kafka.port too"));
         }
         if (name.equals(ListenerKeys.EXTERNAL) && advertisedHost().isEmpty()) {
@@ -109,12 +109,12 @@ final class ListenerSettings {
                     .forEach(
                             key -> problems.add(problem(key, "has no effect, because the listener's tls.mode is off")));
         } else if (hasOwnTls()) {
-            Stream.of(ConfigKeys.TLS_CERTIFICATE, ConfigKeys.TLS_KEY)
+            Stream.of(SecurityKeys.TLS_CERTIFICATE, SecurityKeys.TLS_KEY)
                     .filter(key -> inherited(key).isEmpty())
                     .forEach(key ->
                             problems.add(problem(key, "is missing, but the listener uses TLS: give a PEM file")));
-            if (asksForCertificates() && inherited(ConfigKeys.TLS_CA).isEmpty()) {
-                problems.add(problem(ConfigKeys.TLS_CA, "is missing, but the listener asks for certificates"));
+            if (asksForCertificates() && inherited(SecurityKeys.TLS_CA).isEmpty()) {
+                problems.add(problem(SecurityKeys.TLS_CA, "is missing, but the listener asks for certificates"));
             }
         }
     }
@@ -147,7 +147,7 @@ final class ListenerSettings {
 
     private ListenerConfig config() {
         var address = new ListenerConfig.Address(
-                own(ListenerKeys.HOST).orElseGet(() -> ofNode(ConfigKeys.CLIENT_HOST)),
+                own(ListenerKeys.HOST).orElseGet(() -> ofNode(NodeKeys.CLIENT_HOST)),
                 port().orElseThrow(),
                 advertisedHost(),
                 own(ListenerKeys.ADVERTISED_PORT).map(OptionalInt::of).orElseGet(OptionalInt::empty));
@@ -165,16 +165,16 @@ final class ListenerSettings {
     }
 
     private NodeConfig.Tls tls() {
-        var certificate = inherited(ConfigKeys.TLS_CERTIFICATE).orElseThrow();
+        var certificate = inherited(SecurityKeys.TLS_CERTIFICATE).orElseThrow();
         // A listener that asks for no certificate never uses its authorities.
-        var authorities = inherited(ConfigKeys.TLS_CA).orElse(certificate);
+        var authorities = inherited(SecurityKeys.TLS_CA).orElse(certificate);
         return new NodeConfig.Tls(
                 tlsMode(),
-                TlsFiles.of(certificate, inherited(ConfigKeys.TLS_KEY).orElseThrow(), authorities),
-                inherited(ConfigKeys.TLS_CLIENT_AUTH).orElseThrow(),
-                inherited(ConfigKeys.TLS_MIN_VERSION).orElseThrow(),
+                TlsFiles.of(certificate, inherited(SecurityKeys.TLS_KEY).orElseThrow(), authorities),
+                inherited(SecurityKeys.TLS_CLIENT_AUTH).orElseThrow(),
+                inherited(SecurityKeys.TLS_MIN_VERSION).orElseThrow(),
                 List.of(),
-                ofNode(ConfigKeys.TLS_RELOAD_INTERVAL));
+                ofNode(SecurityKeys.TLS_RELOAD_INTERVAL));
     }
 
     private Logins logins() {
@@ -194,12 +194,12 @@ final class ListenerSettings {
     }
 
     private TlsMode tlsMode() {
-        return inherited(ConfigKeys.TLS_MODE).orElseThrow();
+        return inherited(SecurityKeys.TLS_MODE).orElseThrow();
     }
 
     private boolean hasOwnTls() {
         return tlsMode() != TlsMode.OFF
-                && (ofNode(ConfigKeys.TLS_MODE) == TlsMode.OFF
+                && (ofNode(SecurityKeys.TLS_MODE) == TlsMode.OFF
                         || ListenerKeys.TLS.stream().anyMatch(key -> own(key).isPresent()));
     }
 
@@ -211,7 +211,7 @@ final class ListenerSettings {
 
     private boolean asksForCertificates() {
         return tlsMode() != TlsMode.OFF
-                && inherited(ConfigKeys.TLS_CLIENT_AUTH).orElseThrow() != NodeConfig.ClientAuth.NONE;
+                && inherited(SecurityKeys.TLS_CLIENT_AUTH).orElseThrow() != NodeConfig.ClientAuth.NONE;
     }
 
     private <T> Optional<T> own(ConfigKey<T> key) {

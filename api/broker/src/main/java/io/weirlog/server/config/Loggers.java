@@ -23,9 +23,9 @@ public final class Loggers {
     /// Returns the configured levels by logger. They always include [#OWN].
     public static Map<String, LogLevel> levels(NodeConfig config) {
         var levels = new TreeMap<String, LogLevel>();
-        var parser = ConfigKeys.LOGGING_LEVEL.type().parser();
+        var parser = RequestKeys.LOGGING_LEVEL.type().parser();
         for (var setting : config.settings()) {
-            if (setting.key().equals(ConfigKeys.LOGGING_LEVEL.name())) {
+            if (setting.key().equals(RequestKeys.LOGGING_LEVEL.name())) {
                 levels.put(OWN, parser.parse(setting.value().strip()));
             } else {
                 logger(setting.key())
@@ -62,7 +62,7 @@ public final class Loggers {
             return Optional.of("there is no such package or class; name it in full, such as io.weirlog.replication");
         }
         boolean verbose =
-                ConfigKeys.LOGGING_LEVEL.type().parser().parse(level.strip()).compareTo(LogLevel.INFO) < 0;
+                RequestKeys.LOGGING_LEVEL.type().parser().parse(level.strip()).compareTo(LogLevel.INFO) < 0;
         return verbose && !logger.startsWith(OWN + ".")
                 ? Optional.of(
                         "libraries log tokens and records at this level, so only a node's own configuration can set it")

@@ -337,12 +337,12 @@ public record NodeConfig(
     /// A single node with both roles and the defaults of everything, bound to free ports of the loopback interface.
     public static NodeConfig embedded(Path dataDir) {
         var sources = ConfigSources.NONE
-                .withFlag(ConfigKeys.DATA_DIR, dataDir.toString())
-                .withFlag(ConfigKeys.CLIENT_HOST, "127.0.0.1")
-                .withFlag(ConfigKeys.CLIENT_PORT, "0")
-                .withFlag(ConfigKeys.INTERNAL_PORT, "0")
-                .withFlag(ConfigKeys.RAFT_PORT, "0")
-                .withFlag(ConfigKeys.HTTP_PORT, "off");
+                .withFlag(NodeKeys.DATA_DIR, dataDir.toString())
+                .withFlag(NodeKeys.CLIENT_HOST, "127.0.0.1")
+                .withFlag(NodeKeys.CLIENT_PORT, "0")
+                .withFlag(NodeKeys.INTERNAL_PORT, "0")
+                .withFlag(NodeKeys.RAFT_PORT, "0")
+                .withFlag(NodeKeys.HTTP_PORT, "off");
         return switch (NodeConfigLoader.load(sources)) {
             case ConfigResult.Valid valid -> valid.config();
             case ConfigResult.Invalid(var problems) ->

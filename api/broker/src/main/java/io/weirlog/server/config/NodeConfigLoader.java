@@ -105,18 +105,18 @@ public final class NodeConfigLoader {
 
     private static List<ConfigProblem> contradictions(Map<String, Setting> settings) {
         var problems = new ArrayList<ConfigProblem>();
-        if (value(settings, ConfigKeys.REQUEST_MEMORY_BYTES) < value(settings, ConfigKeys.MAX_REQUEST_BYTES)) {
+        if (value(settings, RequestKeys.REQUEST_MEMORY_BYTES) < value(settings, RequestKeys.MAX_REQUEST_BYTES)) {
             problems.add(problem(
                     settings,
-                    ConfigKeys.REQUEST_MEMORY_BYTES,
+                    RequestKeys.REQUEST_MEMORY_BYTES,
                     "must not be less than max.request.bytes, or the largest request could never be accepted"));
         }
         var ports = new LinkedHashMap<ConfigKey<?>, Integer>();
-        for (var key : List.of(ConfigKeys.CLIENT_PORT, ConfigKeys.INTERNAL_PORT, ConfigKeys.RAFT_PORT)) {
+        for (var key : List.of(NodeKeys.CLIENT_PORT, NodeKeys.INTERNAL_PORT, NodeKeys.RAFT_PORT)) {
             ports.put(key, value(settings, key));
         }
-        value(settings, ConfigKeys.HTTP_PORT).ifPresent(port -> ports.put(ConfigKeys.HTTP_PORT, port));
-        value(settings, ConfigKeys.SCHEMAS_PORT).ifPresent(port -> ports.put(ConfigKeys.SCHEMAS_PORT, port));
+        value(settings, NodeKeys.HTTP_PORT).ifPresent(port -> ports.put(NodeKeys.HTTP_PORT, port));
+        value(settings, NodeKeys.SCHEMAS_PORT).ifPresent(port -> ports.put(NodeKeys.SCHEMAS_PORT, port));
         ports.putAll(ListenerSettings.ports(settings));
         var taken = new HashMap<Integer, ConfigKey<?>>();
         ports.forEach((key, port) -> {
@@ -139,14 +139,14 @@ public final class NodeConfigLoader {
     private static List<ConfigProblem> directoryProblems(Map<String, Setting> settings) {
         var problems = new ArrayList<ConfigProblem>();
         var earlier = new ArrayList<Path>();
-        for (var directory : optional(settings, ConfigKeys.DATA_DIRS).orElse(List.of())) {
+        for (var directory : optional(settings, NodeKeys.DATA_DIRS).orElse(List.of())) {
             var path = directory.toAbsolutePath().normalize();
             for (var other : earlier) {
                 if (path.equals(other)) {
-                    problems.add(problem(settings, ConfigKeys.DATA_DIRS, "names " + directory + " twice"));
+                    problems.add(problem(settings, NodeKeys.DATA_DIRS, "names " + directory + " twice"));
                 } else if (path.startsWith(other) || other.startsWith(path)) {
                     problems.add(problem(
-                            settings, ConfigKeys.DATA_DIRS, "of " + other + " and " + path + " one is in the other"));
+                            settings, NodeKeys.DATA_DIRS, "of " + other + " and " + path + " one is in the other"));
                 }
             }
             earlier.add(path);
@@ -156,33 +156,33 @@ public final class NodeConfigLoader {
 
     private static List<ConfigProblem> quorumProblems(Map<String, Setting> settings) {
         var problems = new ArrayList<ConfigProblem>();
-        var quorum = optional(settings, ConfigKeys.CONTROLLER_QUORUM);
-        var nodeId = new BrokerId(value(settings, ConfigKeys.NODE_ID));
-        boolean controller = value(settings, ConfigKeys.ROLES).contains(Role.CONTROLLER);
+        var quorum = optional(settings, ControllerKeys.CONTROLLER_QUORUM);
+        var nodeId = new BrokerId(value(settings, NodeKeys.NODE_ID));
+        boolean controller = value(settings, NodeKeys.ROLES).contains(Role.CONTROLLER);
         if (quorum.isEmpty()) {
             if (!controller) {
-                problems.add(
-                        problem(settings, ConfigKeys.CONTROLLER_QUORUM, "a node without the role controller needs it"));
+                problems.add(problem(
+                        settings, ControllerKeys.CONTROLLER_QUORUM, "a node without the role controller needs it"));
             }
             return problems;
         }
         var voters = quorum.get();
         if (voters.stream().map(VoterAddress::id).distinct().count() < voters.size()) {
-            problems.add(problem(settings, ConfigKeys.CONTROLLER_QUORUM, "names a node twice"));
+            problems.add(problem(settings, ControllerKeys.CONTROLLER_QUORUM, "names a node twice"));
         }
         var own = voters.stream().filter(voter -> voter.id().equals(nodeId)).findFirst();
         if (!controller && own.isPresent()) {
             problems.add(problem(
                     settings,
-                    ConfigKeys.CONTROLLER_QUORUM,
+                    ControllerKeys.CONTROLLER_QUORUM,
                     "names this node, " + nodeId + ", which lacks the role controller"));
         }
         own.ifPresent(voter -> {
-            checkOwnPort(settings, ConfigKeys.RAFT_PORT, voter.raftPort(), problems);
-            checkOwnPort(settings, ConfigKeys.INTERNAL_PORT, voter.internalPort(), problems);
+            checkOwnPort(settings, NodeKeys.RAFT_PORT, voter.raftPort(), problems);
+            checkOwnPort(settings, NodeKeys.INTERNAL_PORT, voter.internalPort(), problems);
         });
         if (voters.size() > 1 || own.isEmpty()) {
-            for (var port : List.of(ConfigKeys.RAFT_PORT, ConfigKeys.INTERNAL_PORT)) {
+            for (var port : List.of(NodeKeys.RAFT_PORT, NodeKeys.INTERNAL_PORT)) {
                 if (controller && value(settings, port) == 0) {
                     problems.add(problem(settings, port, "must not be 0 where others have to find this node"));
                 }
@@ -197,16 +197,16 @@ public final class NodeConfigLoader {
         if (told.isPresent() && told.getAsInt() != value(settings, key)) {
             problems.add(problem(
                     settings,
-                    ConfigKeys.CONTROLLER_QUORUM,
+                    ControllerKeys.CONTROLLER_QUORUM,
                     "says that this node's " + key.name() + " is " + told.getAsInt() + ", but it is "
                             + value(settings, key)));
         }
     }
 
     private static NodeConfig.Cluster cluster(Map<String, Setting> settings) {
-        int raftPort = value(settings, ConfigKeys.RAFT_PORT);
-        int internalPort = value(settings, ConfigKeys.INTERNAL_PORT);
-        var controllers = optional(settings, ConfigKeys.CONTROLLER_QUORUM)
+        int raftPort = value(settings, NodeKeys.RAFT_PORT);
+        int internalPort = value(settings, NodeKeys.INTERNAL_PORT);
+        var controllers = optional(settings, ControllerKeys.CONTROLLER_QUORUM)
                 .map(voters -> voters.stream()
                         .map(voter -> new NodeConfig.Controller(
                                 voter.id(),
@@ -215,21 +215,22 @@ public final class NodeConfigLoader {
                                 voter.internalPort().orElse(internalPort)))
                         .toList())
                 .orElseGet(() -> List.of(new NodeConfig.Controller(
-                        new BrokerId(value(settings, ConfigKeys.NODE_ID)), "localhost", raftPort, internalPort)));
+                        new BrokerId(value(settings, NodeKeys.NODE_ID)), "localhost", raftPort, internalPort)));
         return new NodeConfig.Cluster(
                 controllers,
-                optional(settings, ConfigKeys.INTERNAL_HOST).orElseGet(() -> value(settings, ConfigKeys.CLIENT_HOST)),
-                optional(settings, ConfigKeys.INTERNAL_ADVERTISED_HOST),
-                optional(settings, ConfigKeys.BROKER_RACK),
+                optional(settings, NodeKeys.INTERNAL_HOST).orElseGet(() -> value(settings, NodeKeys.CLIENT_HOST)),
+                optional(settings, NodeKeys.INTERNAL_ADVERTISED_HOST),
+                optional(settings, ControllerKeys.BROKER_RACK),
                 new NodeConfig.Liveness(
-                        value(settings, ConfigKeys.BROKER_SESSION_TIMEOUT_MS),
-                        value(settings, ConfigKeys.CONTROLLER_BROKEN_STREAM_GRACE_MS),
-                        value(settings, ConfigKeys.CONTROLLER_ELECTION_TIMEOUT_MS),
-                        value(settings, ConfigKeys.DISK_TIMEOUT_MS)),
+                        value(settings, ControllerKeys.BROKER_SESSION_TIMEOUT_MS),
+                        value(settings, ControllerKeys.CONTROLLER_BROKEN_STREAM_GRACE_MS),
+                        value(settings, ControllerKeys.CONTROLLER_ELECTION_TIMEOUT_MS),
+                        value(settings, ControllerKeys.DISK_TIMEOUT_MS)),
                 new LeaderBalancer.Rules(
-                        value(settings, ConfigKeys.AUTO_LEADER_REBALANCE_ENABLE),
-                        TimeUnit.SECONDS.toMillis(value(settings, ConfigKeys.LEADER_IMBALANCE_CHECK_INTERVAL_SECONDS)),
-                        value(settings, ConfigKeys.LEADER_IMBALANCE_PER_BROKER_PERCENTAGE)));
+                        value(settings, ControllerKeys.AUTO_LEADER_REBALANCE_ENABLE),
+                        TimeUnit.SECONDS.toMillis(
+                                value(settings, ControllerKeys.LEADER_IMBALANCE_CHECK_INTERVAL_SECONDS)),
+                        value(settings, ControllerKeys.LEADER_IMBALANCE_PER_BROKER_PERCENTAGE)));
     }
 
     static ConfigProblem problem(Map<String, Setting> settings, ConfigKey<?> key, String message) {
@@ -239,44 +240,44 @@ public final class NodeConfigLoader {
 
     static NodeConfig config(Map<String, Setting> settings) {
         var network = new NodeConfig.Network(
-                value(settings, ConfigKeys.CLIENT_HOST),
-                value(settings, ConfigKeys.CLIENT_PORT),
-                optional(settings, ConfigKeys.CLIENT_ADVERTISED_HOST),
-                value(settings, ConfigKeys.INTERNAL_PORT),
-                value(settings, ConfigKeys.RAFT_PORT),
-                value(settings, ConfigKeys.HTTP_PORT),
+                value(settings, NodeKeys.CLIENT_HOST),
+                value(settings, NodeKeys.CLIENT_PORT),
+                optional(settings, NodeKeys.CLIENT_ADVERTISED_HOST),
+                value(settings, NodeKeys.INTERNAL_PORT),
+                value(settings, NodeKeys.RAFT_PORT),
+                value(settings, NodeKeys.HTTP_PORT),
                 kafka(settings),
                 TlsSettings.of(settings),
                 AuthSettings.of(settings),
                 HttpSettings.of(settings));
         var limits = new NodeConfig.Limits(
-                value(settings, ConfigKeys.SHARDS),
-                value(settings, ConfigKeys.MAX_REQUEST_BYTES),
-                value(settings, ConfigKeys.REQUEST_MEMORY_BYTES),
-                value(settings, ConfigKeys.MAX_FETCH_BYTES),
-                value(settings, ConfigKeys.PRODUCE_MAX_IN_FLIGHT_APPENDS),
-                value(settings, ConfigKeys.RELAY_MAX_IN_FLIGHT),
-                value(settings, ConfigKeys.SLOW_REQUEST_MS),
+                value(settings, RequestKeys.SHARDS),
+                value(settings, RequestKeys.MAX_REQUEST_BYTES),
+                value(settings, RequestKeys.REQUEST_MEMORY_BYTES),
+                value(settings, RequestKeys.MAX_FETCH_BYTES),
+                value(settings, RequestKeys.PRODUCE_MAX_IN_FLIGHT_APPENDS),
+                value(settings, RequestKeys.RELAY_MAX_IN_FLIGHT),
+                value(settings, RequestKeys.SLOW_REQUEST_MS),
                 new NodeConfig.ClientLimits(
-                        value(settings, ConfigKeys.CLIENT_MAX_CONNECTIONS),
-                        value(settings, ConfigKeys.CLIENT_MAX_CONNECTIONS_PER_ADDRESS),
-                        value(settings, ConfigKeys.CLIENT_MAX_CALLS_PER_ADDRESS),
-                        value(settings, ConfigKeys.REQUEST_MEMORY_PERCENT_PER_ADDRESS)));
+                        value(settings, RequestKeys.CLIENT_MAX_CONNECTIONS),
+                        value(settings, RequestKeys.CLIENT_MAX_CONNECTIONS_PER_ADDRESS),
+                        value(settings, RequestKeys.CLIENT_MAX_CALLS_PER_ADDRESS),
+                        value(settings, RequestKeys.REQUEST_MEMORY_PERCENT_PER_ADDRESS)));
         return new NodeConfig(
-                new BrokerId(value(settings, ConfigKeys.NODE_ID)),
-                value(settings, ConfigKeys.ROLES),
-                optional(settings, ConfigKeys.CLUSTER_ID),
-                value(settings, ConfigKeys.DATA_DIR),
+                new BrokerId(value(settings, NodeKeys.NODE_ID)),
+                value(settings, NodeKeys.ROLES),
+                optional(settings, NodeKeys.CLUSTER_ID),
+                value(settings, NodeKeys.DATA_DIR),
                 network,
                 cluster(settings),
                 limits,
                 coordination(settings),
-                value(settings, ConfigKeys.SHUTDOWN_GRACE),
+                value(settings, RequestKeys.SHUTDOWN_GRACE),
                 logs(settings),
-                value(settings, ConfigKeys.LOGGING_FORMAT),
+                value(settings, RequestKeys.LOGGING_FORMAT),
                 new NodeConfig.NewTopics(
-                        value(settings, ConfigKeys.NUM_PARTITIONS),
-                        optionalInt(settings, ConfigKeys.DEFAULT_REPLICATION_FACTOR),
+                        value(settings, TopicKeys.NUM_PARTITIONS),
+                        optionalInt(settings, TopicKeys.DEFAULT_REPLICATION_FACTOR),
                         topicDefaults(settings)),
                 ArchiveSettings.of(settings),
                 ordered(settings));
@@ -284,69 +285,70 @@ public final class NodeConfigLoader {
 
     private static NodeConfig.Coordination coordination(Map<String, Setting> settings) {
         return new NodeConfig.Coordination(
-                value(settings, ConfigKeys.COORDINATOR_MEMORY_BYTES),
-                value(settings, ConfigKeys.INTERNAL_TOPICS_CHECK_INTERVAL),
-                value(settings, ConfigKeys.QUEUE_DURABILITY),
+                value(settings, RequestKeys.COORDINATOR_MEMORY_BYTES),
+                value(settings, ControllerKeys.INTERNAL_TOPICS_CHECK_INTERVAL),
+                value(settings, RequestKeys.QUEUE_DURABILITY),
                 new NodeConfig.GroupLimits(
-                        value(settings, ConfigKeys.GROUP_MAX_SIZE),
-                        value(settings, ConfigKeys.GROUP_MIN_SESSION_TIMEOUT_MS),
-                        value(settings, ConfigKeys.GROUP_MAX_SESSION_TIMEOUT_MS),
-                        Duration.ofMinutes(value(settings, ConfigKeys.OFFSETS_RETENTION_MINUTES))),
+                        value(settings, RequestKeys.GROUP_MAX_SIZE),
+                        value(settings, RequestKeys.GROUP_MIN_SESSION_TIMEOUT_MS),
+                        value(settings, RequestKeys.GROUP_MAX_SESSION_TIMEOUT_MS),
+                        Duration.ofMinutes(value(settings, RequestKeys.OFFSETS_RETENTION_MINUTES))),
                 new NodeConfig.TransactionLimits(
-                        value(settings, ConfigKeys.TRANSACTION_MAX_TIMEOUT_MS),
-                        value(settings, ConfigKeys.TRANSACTIONAL_ID_MIN_IDLE_MS),
-                        value(settings, ConfigKeys.TRANSACTIONAL_ID_EXPIRATION_MS)),
+                        value(settings, RequestKeys.TRANSACTION_MAX_TIMEOUT_MS),
+                        value(settings, RequestKeys.TRANSACTIONAL_ID_MIN_IDLE_MS),
+                        value(settings, RequestKeys.TRANSACTIONAL_ID_EXPIRATION_MS)),
                 new NodeConfig.Schemas(
-                        value(settings, ConfigKeys.SCHEMAS_PORT), value(settings, ConfigKeys.SCHEMAS_MAX_BYTES)));
+                        value(settings, NodeKeys.SCHEMAS_PORT), value(settings, RequestKeys.SCHEMAS_MAX_BYTES)));
     }
 
     private static Optional<NodeConfig.KafkaPort> kafka(Map<String, Setting> settings) {
-        var port = value(settings, ConfigKeys.KAFKA_PORT);
+        var port = value(settings, NodeKeys.KAFKA_PORT);
         return port.isEmpty()
                 ? Optional.empty()
                 : Optional.of(new NodeConfig.KafkaPort(
                         port.getAsInt(),
-                        value(settings, ConfigKeys.AUTO_CREATE_TOPICS_ENABLE),
-                        value(settings, ConfigKeys.GROUP_INITIAL_REBALANCE_DELAY_MS),
-                        value(settings, ConfigKeys.KAFKA_GROUP_NAMES_STRICT)));
+                        value(settings, NodeKeys.AUTO_CREATE_TOPICS_ENABLE),
+                        value(settings, NodeKeys.GROUP_INITIAL_REBALANCE_DELAY_MS),
+                        value(settings, NodeKeys.KAFKA_GROUP_NAMES_STRICT)));
     }
 
     private static NodeConfig.Logs logs(Map<String, Setting> settings) {
         return new NodeConfig.Logs(
-                optional(settings, ConfigKeys.DATA_DIRS).orElseGet(() -> List.of(value(settings, ConfigKeys.DATA_DIR))),
-                value(settings, ConfigKeys.RECOVERY_THREADS),
+                optional(settings, NodeKeys.DATA_DIRS).orElseGet(() -> List.of(value(settings, NodeKeys.DATA_DIR))),
+                value(settings, StorageKeys.RECOVERY_THREADS),
                 new SyncConfig(
-                        value(settings, ConfigKeys.LOG_SYNC_THREADS),
-                        value(settings, ConfigKeys.LOG_SYNC_SHARED_ENABLE),
-                        value(settings, ConfigKeys.LOG_SYNC_JOURNAL_ENABLE) ? SyncConfig.JOURNAL_BYTES : 0),
-                Duration.ofMillis(value(settings, ConfigKeys.HIGH_WATERMARK_CHECKPOINT_INTERVAL_MS)),
-                Duration.ofMillis(value(settings, ConfigKeys.REPLICA_LAG_TIME_MAX_MS)),
+                        value(settings, StorageKeys.LOG_SYNC_THREADS),
+                        value(settings, StorageKeys.LOG_SYNC_SHARED_ENABLE),
+                        value(settings, StorageKeys.LOG_SYNC_JOURNAL_ENABLE) ? SyncConfig.JOURNAL_BYTES : 0),
+                Duration.ofMillis(value(settings, StorageKeys.HIGH_WATERMARK_CHECKPOINT_INTERVAL_MS)),
+                Duration.ofMillis(value(settings, StorageKeys.REPLICA_LAG_TIME_MAX_MS)),
                 cleaner(settings),
                 new ScrubConfig(
-                        value(settings, ConfigKeys.SCRUB_BYTES_PER_SECOND), value(settings, ConfigKeys.SCRUB_INTERVAL)),
-                throttle(settings, ConfigKeys.LEADER_THROTTLED_RATE)
-                        .orElseGet(() -> value(settings, ConfigKeys.REASSIGNMENT_BYTES_PER_SECOND)),
-                throttle(settings, ConfigKeys.LOG_DIRS_THROTTLED_RATE).orElse(OptionalLong.empty()),
-                value(settings, ConfigKeys.DISK_RESERVE),
-                value(settings, ConfigKeys.METRICS_PER_PARTITION),
-                value(settings, ConfigKeys.METRICS_GROUP_LAG),
-                value(settings, ConfigKeys.METRICS_GROUP_LAG_INTERVAL),
-                Duration.ofMillis(value(settings, ConfigKeys.PRODUCER_ID_EXPIRATION_MS)));
+                        value(settings, StorageKeys.SCRUB_BYTES_PER_SECOND),
+                        value(settings, StorageKeys.SCRUB_INTERVAL)),
+                throttle(settings, StorageKeys.LEADER_THROTTLED_RATE)
+                        .orElseGet(() -> value(settings, StorageKeys.REASSIGNMENT_BYTES_PER_SECOND)),
+                throttle(settings, StorageKeys.LOG_DIRS_THROTTLED_RATE).orElse(OptionalLong.empty()),
+                value(settings, StorageKeys.DISK_RESERVE),
+                value(settings, TopicKeys.METRICS_PER_PARTITION),
+                value(settings, TopicKeys.METRICS_GROUP_LAG),
+                value(settings, TopicKeys.METRICS_GROUP_LAG_INTERVAL),
+                Duration.ofMillis(value(settings, TopicKeys.PRODUCER_ID_EXPIRATION_MS)));
     }
 
     private static Optional<OptionalLong> throttle(Map<String, Setting> settings, ConfigKey<Long> key) {
         return optional(settings, key)
-                .map(rate -> OptionalLong.of(Math.clamp(rate, ConfigKeys.MOVE_RATE_MIN, ConfigKeys.MOVE_RATE_MAX)));
+                .map(rate -> OptionalLong.of(Math.clamp(rate, StorageKeys.MOVE_RATE_MIN, StorageKeys.MOVE_RATE_MAX)));
     }
 
     private static CleanerConfig cleaner(Map<String, Setting> settings) {
         return new CleanerConfig(
-                value(settings, ConfigKeys.LOG_CLEANER_THREADS),
-                value(settings, ConfigKeys.LOG_CLEANER_DEDUPE_BUFFER_SIZE),
-                optional(settings, ConfigKeys.LOG_CLEANER_IO_MAX_BYTES_PER_SECOND)
+                value(settings, StorageKeys.LOG_CLEANER_THREADS),
+                value(settings, StorageKeys.LOG_CLEANER_DEDUPE_BUFFER_SIZE),
+                optional(settings, StorageKeys.LOG_CLEANER_IO_MAX_BYTES_PER_SECOND)
                         .map(OptionalLong::of)
                         .orElse(OptionalLong.empty()),
-                Duration.ofMillis(value(settings, ConfigKeys.LOG_CLEANER_BACKOFF_MS)));
+                Duration.ofMillis(value(settings, StorageKeys.LOG_CLEANER_BACKOFF_MS)));
     }
 
     static <T> T value(Map<String, Setting> settings, ConfigKey<T> key) {

@@ -74,8 +74,8 @@ final class OidcSettings {
         var issuers = new HashMap<String, String>();
         for (var provider : providers(settings)) {
             provider.check(problems);
-            var key = provider.own(ConfigKeys.AUTH_OIDC_ISSUER);
-            provider.given(ConfigKeys.AUTH_OIDC_ISSUER)
+            var key = provider.own(SecurityKeys.AUTH_OIDC_ISSUER);
+            provider.given(SecurityKeys.AUTH_OIDC_ISSUER)
                     .map(issuer -> issuers.putIfAbsent(issuer, key.name()))
                     .ifPresent(earlier -> problems.add(problem(settings, key, "is the same as " + earlier)));
         }
@@ -112,24 +112,24 @@ final class OidcSettings {
     }
 
     private void check(List<ConfigProblem> problems) {
-        for (var key : List.of(ConfigKeys.AUTH_OIDC_ISSUER, ConfigKeys.AUTH_OIDC_AUDIENCE)) {
+        for (var key : List.of(SecurityKeys.AUTH_OIDC_ISSUER, SecurityKeys.AUTH_OIDC_AUDIENCE)) {
             if (given(key).isEmpty()) {
                 problems.add(problem(
                         settings, own(key), "is missing: each OpenID provider needs an issuer and an audience"));
             }
         }
-        var keys = given(ConfigKeys.AUTH_OIDC_KEYS);
+        var keys = given(SecurityKeys.AUTH_OIDC_KEYS);
         if (keys.isEmpty()
-                && given(ConfigKeys.AUTH_OIDC_ISSUER)
+                && given(SecurityKeys.AUTH_OIDC_ISSUER)
                         .filter(issuer -> !isDiscoverable(issuer))
                         .isPresent()) {
             problems.add(problem(
                     settings,
-                    own(ConfigKeys.AUTH_OIDC_KEYS),
+                    own(SecurityKeys.AUTH_OIDC_KEYS),
                     "is missing: the keys can be discovered only if the issuer is an https URL"));
         }
         if (keys.filter(location -> !location.startsWith("https:")).isPresent()) {
-            Stream.of(ConfigKeys.AUTH_OIDC_CA, ConfigKeys.AUTH_OIDC_TOKEN_FILE)
+            Stream.of(SecurityKeys.AUTH_OIDC_CA, SecurityKeys.AUTH_OIDC_TOKEN_FILE)
                     .filter(key -> given(key).isPresent())
                     .forEach(key -> problems.add(
                             problem(settings, own(key), "has no effect, because the keys come from a file")));
@@ -142,23 +142,24 @@ final class OidcSettings {
     }
 
     private OidcConfig config() {
-        var roles = value(ConfigKeys.AUTH_OIDC_ROLES_CLAIM);
-        var rolesSetting = settings.get(own(ConfigKeys.AUTH_OIDC_ROLES_CLAIM).name());
+        var roles = value(SecurityKeys.AUTH_OIDC_ROLES_CLAIM);
+        var rolesSetting = settings.get(own(SecurityKeys.AUTH_OIDC_ROLES_CLAIM).name());
         boolean implied = rolesSetting != null && rolesSetting.origin() instanceof ConfigOrigin.Default;
         return new OidcConfig(
                 keyPrefix(),
-                value(ConfigKeys.AUTH_OIDC_ISSUER),
-                value(ConfigKeys.AUTH_OIDC_AUDIENCE),
+                value(SecurityKeys.AUTH_OIDC_ISSUER),
+                value(SecurityKeys.AUTH_OIDC_AUDIENCE),
                 new OidcConfig.Keys(
-                        given(ConfigKeys.AUTH_OIDC_KEYS),
-                        given(ConfigKeys.AUTH_OIDC_CA),
-                        given(ConfigKeys.AUTH_OIDC_TOKEN_FILE)),
+                        given(SecurityKeys.AUTH_OIDC_KEYS),
+                        given(SecurityKeys.AUTH_OIDC_CA),
+                        given(SecurityKeys.AUTH_OIDC_TOKEN_FILE)),
                 new OidcConfig.Claim(
-                        value(ConfigKeys.AUTH_OIDC_USER_CLAIM), prefix(ConfigKeys.AUTH_OIDC_USER_PREFIX), false),
+                        value(SecurityKeys.AUTH_OIDC_USER_CLAIM), prefix(SecurityKeys.AUTH_OIDC_USER_PREFIX), false),
                 roles.equals(NONE)
                         ? Optional.empty()
-                        : Optional.of(new OidcConfig.Claim(roles, prefix(ConfigKeys.AUTH_OIDC_ROLES_PREFIX), implied)),
-                value(ConfigKeys.AUTH_OIDC_CLOCK_SKEW));
+                        : Optional.of(
+                                new OidcConfig.Claim(roles, prefix(SecurityKeys.AUTH_OIDC_ROLES_PREFIX), implied)),
+                value(SecurityKeys.AUTH_OIDC_CLOCK_SKEW));
     }
 
     /// A named provider's prefix defaults to `NAME:`, so that its users and roles do not clash with others.

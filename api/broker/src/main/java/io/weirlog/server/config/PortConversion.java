@@ -56,16 +56,16 @@ final class PortConversion {
             var best = serving.stream()
                     .min(Comparator.comparing(Listener::purpose))
                     .orElseThrow();
-            settings.putIfAbsent(ConfigKeys.CLIENT_HOST.name(), best.host());
+            settings.putIfAbsent(NodeKeys.CLIENT_HOST.name(), best.host());
         }
-        var clientHost = settings.getOrDefault(ConfigKeys.CLIENT_HOST.name(), "0.0.0.0");
+        var clientHost = settings.getOrDefault(NodeKeys.CLIENT_HOST.name(), "0.0.0.0");
         comparePortsForClients(clientHost);
-        comparePortsForNodes(settings.getOrDefault(ConfigKeys.INTERNAL_HOST.name(), clientHost));
+        comparePortsForNodes(settings.getOrDefault(NodeKeys.INTERNAL_HOST.name(), clientHost));
         return differences;
     }
 
     private void comparePortsForClients(String host) {
-        if (!isOn(ConfigKeys.AUTH_MODE)) {
+        if (!isOn(SecurityKeys.AUTH_MODE)) {
             if (!admitted(Proof.NONE, host)) {
                 differences.add("auth.mode: is off, so the gRPC port at " + host
                         + " would serve clients without a login: set it to on");
@@ -78,7 +78,7 @@ final class PortConversion {
         if (hasPasswords) {
             compareLogins(Proof.PASSWORD, "a password", host);
         }
-        if (settings.containsKey(ConfigKeys.AUTH_OIDC_ISSUER.name())) {
+        if (settings.containsKey(SecurityKeys.AUTH_OIDC_ISSUER.name())) {
             compareLogins(Proof.TOKEN, "an OpenID token", host);
         }
     }
@@ -91,13 +91,13 @@ final class PortConversion {
     }
 
     private void comparePortsForNodes(String host) {
-        boolean wasOpen = !isOn(ConfigKeys.AUTH_MODE) && admitted(Proof.NONE, host);
-        if (!wasOpen && !isOn(ConfigKeys.TLS_MODE)) {
+        boolean wasOpen = !isOn(SecurityKeys.AUTH_MODE) && admitted(Proof.NONE, host);
+        if (!wasOpen && !isOn(SecurityKeys.TLS_MODE)) {
             differences.add("tls.mode: is not on, so any client that reaches the ports for nodes at " + host
                     + " would need no login and no rights: set it to on (weirlog tls init creates certificates)");
         }
-        var quorum = settings.getOrDefault(ConfigKeys.CONTROLLER_QUORUM.name(), "");
-        var ownVoter = settings.getOrDefault(ConfigKeys.NODE_ID.name(), "1") + "@";
+        var quorum = settings.getOrDefault(ControllerKeys.CONTROLLER_QUORUM.name(), "");
+        var ownVoter = settings.getOrDefault(NodeKeys.NODE_ID.name(), "1") + "@";
         for (var voter : quorum.split("\\s*,\\s*", -1)) {
             if (voter.startsWith(ownVoter)
                     && !covers(host, voter.substring(ownVoter.length()))

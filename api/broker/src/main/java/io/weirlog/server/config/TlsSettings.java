@@ -17,12 +17,12 @@ final class TlsSettings {
 
     /// The file keys may be set even with TLS off, because client commands read the same variables.
     static List<ConfigProblem> problems(Map<String, Setting> settings) {
-        var mode = value(settings, ConfigKeys.TLS_MODE);
+        var mode = value(settings, SecurityKeys.TLS_MODE);
         if (mode == TlsMode.OFF) {
             return List.of();
         }
         var problems = new ArrayList<ConfigProblem>();
-        for (var key : List.of(ConfigKeys.TLS_CERTIFICATE, ConfigKeys.TLS_KEY, ConfigKeys.TLS_CA)) {
+        for (var key : List.of(SecurityKeys.TLS_CERTIFICATE, SecurityKeys.TLS_KEY, SecurityKeys.TLS_CA)) {
             if (optional(settings, key).isEmpty()) {
                 problems.add(problem(
                         settings,
@@ -35,19 +35,19 @@ final class TlsSettings {
     }
 
     static Optional<NodeConfig.Tls> of(Map<String, Setting> settings) {
-        var mode = value(settings, ConfigKeys.TLS_MODE);
+        var mode = value(settings, SecurityKeys.TLS_MODE);
         if (mode == TlsMode.OFF) {
             return Optional.empty();
         }
         return Optional.of(new NodeConfig.Tls(
                 mode,
                 TlsFiles.of(
-                        value(settings, ConfigKeys.TLS_CERTIFICATE),
-                        value(settings, ConfigKeys.TLS_KEY),
-                        value(settings, ConfigKeys.TLS_CA)),
-                value(settings, ConfigKeys.TLS_CLIENT_AUTH),
-                value(settings, ConfigKeys.TLS_MIN_VERSION),
-                value(settings, ConfigKeys.TLS_NODE_IDENTITY),
-                value(settings, ConfigKeys.TLS_RELOAD_INTERVAL)));
+                        value(settings, SecurityKeys.TLS_CERTIFICATE),
+                        value(settings, SecurityKeys.TLS_KEY),
+                        value(settings, SecurityKeys.TLS_CA)),
+                value(settings, SecurityKeys.TLS_CLIENT_AUTH),
+                value(settings, SecurityKeys.TLS_MIN_VERSION),
+                value(settings, SecurityKeys.TLS_NODE_IDENTITY),
+                value(settings, SecurityKeys.TLS_RELOAD_INTERVAL)));
     }
 }

@@ -5,7 +5,7 @@ import io.weirlog.scheduler.Scheduler;
 import io.weirlog.server.NodeStartException;
 import io.weirlog.server.Timers;
 import io.weirlog.server.config.ConfigKey;
-import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.config.SecurityKeys;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -46,8 +46,8 @@ public final class TokenFiles implements AutoCloseable {
     /// Reads the files, and starts watching them.
     public static TokenFiles open(Optional<Path> adminFile, Optional<Path> metricsFile) throws NodeStartException {
         var tokens = new TokenFiles(
-                open(ConfigKeys.AUTH_ADMIN_TOKEN_FILE, adminFile),
-                open(ConfigKeys.AUTH_METRICS_TOKEN_FILE, metricsFile));
+                open(SecurityKeys.AUTH_ADMIN_TOKEN_FILE, adminFile),
+                open(SecurityKeys.AUTH_METRICS_TOKEN_FILE, metricsFile));
         if (isShared(tokens.files().stream().map(file -> file.hash).toList())) {
             tokens.close();
             throw new NodeStartException(tokens.sharedProblem());
@@ -121,7 +121,7 @@ public final class TokenFiles implements AutoCloseable {
             this.path = path;
             this.name = path + " (" + key.name() + ")";
             // The chart's job may deliver the metrics token after the start, and monitoring must not stop a node.
-            if (key.equals(ConfigKeys.AUTH_METRICS_TOKEN_FILE) && Files.notExists(path)) {
+            if (key.equals(SecurityKeys.AUTH_METRICS_TOKEN_FILE) && Files.notExists(path)) {
                 LOG.warn("{} does not exist: the node has no metrics token until it does", name);
                 this.hash = NO_TOKEN;
             } else {

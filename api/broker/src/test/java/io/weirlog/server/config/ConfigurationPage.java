@@ -9,32 +9,32 @@ import java.util.Map;
 final class ConfigurationPage {
     /// Each heading stands before the key with which its section begins, in the order of [ConfigKeys#ALL].
     private static final Map<ConfigKey<?>, String> SECTIONS = Map.ofEntries(
-            Map.entry(ConfigKeys.NODE_ID, "The node"),
-            Map.entry(ConfigKeys.CLIENT_HOST, "Addresses and ports"),
-            Map.entry(ConfigKeys.HTTP_PORT, "HTTP port and console"),
-            Map.entry(ConfigKeys.KAFKA_PORT, "Kafka clients"),
-            Map.entry(ConfigKeys.TLS_MODE, "TLS"),
-            Map.entry(ConfigKeys.AUTH_MODE, "Logins and rights"),
-            Map.entry(ConfigKeys.CONTROLLER_QUORUM, "Controllers and leaders"),
-            Map.entry(ConfigKeys.SHARDS, "Requests and limits"),
-            Map.entry(ConfigKeys.RECOVERY_THREADS, "Disks and replicas"),
-            Map.entry(ConfigKeys.LOG_CLEANER_THREADS, "Compaction and scrubbing"),
-            Map.entry(ConfigKeys.REASSIGNMENT_BYTES_PER_SECOND, "Moves and balancing"),
-            Map.entry(ConfigKeys.ARCHIVE_URL, "The archive"),
-            Map.entry(ConfigKeys.METRICS_PER_PARTITION, "Metrics"),
-            Map.entry(ConfigKeys.PRODUCER_ID_EXPIRATION_MS, "Producers and new topics"));
+            Map.entry(NodeKeys.NODE_ID, "The node"),
+            Map.entry(NodeKeys.CLIENT_HOST, "Addresses and ports"),
+            Map.entry(NodeKeys.HTTP_PORT, "HTTP port and console"),
+            Map.entry(NodeKeys.KAFKA_PORT, "Kafka clients"),
+            Map.entry(SecurityKeys.TLS_MODE, "TLS"),
+            Map.entry(SecurityKeys.AUTH_MODE, "Logins and rights"),
+            Map.entry(ControllerKeys.CONTROLLER_QUORUM, "Controllers and leaders"),
+            Map.entry(RequestKeys.SHARDS, "Requests and limits"),
+            Map.entry(StorageKeys.RECOVERY_THREADS, "Disks and replicas"),
+            Map.entry(StorageKeys.LOG_CLEANER_THREADS, "Compaction and scrubbing"),
+            Map.entry(StorageKeys.REASSIGNMENT_BYTES_PER_SECOND, "Moves and balancing"),
+            Map.entry(ArchiveKeys.ARCHIVE_URL, "The archive"),
+            Map.entry(TopicKeys.METRICS_PER_PARTITION, "Metrics"),
+            Map.entry(TopicKeys.PRODUCER_ID_EXPIRATION_MS, "Producers and new topics"));
 
     /// Defaults that depend on the machine.
     private static final Map<ConfigKey<?>, String> MEASURED = Map.of(
-            ConfigKeys.SHARDS,
+            RequestKeys.SHARDS,
             "processors",
-            ConfigKeys.RECOVERY_THREADS,
+            StorageKeys.RECOVERY_THREADS,
             "processors",
-            ConfigKeys.REQUEST_MEMORY_BYTES,
+            RequestKeys.REQUEST_MEMORY_BYTES,
             "heap / 8",
-            ConfigKeys.COORDINATOR_MEMORY_BYTES,
+            RequestKeys.COORDINATOR_MEMORY_BYTES,
             "heap / 4",
-            ConfigKeys.SCHEMAS_MAX_BYTES,
+            RequestKeys.SCHEMAS_MAX_BYTES,
             "heap / 8");
 
     private final StringBuilder text = new StringBuilder();

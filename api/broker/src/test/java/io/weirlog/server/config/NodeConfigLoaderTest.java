@@ -440,9 +440,9 @@ class NodeConfigLoaderTest {
 
     @Test
     void theMemoryForRequestsFollowsTheHeap() {
-        assertEquals(32L << 20, ConfigKeys.requestMemoryBytesDefault(64L << 20));
-        assertEquals(64L << 20, ConfigKeys.requestMemoryBytesDefault(512L << 20));
-        assertEquals(1L << 30, ConfigKeys.requestMemoryBytesDefault(64L << 30));
+        assertEquals(32L << 20, RequestKeys.requestMemoryBytesDefault(64L << 20));
+        assertEquals(64L << 20, RequestKeys.requestMemoryBytesDefault(512L << 20));
+        assertEquals(1L << 30, RequestKeys.requestMemoryBytesDefault(64L << 30));
     }
 
     @Test

@@ -4,7 +4,7 @@ import io.weirlog.cli.support.ConfigOptions;
 import io.weirlog.log.store.ObjectStore;
 import io.weirlog.log.store.StoreException;
 import io.weirlog.log.store.StoreLocation;
-import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.config.ArchiveKeys;
 import io.weirlog.server.config.ConfigProblem;
 import io.weirlog.server.config.ConfigResult;
 import io.weirlog.server.config.ConfigSources.Flag;
@@ -33,7 +33,7 @@ public final class StoreOptions extends ConfigOptions {
     }
 
     public StoreLocation location() {
-        var flags = url.map(given -> new Flag(ConfigKeys.ARCHIVE_URL.name(), given, "--archive")).stream()
+        var flags = url.map(given -> new Flag(ArchiveKeys.ARCHIVE_URL.name(), given, "--archive")).stream()
                 .toList();
         return switch (NodeConfigLoader.loadArchive(sources(Map.of(), flags))) {
             case ConfigResult.Valid(var config, var _) ->

@@ -6,6 +6,7 @@ import io.weirlog.cli.support.Json;
 import io.weirlog.client.SettingsDescription;
 import io.weirlog.client.WeirlogClient;
 import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.config.StorageKeys;
 import io.weirlog.server.config.Units;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -95,8 +96,8 @@ final class ConfigSetCommand extends ClientCommand {
     }
 
     private boolean overrides(SettingsDescription.Stored stored, Map<String, String> values) {
-        if (stored.key().equals(ConfigKeys.LEADER_THROTTLED_RATE.name())
-                && values.containsKey(ConfigKeys.REASSIGNMENT_BYTES_PER_SECOND.name())) {
+        if (stored.key().equals(StorageKeys.LEADER_THROTTLED_RATE.name())
+                && values.containsKey(StorageKeys.REASSIGNMENT_BYTES_PER_SECOND.name())) {
             return target.node().isEmpty()
                     || stored.node().isEmpty()
                     || stored.node().equals(target.node());

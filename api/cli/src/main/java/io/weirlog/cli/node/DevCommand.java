@@ -3,13 +3,15 @@ package io.weirlog.cli.node;
 import io.weirlog.cli.support.CommandFailed;
 import io.weirlog.log.store.StoreLocation;
 import io.weirlog.server.NodeStartException;
+import io.weirlog.server.config.ArchiveKeys;
 import io.weirlog.server.config.ConfigKey;
-import io.weirlog.server.config.ConfigKeys;
 import io.weirlog.server.config.ConfigResult;
 import io.weirlog.server.config.ConfigSources.Flag;
+import io.weirlog.server.config.ControllerKeys;
 import io.weirlog.server.config.ListenerConfig;
 import io.weirlog.server.config.ListenerKeys;
 import io.weirlog.server.config.NodeConfig;
+import io.weirlog.server.config.NodeKeys;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -27,21 +29,21 @@ import picocli.CommandLine.Option;
 public final class DevCommand extends NodeCommand {
     /// A single node has no peers, so its internal and Raft ports can be any free ports.
     private static final Map<String, String> DEFAULTS = Map.of(
-            ConfigKeys.CLIENT_HOST.name(), "127.0.0.1",
-            ConfigKeys.INTERNAL_PORT.name(), "0",
-            ConfigKeys.RAFT_PORT.name(), "0",
+            NodeKeys.CLIENT_HOST.name(), "127.0.0.1",
+            NodeKeys.INTERNAL_PORT.name(), "0",
+            NodeKeys.RAFT_PORT.name(), "0",
             // The HTTP port is reachable only from this machine.
-            ConfigKeys.HTTP_RECORDS_ENABLE.name(), "true");
+            NodeKeys.HTTP_RECORDS_ENABLE.name(), "true");
 
     /// Kafka tutorials expect these settings.
     private static final Map<String, String> FOR_KAFKA = Map.of(
-            ConfigKeys.AUTO_CREATE_TOPICS_ENABLE.name(), "true",
-            ConfigKeys.GROUP_INITIAL_REBALANCE_DELAY_MS.name(), "0");
+            NodeKeys.AUTO_CREATE_TOPICS_ENABLE.name(), "true",
+            NodeKeys.GROUP_INITIAL_REBALANCE_DELAY_MS.name(), "0");
 
     /// A person who tries the archive should see it work within seconds.
     private static final Map<String, String> FOR_ARCHIVE = Map.of(
-            ConfigKeys.ARCHIVE_INTERVAL_MS.name(), "5000",
-            ConfigKeys.ARCHIVE_CHECKPOINT_INTERVAL_MS.name(), "5000");
+            ArchiveKeys.ARCHIVE_INTERVAL_MS.name(), "5000",
+            ArchiveKeys.ARCHIVE_CHECKPOINT_INTERVAL_MS.name(), "5000");
 
     @Option(names = "--nodes", paramLabel = "N", description = "How many nodes: 1, 3 or 5; default 1.")
     private int nodes = 1;
@@ -91,10 +93,10 @@ public final class DevCommand extends NodeCommand {
         }
         var flags = new ArrayList<Flag>();
         boolean anyPort = port.filter("0"::equals).isPresent();
-        dataDir.ifPresent(given -> flags.add(new Flag(ConfigKeys.DATA_DIR.name(), given, "--data-dir")));
-        port.ifPresent(given -> flags.add(new Flag(ConfigKeys.CLIENT_PORT.name(), given, "--port")));
-        kafka.ifPresent(given -> flags.add(new Flag(ConfigKeys.KAFKA_PORT.name(), given, "--kafka")));
-        schemas.ifPresent(given -> flags.add(new Flag(ConfigKeys.SCHEMAS_PORT.name(), given, "--schemas")));
+        dataDir.ifPresent(given -> flags.add(new Flag(NodeKeys.DATA_DIR.name(), given, "--data-dir")));
+        port.ifPresent(given -> flags.add(new Flag(NodeKeys.CLIENT_PORT.name(), given, "--port")));
+        kafka.ifPresent(given -> flags.add(new Flag(NodeKeys.KAFKA_PORT.name(), given, "--kafka")));
+        schemas.ifPresent(given -> flags.add(new Flag(NodeKeys.SCHEMAS_PORT.name(), given, "--schemas")));
         var defaults = new HashMap<>(DEFAULTS);
         if (kafka.isPresent()) {
             defaults.putAll(FOR_KAFKA);
@@ -105,11 +107,11 @@ public final class DevCommand extends NodeCommand {
             defaults.putAll(FOR_ARCHIVE);
         }
         if (anyPort) {
-            defaults.put(ConfigKeys.HTTP_PORT.name(), "0"); // If the client port is any free one, so is the HTTP port.
+            defaults.put(NodeKeys.HTTP_PORT.name(), "0"); // If the client port is any free one, so is the HTTP port.
         }
         var result = options.load(defaults, List.copyOf(flags));
         if (result instanceof ConfigResult.Valid(var config, var _) && !isForThisMachineOnly(config)) {
-            defaults.remove(ConfigKeys.HTTP_RECORDS_ENABLE.name());
+            defaults.remove(NodeKeys.HTTP_RECORDS_ENABLE.name());
             result = options.load(defaults, List.copyOf(flags));
         }
         if (result instanceof ConfigResult.Valid(var config, var _)) {
@@ -137,7 +139,7 @@ public final class DevCommand extends NodeCommand {
     }
 
     private static Flag archiveFlag(String url) {
-        return new Flag(ConfigKeys.ARCHIVE_URL.name(), url, "--archive");
+        return new Flag(ArchiveKeys.ARCHIVE_URL.name(), url, "--archive");
     }
 
     @Override
@@ -179,17 +181,16 @@ public final class DevCommand extends NodeCommand {
         for (int number = 1; number <= nodes; number++) {
             var ports = cluster.ports().get(number - 1);
             var flags = new ArrayList<>(ownFlags);
-            flags.add(flag(ConfigKeys.NODE_ID, number));
-            flags.add(flag(ConfigKeys.CLUSTER_ID, cluster.clusterId()));
-            flags.add(flag(ConfigKeys.DATA_DIR, cluster.folder().resolve("node-" + number)));
-            flags.add(flag(ConfigKeys.CLIENT_PORT, ports.client()));
-            flags.add(flag(ConfigKeys.INTERNAL_PORT, ports.internal()));
-            flags.add(flag(ConfigKeys.RAFT_PORT, ports.raft()));
-            flags.add(flag(ConfigKeys.CONTROLLER_QUORUM, cluster.quorum()));
-            flags.add(port(ConfigKeys.HTTP_PORT, base.network().httpPort(), number, taken));
-            flags.add(port(ConfigKeys.KAFKA_PORT, kafkaPort, number, taken));
-            flags.add(
-                    port(ConfigKeys.SCHEMAS_PORT, base.coordination().schemas().port(), number, taken));
+            flags.add(flag(NodeKeys.NODE_ID, number));
+            flags.add(flag(NodeKeys.CLUSTER_ID, cluster.clusterId()));
+            flags.add(flag(NodeKeys.DATA_DIR, cluster.folder().resolve("node-" + number)));
+            flags.add(flag(NodeKeys.CLIENT_PORT, ports.client()));
+            flags.add(flag(NodeKeys.INTERNAL_PORT, ports.internal()));
+            flags.add(flag(NodeKeys.RAFT_PORT, ports.raft()));
+            flags.add(flag(ControllerKeys.CONTROLLER_QUORUM, cluster.quorum()));
+            flags.add(port(NodeKeys.HTTP_PORT, base.network().httpPort(), number, taken));
+            flags.add(port(NodeKeys.KAFKA_PORT, kafkaPort, number, taken));
+            flags.add(port(NodeKeys.SCHEMAS_PORT, base.coordination().schemas().port(), number, taken));
             // The nodes cannot share the ports of further listeners.
             ListenerConfig.of(base).stream()
                     .skip(1)

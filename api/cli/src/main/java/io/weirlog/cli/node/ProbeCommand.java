@@ -2,9 +2,9 @@ package io.weirlog.cli.node;
 
 import io.weirlog.cli.support.BaseCommand;
 import io.weirlog.cli.support.CommandFailed;
-import io.weirlog.server.config.ConfigKeys;
 import io.weirlog.server.config.ConfigSources;
 import io.weirlog.server.config.NodeConfigLoader;
+import io.weirlog.server.config.NodeKeys;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.URI;
@@ -82,8 +82,8 @@ public final class ProbeCommand extends BaseCommand {
                 .filter(Files::isReadable)
                 .findFirst());
         var sources = new ConfigSources(known, System.getenv(), List.of(), Map.of());
-        var host = NodeConfigLoader.valueOf(sources, ConfigKeys.CLIENT_HOST);
-        var httpPort = NodeConfigLoader.valueOf(sources, ConfigKeys.HTTP_PORT)
+        var host = NodeConfigLoader.valueOf(sources, NodeKeys.CLIENT_HOST);
+        var httpPort = NodeConfigLoader.valueOf(sources, NodeKeys.HTTP_PORT)
                 .orElseThrow(() -> new CommandFailed("http.port is off: the node cannot be probed"));
         if (EVERY_ADDRESS.contains(host)) {
             return LOOPBACK + ":" + httpPort;

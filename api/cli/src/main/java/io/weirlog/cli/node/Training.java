@@ -11,12 +11,14 @@ import io.weirlog.client.TlsOptions;
 import io.weirlog.client.WeirlogClient;
 import io.weirlog.kafka.training.KafkaLoad;
 import io.weirlog.server.NodeStartException;
-import io.weirlog.server.config.ConfigKeys;
 import io.weirlog.server.config.ConfigResult;
 import io.weirlog.server.config.ConfigSources;
+import io.weirlog.server.config.ControllerKeys;
 import io.weirlog.server.config.LiveConfig;
 import io.weirlog.server.config.NodeConfig;
 import io.weirlog.server.config.NodeConfigLoader;
+import io.weirlog.server.config.NodeKeys;
+import io.weirlog.server.config.SecurityKeys;
 import io.weirlog.server.tls.DevelopmentCa;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -78,20 +80,21 @@ final class Training {
     private NodeConfig config(DevCluster cluster, int id) {
         var ports = cluster.ports().get(id - 1);
         var sources = ConfigSources.NONE
-                .withFlag(ConfigKeys.NODE_ID, Integer.toString(id))
-                .withFlag(ConfigKeys.CLUSTER_ID, cluster.clusterId())
-                .withFlag(ConfigKeys.CONTROLLER_QUORUM, cluster.quorum())
-                .withFlag(ConfigKeys.DATA_DIR, folder.resolve("node-" + id).toString())
-                .withFlag(ConfigKeys.CLIENT_HOST, HOST)
-                .withFlag(ConfigKeys.CLIENT_PORT, "0")
-                .withFlag(ConfigKeys.INTERNAL_PORT, Integer.toString(ports.internal()))
-                .withFlag(ConfigKeys.RAFT_PORT, Integer.toString(ports.raft()))
-                .withFlag(ConfigKeys.KAFKA_PORT, "0")
-                .withFlag(ConfigKeys.HTTP_PORT, "0")
-                .withFlag(ConfigKeys.TLS_MODE, id == 1 ? "allow" : "prefer")
-                .withFlag(ConfigKeys.TLS_CA, folder.resolve("ca.crt").toString())
-                .withFlag(ConfigKeys.TLS_CERTIFICATE, folder.resolve("node.crt").toString())
-                .withFlag(ConfigKeys.TLS_KEY, folder.resolve("node.key").toString());
+                .withFlag(NodeKeys.NODE_ID, Integer.toString(id))
+                .withFlag(NodeKeys.CLUSTER_ID, cluster.clusterId())
+                .withFlag(ControllerKeys.CONTROLLER_QUORUM, cluster.quorum())
+                .withFlag(NodeKeys.DATA_DIR, folder.resolve("node-" + id).toString())
+                .withFlag(NodeKeys.CLIENT_HOST, HOST)
+                .withFlag(NodeKeys.CLIENT_PORT, "0")
+                .withFlag(NodeKeys.INTERNAL_PORT, Integer.toString(ports.internal()))
+                .withFlag(NodeKeys.RAFT_PORT, Integer.toString(ports.raft()))
+                .withFlag(NodeKeys.KAFKA_PORT, "0")
+                .withFlag(NodeKeys.HTTP_PORT, "0")
+                .withFlag(SecurityKeys.TLS_MODE, id == 1 ? "allow" : "prefer")
+                .withFlag(SecurityKeys.TLS_CA, folder.resolve("ca.crt").toString())
+                .withFlag(
+                        SecurityKeys.TLS_CERTIFICATE, folder.resolve("node.crt").toString())
+                .withFlag(SecurityKeys.TLS_KEY, folder.resolve("node.key").toString());
         return switch (NodeConfigLoader.load(sources)) {
             case ConfigResult.Valid valid -> valid.config();
             case ConfigResult.Invalid(var problems) -> throw new IllegalStateException(problems.toString());

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.cli.Console;
-import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.config.ArchiveKeys;
 import io.weirlog.server.fixture.TestCluster;
 import java.io.File;
 import java.nio.file.Files;
@@ -33,8 +33,8 @@ class ArchiveRepairTest {
     @BeforeEach
     void start() throws Exception {
         cluster = new TestCluster(folder, 2, 1)
-                .with(ConfigKeys.ARCHIVE_URL, folder.resolve("store").toString())
-                .with(ConfigKeys.ARCHIVE_INTERVAL_MS, "50");
+                .with(ArchiveKeys.ARCHIVE_URL, folder.resolve("store").toString())
+                .with(ArchiveKeys.ARCHIVE_INTERVAL_MS, "50");
         cluster.start(1);
     }
 

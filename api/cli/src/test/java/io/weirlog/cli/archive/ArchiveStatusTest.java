@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.cli.Console;
-import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.config.ArchiveKeys;
 import io.weirlog.server.fixture.TestCluster;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,8 +36,8 @@ class ArchiveStatusTest {
     void aMissingMountAndABrokerWithoutAStoreAreExplained(@TempDir Path folder) throws Exception {
         var store = folder.resolve("store");
         try (var cluster = new TestCluster(folder, 2, 1)
-                .with(1, ConfigKeys.ARCHIVE_URL, store.toString())
-                .with(ConfigKeys.ARCHIVE_INTERVAL_MS, "50")) {
+                .with(1, ArchiveKeys.ARCHIVE_URL, store.toString())
+                .with(ArchiveKeys.ARCHIVE_INTERVAL_MS, "50")) {
             cluster.start(1);
             assertEquals(
                     0,

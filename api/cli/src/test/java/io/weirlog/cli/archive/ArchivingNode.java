@@ -16,7 +16,8 @@ import io.weirlog.log.store.StoreLocation;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.codec.SnapshotCodec;
 import io.weirlog.server.NodeStartException;
-import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.config.ArchiveKeys;
+import io.weirlog.server.config.NodeKeys;
 import io.weirlog.server.fixture.NodeSetup;
 import io.weirlog.server.fixture.TestNode;
 import java.io.IOException;
@@ -36,11 +37,11 @@ record ArchivingNode(TestNode node, Path store) implements AutoCloseable {
         var store = folder.resolve("store");
         return new ArchivingNode(
                 NodeSetup.in(folder.resolve(clusterId))
-                        .with(ConfigKeys.CLUSTER_ID, clusterId)
-                        .with(ConfigKeys.ARCHIVE_URL, store.toString())
-                        .with(ConfigKeys.ARCHIVE_ROUND_BYTES, "1KiB")
-                        .with(ConfigKeys.ARCHIVE_INTERVAL_MS, "50")
-                        .with(ConfigKeys.ARCHIVE_CHECKPOINT_INTERVAL_MS, "3600000")
+                        .with(NodeKeys.CLUSTER_ID, clusterId)
+                        .with(ArchiveKeys.ARCHIVE_URL, store.toString())
+                        .with(ArchiveKeys.ARCHIVE_ROUND_BYTES, "1KiB")
+                        .with(ArchiveKeys.ARCHIVE_INTERVAL_MS, "50")
+                        .with(ArchiveKeys.ARCHIVE_CHECKPOINT_INTERVAL_MS, "3600000")
                         .start(),
                 store);
     }

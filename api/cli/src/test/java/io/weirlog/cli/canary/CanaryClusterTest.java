@@ -11,7 +11,7 @@ import io.weirlog.client.PartitionDescription;
 import io.weirlog.client.PartitionRef;
 import io.weirlog.client.TopicConfig;
 import io.weirlog.common.BrokerId;
-import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.config.StorageKeys;
 import io.weirlog.server.fixture.TestCluster;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -68,7 +68,7 @@ class CanaryClusterTest {
     @Test
     void followsBrokersThatComeAndGo() throws Exception {
         // The machine's disk may be nearly full.
-        try (var cluster = new TestCluster(folder, 4, 1).with(ConfigKeys.BALANCE_DISK_PERCENT, "100")) {
+        try (var cluster = new TestCluster(folder, 4, 1).with(StorageKeys.BALANCE_DISK_PERCENT, "100")) {
             cluster.start(1);
             try (var canary = RunningCanary.verifying(TOPIC, PATIENT, cluster.clientAddresses())) {
                 canary.awaitReads(1);

@@ -7,7 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.cli.Console;
 import io.weirlog.client.ProducerRecord;
-import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.config.NodeKeys;
+import io.weirlog.server.config.StorageKeys;
 import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.v1.DescribeTopicRequest;
 import java.nio.file.Files;
@@ -35,7 +36,7 @@ class DiskCommandsTest {
         first = folder.resolve("first");
         second = folder.resolve("second");
         cluster = new TestCluster(folder, 2, 1)
-                .with(2, ConfigKeys.DATA_DIRS, first + "," + second)
+                .with(2, NodeKeys.DATA_DIRS, first + "," + second)
                 .withFixedClientPorts()
                 .startAll();
     }
@@ -89,7 +90,7 @@ class DiskCommandsTest {
         refused("disk cordon 2 /nowhere", "it has [" + first);
         refused("disk move 2 " + second + " --topic t --partition 9", "9");
 
-        cluster.with(2, ConfigKeys.DATA_DIRS, second.toString()).restart(2);
+        cluster.with(2, NodeKeys.DATA_DIRS, second.toString()).restart(2);
 
         await(() -> run("cluster health").code() == 0);
         for (int partition = 0; partition < 4; partition++) {
@@ -120,7 +121,7 @@ class DiskCommandsTest {
 
     @Test
     void anEvacuationIsThrottledCanBeStoppedAndOutlastsARestart() throws Exception {
-        cluster.with(2, ConfigKeys.REASSIGNMENT_BYTES_PER_SECOND, "1024").restart(2);
+        cluster.with(2, StorageKeys.REASSIGNMENT_BYTES_PER_SECOND, "1024").restart(2);
         done("topic create t -r 2");
         cluster.node(1).append("t", 0, "x".repeat(500_000));
         refused("disk evacuate 2 " + first + " --yes --timeout 1s", "1 replica left");
@@ -129,7 +130,7 @@ class DiskCommandsTest {
         await(() -> !done("disk list").contains("t-0"));
         done("disk evacuate 2 " + first + " --yes --no-wait");
 
-        cluster.with(2, ConfigKeys.REASSIGNMENT_BYTES_PER_SECOND, "unlimited").restart(2);
+        cluster.with(2, StorageKeys.REASSIGNMENT_BYTES_PER_SECOND, "unlimited").restart(2);
 
         await(() -> has(second, "t-0") && !has(first, "t-0"));
     }

@@ -10,7 +10,8 @@ import io.weirlog.client.PartitionRef;
 import io.weirlog.client.ProducerRecord;
 import io.weirlog.client.Transaction;
 import io.weirlog.client.TransactionOptions;
-import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.config.ArchiveKeys;
+import io.weirlog.server.config.NodeKeys;
 import io.weirlog.server.fixture.TestCluster;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -177,10 +178,10 @@ class BackupDrillsTest extends DrillBase {
 
     private TestCluster archived(int size) {
         return cluster(size, 1)
-                .with(ConfigKeys.CLUSTER_ID, "shop")
-                .with(ConfigKeys.ARCHIVE_URL, store().toString())
-                .with(ConfigKeys.ARCHIVE_INTERVAL_MS, "50")
-                .with(ConfigKeys.ARCHIVE_CHECKPOINT_INTERVAL_MS, "200");
+                .with(NodeKeys.CLUSTER_ID, "shop")
+                .with(ArchiveKeys.ARCHIVE_URL, store().toString())
+                .with(ArchiveKeys.ARCHIVE_INTERVAL_MS, "50")
+                .with(ArchiveKeys.ARCHIVE_CHECKPOINT_INTERVAL_MS, "200");
     }
 
     /// Returns the four records as JSON, once a checkpoint has them.

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.weirlog.client.ControllerDescription;
 import io.weirlog.metadata.ratis.RaftLogFile;
-import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.config.NodeKeys;
 import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -56,7 +56,7 @@ class ControllerDrillsTest extends DrillBase {
         var address = controllers().getLast().address();
         nodes.stop(3);
         replace(dataDir(3), copy);
-        nodes.withControllers(2).with(3, ConfigKeys.ROLES, "broker,controller");
+        nodes.withControllers(2).with(3, NodeKeys.ROLES, "broker,controller");
 
         operator.run("metadata set-aside", DATA, dataDir(3));
         var started = launch(3);

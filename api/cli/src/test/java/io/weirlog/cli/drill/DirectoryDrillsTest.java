@@ -2,7 +2,7 @@ package io.weirlog.cli.drill;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.config.NodeKeys;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -30,11 +30,11 @@ class DirectoryDrillsTest extends DrillBase {
         nodes.start(2);
         awaitProblem("FAILED_DIRECTORIES");
 
-        nodes.with(2, ConfigKeys.DATA_DIRS, disks.getLast().toString()).restart(2);
+        nodes.with(2, NodeKeys.DATA_DIRS, disks.getLast().toString()).restart(2);
         operator.awaitOutput("cluster health", failed.toString());
         operator.awaitOutput("explain cluster", failed.toString());
         operator.awaitOutput("disk list", "offline");
-        nodes.with(2, ConfigKeys.DATA_DIRS, disks.getLast() + "," + repaired).restart(2);
+        nodes.with(2, NodeKeys.DATA_DIRS, disks.getLast() + "," + repaired).restart(2);
 
         topics.assertContinues(ORDERS, 0, 10);
         assertRecovered();
@@ -60,7 +60,7 @@ class DirectoryDrillsTest extends DrillBase {
         awaitHealthy();
 
         var unwanted = holderFirst(disks).getFirst().resolve("partitions/orders-0");
-        nodes.with(2, ConfigKeys.DATA_DIRS, lost + "," + disks.getLast() + "," + found)
+        nodes.with(2, NodeKeys.DATA_DIRS, lost + "," + disks.getLast() + "," + found)
                 .restart(2);
         awaitProblem("FAILED_DIRECTORIES");
         nodes.stop(2);
@@ -118,7 +118,7 @@ class DirectoryDrillsTest extends DrillBase {
     /// Returns the directories of broker 2. The first holds the only replica of ten orders.
     private List<Path> beginWithTwoDisks() {
         var disks = List.of(folder.resolve("disk1"), folder.resolve("disk2"));
-        begin(cluster(3, 1).with(2, ConfigKeys.DATA_DIRS, disks.getFirst() + "," + disks.getLast()));
+        begin(cluster(3, 1).with(2, NodeKeys.DATA_DIRS, disks.getFirst() + "," + disks.getLast()));
         topics.create(ORDERS, Map.of(), 2);
         topics.write(ORDERS, 0, 10);
         return holderFirst(disks);

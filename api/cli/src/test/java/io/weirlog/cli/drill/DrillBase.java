@@ -7,7 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.client.HealthProblem;
 import io.weirlog.client.WeirlogClient;
-import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.config.ControllerKeys;
+import io.weirlog.server.config.RequestKeys;
 import io.weirlog.server.fixture.TestCluster;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -67,11 +68,11 @@ abstract class DrillBase {
     TestCluster cluster(int size, int controllers) {
         return new TestCluster(folder, size, controllers)
                 .withFixedClientPorts()
-                .with(ConfigKeys.SHUTDOWN_GRACE, "0ms")
+                .with(RequestKeys.SHUTDOWN_GRACE, "0ms")
                 // A busy machine must not add faults. A stopped broker is noticed by its connection.
-                .with(ConfigKeys.BROKER_SESSION_TIMEOUT_MS, "6000")
-                .with(ConfigKeys.DISK_TIMEOUT_MS, "30000")
-                .with(ConfigKeys.INTERNAL_TOPICS_CHECK_INTERVAL, "200ms");
+                .with(ControllerKeys.BROKER_SESSION_TIMEOUT_MS, "6000")
+                .with(ControllerKeys.DISK_TIMEOUT_MS, "30000")
+                .with(ControllerKeys.INTERNAL_TOPICS_CHECK_INTERVAL, "200ms");
     }
 
     void begin(TestCluster cluster) {

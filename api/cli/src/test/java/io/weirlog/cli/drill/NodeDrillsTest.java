@@ -4,7 +4,7 @@ import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.weirlog.client.Isolation;
-import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.config.NodeKeys;
 import io.weirlog.testing.FreePorts;
 import io.weirlog.v1.DescribeClusterRequest;
 import java.io.IOException;
@@ -31,9 +31,9 @@ class NodeDrillsTest extends DrillBase {
 
         nodes.start(2);
         awaitProblem("LEADERLESS_PARTITIONS");
-        nodes.with(3, ConfigKeys.DATA_DIR, moveAway(dataDir(3)).toString())
-                .with(3, ConfigKeys.CLIENT_PORT, Integer.toString(FreePorts.next()))
-                .with(3, ConfigKeys.INTERNAL_PORT, Integer.toString(FreePorts.next()))
+        nodes.with(3, NodeKeys.DATA_DIR, moveAway(dataDir(3)).toString())
+                .with(3, NodeKeys.CLIENT_PORT, Integer.toString(FreePorts.next()))
+                .with(3, NodeKeys.INTERNAL_PORT, Integer.toString(FreePorts.next()))
                 .start(3);
 
         topics.assertContinues(ORDERS, 0, 10);

@@ -19,7 +19,7 @@ import io.weirlog.client.Quota;
 import io.weirlog.client.QuotaSubject;
 import io.weirlog.client.QuotaSubject.Part;
 import io.weirlog.kafka.KafkaPort;
-import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.config.NodeKeys;
 import io.weirlog.server.fixture.NodeSetup;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.testing.FreePorts;
@@ -54,7 +54,7 @@ class MigrateAccessTest {
     @BeforeEach
     void start(@TempDir Path folder) throws Exception {
         source = NodeSetup.in(folder.resolve("source"))
-                .with(ConfigKeys.KAFKA_PORT, Integer.toString(kafkaPort))
+                .with(NodeKeys.KAFKA_PORT, Integer.toString(kafkaPort))
                 .serving(KafkaPort::new)
                 .start();
         target = TestNode.start(folder.resolve("target"));

@@ -13,7 +13,7 @@ import io.weirlog.client.PartitionRef;
 import io.weirlog.client.ProducerRecord;
 import io.weirlog.client.WeirlogClient;
 import io.weirlog.kafka.KafkaPort;
-import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.config.NodeKeys;
 import io.weirlog.server.fixture.NodeSetup;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.testing.FreePorts;
@@ -53,7 +53,7 @@ class MigrateCommandTest {
     @BeforeAll
     void start() throws Exception {
         source = NodeSetup.in(folder.resolve("source"))
-                .with(ConfigKeys.KAFKA_PORT, Integer.toString(KAFKA_PORT))
+                .with(NodeKeys.KAFKA_PORT, Integer.toString(KAFKA_PORT))
                 .serving(KafkaPort::new)
                 .start();
         target = NodeSetup.in(folder.resolve("target"))

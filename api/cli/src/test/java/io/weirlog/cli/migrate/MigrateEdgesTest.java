@@ -10,7 +10,7 @@ import io.weirlog.client.GroupPosition;
 import io.weirlog.client.PartitionRef;
 import io.weirlog.client.TopicConfig;
 import io.weirlog.kafka.KafkaPort;
-import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.config.NodeKeys;
 import io.weirlog.server.fixture.NodeSetup;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.testing.FreePorts;
@@ -64,7 +64,7 @@ class MigrateEdgesTest {
     @BeforeAll
     void start(@TempDir Path folder) throws Exception {
         source = NodeSetup.in(folder.resolve("source"))
-                .with(ConfigKeys.KAFKA_PORT, Integer.toString(kafkaPort))
+                .with(NodeKeys.KAFKA_PORT, Integer.toString(kafkaPort))
                 .serving(KafkaPort::new)
                 .start();
         target = NodeSetup.in(folder.resolve("target")).start();

@@ -14,7 +14,7 @@ import io.weirlog.client.ResourceType;
 import io.weirlog.client.WeirlogClient;
 import io.weirlog.kafka.KafkaPort;
 import io.weirlog.kafka.migrate.SourceGroup;
-import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.config.NodeKeys;
 import io.weirlog.server.fixture.NodeSetup;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.testing.Await;
@@ -77,7 +77,7 @@ class MigrateReadersTest {
                 Stream.concat(Stream.of("--from-config", login.toString(), "--topic"), Stream.of(line.split(" ", -1)))
                         .toArray(String[]::new));
         try (var secured = NodeSetup.secured(folder, "on")
-                .with(ConfigKeys.KAFKA_PORT, Integer.toString(port))
+                .with(NodeKeys.KAFKA_PORT, Integer.toString(port))
                 .serving(KafkaPort::new)
                 .start()) {
             List.of("bills", "bills.old", "secret").forEach(topic -> secured.create(topic, 1));

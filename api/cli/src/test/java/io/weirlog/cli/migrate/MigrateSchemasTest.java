@@ -11,7 +11,7 @@ import com.sun.net.httpserver.HttpsParameters;
 import io.weirlog.cli.Console;
 import io.weirlog.client.Schemas;
 import io.weirlog.kafka.KafkaPort;
-import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.config.NodeKeys;
 import io.weirlog.server.fixture.NodeSetup;
 import io.weirlog.server.fixture.TestAuthority;
 import io.weirlog.server.fixture.TestNode;
@@ -359,7 +359,7 @@ class MigrateSchemasTest {
     void movedRecordsAreReadableAndOnlyTheirSubjectsOpen() throws Exception {
         int port = FreePorts.next();
         try (var kafka = NodeSetup.in(folder.resolve("kafka"))
-                .with(ConfigKeys.KAFKA_PORT, Integer.toString(port))
+                .with(NodeKeys.KAFKA_PORT, Integer.toString(port))
                 .serving(KafkaPort::new)
                 .start()) {
             kafka.create("f", 1);

@@ -8,7 +8,7 @@ import io.weirlog.client.PartitionRef;
 import io.weirlog.client.TopicConfig;
 import io.weirlog.kafka.KafkaPort;
 import io.weirlog.kafka.migrate.KafkaSource;
-import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.config.NodeKeys;
 import io.weirlog.server.fixture.NodeSetup;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.testing.Await;
@@ -41,7 +41,7 @@ final class TwoClusters implements AutoCloseable {
 
     private static TestNode start(Path folder, int kafkaPort) throws Exception {
         var node = NodeSetup.in(folder.resolve("data"))
-                .with(ConfigKeys.KAFKA_PORT, Integer.toString(kafkaPort))
+                .with(NodeKeys.KAFKA_PORT, Integer.toString(kafkaPort))
                 .withVariable(
                         "WEIRLOG_ARCHIVE_URL",
                         Files.createDirectories(folder.resolve("store")).toString())

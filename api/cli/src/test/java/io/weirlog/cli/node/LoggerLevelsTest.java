@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.LoggerContext;
 import io.weirlog.client.WeirlogClient;
-import io.weirlog.server.config.ConfigKeys;
 import io.weirlog.server.config.LiveConfig;
+import io.weirlog.server.config.RequestKeys;
 import io.weirlog.server.fixture.NodeSetup;
 import io.weirlog.server.node.Node;
 import java.nio.file.Path;
@@ -29,7 +29,7 @@ class LoggerLevelsTest {
                         .map(name -> context.getLogger(name).getEffectiveLevel())
                         .toList();
         var config = new LiveConfig(
-                NodeSetup.in(folder).with(ConfigKeys.LOGGING_LEVEL, "error").config());
+                NodeSetup.in(folder).with(RequestKeys.LOGGING_LEVEL, "error").config());
         LoggerLevels.follow(context, List.of(config));
         var configured = List.of(Level.ERROR, Level.ERROR, Level.WARN, Level.INFO);
         assertEquals(configured, levels.get());

@@ -7,7 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.weirlog.client.QueueSettings;
-import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.config.NodeKeys;
+import io.weirlog.server.config.RequestKeys;
 import io.weirlog.server.fixture.NodeSetup;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -57,10 +58,10 @@ class JobsOverHttpTest extends QueueNode {
     private void withoutMemory(Path folder, Executable check) throws Throwable {
         var shared = node;
         try (var small = NodeSetup.in(folder)
-                .with(ConfigKeys.HTTP_PORT, "0")
-                .with(ConfigKeys.HTTP_RECORDS_ENABLE, "true")
-                .with(ConfigKeys.REQUEST_MEMORY_BYTES, "1MiB")
-                .with(ConfigKeys.MAX_REQUEST_BYTES, "1MiB")
+                .with(NodeKeys.HTTP_PORT, "0")
+                .with(NodeKeys.HTTP_RECORDS_ENABLE, "true")
+                .with(RequestKeys.REQUEST_MEMORY_BYTES, "1MiB")
+                .with(RequestKeys.MAX_REQUEST_BYTES, "1MiB")
                 .start()) {
             node = small;
             small.client()

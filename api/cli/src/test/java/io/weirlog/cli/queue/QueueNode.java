@@ -13,7 +13,8 @@ import io.weirlog.client.QueueSettings;
 import io.weirlog.client.Queues;
 import io.weirlog.client.WeirlogClient;
 import io.weirlog.client.WeirlogException;
-import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.config.NodeKeys;
+import io.weirlog.server.config.TopicKeys;
 import io.weirlog.server.fixture.NodeSetup;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.v1.ErrorReason;
@@ -48,10 +49,10 @@ abstract class QueueNode {
     @BeforeAll
     void start(@TempDir Path folder) throws Exception {
         node = NodeSetup.in(folder)
-                .with(ConfigKeys.HTTP_PORT, "0")
-                .with(ConfigKeys.HTTP_RECORDS_ENABLE, "true")
-                .with(ConfigKeys.HTTP_RECORDS_MASK, "password")
-                .with(ConfigKeys.METRICS_GROUP_LAG_INTERVAL, "1s")
+                .with(NodeKeys.HTTP_PORT, "0")
+                .with(NodeKeys.HTTP_RECORDS_ENABLE, "true")
+                .with(NodeKeys.HTTP_RECORDS_MASK, "password")
+                .with(TopicKeys.METRICS_GROUP_LAG_INTERVAL, "1s")
                 .start();
         client = node.client();
         queues = client.queues();

@@ -10,7 +10,7 @@ import com.google.protobuf.ByteString;
 import io.weirlog.cli.Main;
 import io.weirlog.cli.support.Streams;
 import io.weirlog.server.ProtoTimes;
-import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.config.NodeKeys;
 import io.weirlog.server.fixture.NodeSetup;
 import io.weirlog.server.fixture.Shared;
 import io.weirlog.server.fixture.TestNode;
@@ -45,8 +45,8 @@ class RoundTripTest {
     static final Shared<TestNode> SHARED = Shared.node(
             "records over HTTP",
             folder -> NodeSetup.in(folder)
-                    .with(ConfigKeys.HTTP_PORT, "0")
-                    .with(ConfigKeys.HTTP_RECORDS_ENABLE, "true")
+                    .with(NodeKeys.HTTP_PORT, "0")
+                    .with(NodeKeys.HTTP_RECORDS_ENABLE, "true")
                     .start());
 
     private static final long SEED = Long.getLong("weirlog.records.seed", 1);

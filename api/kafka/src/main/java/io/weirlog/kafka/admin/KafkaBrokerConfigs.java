@@ -16,8 +16,14 @@ import io.weirlog.server.config.ConfigKeys;
 import io.weirlog.server.config.ConfigLayers;
 import io.weirlog.server.config.ConfigOrigin;
 import io.weirlog.server.config.ConfigResult;
+import io.weirlog.server.config.ControllerKeys;
 import io.weirlog.server.config.KeyRules;
 import io.weirlog.server.config.NodeConfig;
+import io.weirlog.server.config.NodeKeys;
+import io.weirlog.server.config.RequestKeys;
+import io.weirlog.server.config.SecurityKeys;
+import io.weirlog.server.config.StorageKeys;
+import io.weirlog.server.config.TopicKeys;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -126,45 +132,45 @@ final class KafkaBrokerConfigs {
         var logs = config.logs();
         var limits = config.limits();
         var directories = logs.directories().stream().map(Path::toString).collect(Collectors.joining(","));
-        var directoriesKey = text(ConfigKeys.DATA_DIRS).isEmpty() ? ConfigKeys.DATA_DIR : ConfigKeys.DATA_DIRS;
+        var directoriesKey = text(NodeKeys.DATA_DIRS).isEmpty() ? NodeKeys.DATA_DIR : NodeKeys.DATA_DIRS;
         var enforces = config.network().auth().mode() == AuthMode.ON;
-        add("authorizer.class.name", STRING, enforces ? "weirlog" : "", ConfigKeys.AUTH_MODE);
-        add("broker.id", INT, config.nodeId().value(), ConfigKeys.NODE_ID);
-        add("fetch.max.bytes", INT, limits.maxFetchBytes(), ConfigKeys.MAX_FETCH_BYTES);
+        add("authorizer.class.name", STRING, enforces ? "weirlog" : "", SecurityKeys.AUTH_MODE);
+        add("broker.id", INT, config.nodeId().value(), NodeKeys.NODE_ID);
+        add("fetch.max.bytes", INT, limits.maxFetchBytes(), RequestKeys.MAX_FETCH_BYTES);
         add("log.dirs", LIST, directories, directoriesKey);
-        add("max.connections", INT, limits.clients().connectionsMax(), ConfigKeys.CLIENT_MAX_CONNECTIONS);
+        add("max.connections", INT, limits.clients().connectionsMax(), RequestKeys.CLIENT_MAX_CONNECTIONS);
         add(
                 "max.connections.per.ip",
                 INT,
                 limits.clients().connectionsPerAddressMax(),
-                ConfigKeys.CLIENT_MAX_CONNECTIONS_PER_ADDRESS);
-        add("process.roles", LIST, text(ConfigKeys.ROLES), ConfigKeys.ROLES);
-        add("socket.request.max.bytes", INT, RequestSizes.of(limits).produceBytesMax(), ConfigKeys.MAX_REQUEST_BYTES);
+                RequestKeys.CLIENT_MAX_CONNECTIONS_PER_ADDRESS);
+        add("process.roles", LIST, text(NodeKeys.ROLES), NodeKeys.ROLES);
+        add("socket.request.max.bytes", INT, RequestSizes.of(limits).produceBytesMax(), RequestKeys.MAX_REQUEST_BYTES);
         add("delete.topic.enable", BOOLEAN, "true", "", "Topics can always be deleted.");
         add("log.cleaner.enable", BOOLEAN, "true", "", "Compacted topics are always cleaned.");
-        add(ConfigKeys.DEFAULT_REPLICATION_FACTOR, INT, config.newTopics().replicationFactor(image));
-        add(ConfigKeys.LOG_CLEANER_DEDUPE_BUFFER_SIZE, LONG, logs.cleaner().dedupeBufferBytes());
+        add(TopicKeys.DEFAULT_REPLICATION_FACTOR, INT, config.newTopics().replicationFactor(image));
+        add(StorageKeys.LOG_CLEANER_DEDUPE_BUFFER_SIZE, LONG, logs.cleaner().dedupeBufferBytes());
         add(
-                ConfigKeys.LOG_CLEANER_IO_MAX_BYTES_PER_SECOND,
+                StorageKeys.LOG_CLEANER_IO_MAX_BYTES_PER_SECOND,
                 ConfigType.DOUBLE,
                 logs.cleaner().bytesPerSecondMax().isPresent()
                         ? Long.toString(logs.cleaner().bytesPerSecondMax().getAsLong())
                         : Double.toString(Double.MAX_VALUE));
-        retype(BOOLEAN, ConfigKeys.AUTO_CREATE_TOPICS_ENABLE, ConfigKeys.AUTO_LEADER_REBALANCE_ENABLE);
+        retype(BOOLEAN, NodeKeys.AUTO_CREATE_TOPICS_ENABLE, ControllerKeys.AUTO_LEADER_REBALANCE_ENABLE);
         retype(
                 INT,
-                ConfigKeys.NODE_ID,
-                ConfigKeys.NUM_PARTITIONS,
-                ConfigKeys.BROKER_SESSION_TIMEOUT_MS,
-                ConfigKeys.GROUP_INITIAL_REBALANCE_DELAY_MS,
-                ConfigKeys.LOG_CLEANER_THREADS,
-                ConfigKeys.PRODUCER_ID_EXPIRATION_MS);
+                NodeKeys.NODE_ID,
+                TopicKeys.NUM_PARTITIONS,
+                ControllerKeys.BROKER_SESSION_TIMEOUT_MS,
+                NodeKeys.GROUP_INITIAL_REBALANCE_DELAY_MS,
+                StorageKeys.LOG_CLEANER_THREADS,
+                TopicKeys.PRODUCER_ID_EXPIRATION_MS);
         retype(
                 LONG,
-                ConfigKeys.HIGH_WATERMARK_CHECKPOINT_INTERVAL_MS,
-                ConfigKeys.LEADER_IMBALANCE_CHECK_INTERVAL_SECONDS,
-                ConfigKeys.LOG_CLEANER_BACKOFF_MS,
-                ConfigKeys.REPLICA_LAG_TIME_MAX_MS);
+                StorageKeys.HIGH_WATERMARK_CHECKPOINT_INTERVAL_MS,
+                ControllerKeys.LEADER_IMBALANCE_CHECK_INTERVAL_SECONDS,
+                StorageKeys.LOG_CLEANER_BACKOFF_MS,
+                StorageKeys.REPLICA_LAG_TIME_MAX_MS);
     }
 
     private String text(ConfigKey<?> key) {

@@ -4,6 +4,8 @@ import io.weirlog.metadata.core.TopicConfigs;
 import io.weirlog.server.config.ConfigKey;
 import io.weirlog.server.config.ConfigKeys;
 import io.weirlog.server.config.KafkaKeys;
+import io.weirlog.server.config.RequestKeys;
+import io.weirlog.server.config.StorageKeys;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
@@ -21,9 +23,9 @@ final class KafkaConfigNames {
         TopicConfigs.keys().keySet().stream()
                 .filter(KafkaTopicConfigs::hasBrokerDefault)
                 .forEach(config -> keys.put(defaultName(config), ConfigKeys.TOPIC_DEFAULTS_PREFIX + config));
-        Stream.of(ConfigKeys.CLIENT_MAX_CONNECTIONS, ConfigKeys.CLIENT_MAX_CONNECTIONS_PER_ADDRESS)
+        Stream.of(RequestKeys.CLIENT_MAX_CONNECTIONS, RequestKeys.CLIENT_MAX_CONNECTIONS_PER_ADDRESS)
                 .forEach(key -> keys.put(KafkaKeys.kafkaName(key.name()).orElseThrow(), key.name()));
-        Stream.concat(throttles(), Stream.of(ConfigKeys.LOG_CLEANER_IO_MAX_BYTES_PER_SECOND))
+        Stream.concat(throttles(), Stream.of(StorageKeys.LOG_CLEANER_IO_MAX_BYTES_PER_SECOND))
                 .forEach(key -> keys.put(key.name(), key.name()));
         return Map.copyOf(keys);
     }
@@ -31,9 +33,9 @@ final class KafkaConfigNames {
     /// The keys that `kafka-reassign-partitions` sets.
     static Stream<ConfigKey<Long>> throttles() {
         return Stream.of(
-                ConfigKeys.LEADER_THROTTLED_RATE,
-                ConfigKeys.FOLLOWER_THROTTLED_RATE,
-                ConfigKeys.LOG_DIRS_THROTTLED_RATE);
+                StorageKeys.LEADER_THROTTLED_RATE,
+                StorageKeys.FOLLOWER_THROTTLED_RATE,
+                StorageKeys.LOG_DIRS_THROTTLED_RATE);
     }
 
     /// The name of the broker config that holds the default of a topic config.

@@ -4,6 +4,7 @@ import io.weirlog.server.config.ConfigKeys;
 import io.weirlog.server.config.LogLevel;
 import io.weirlog.server.config.Loggers;
 import io.weirlog.server.config.NodeConfig;
+import io.weirlog.server.config.RequestKeys;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -20,7 +21,7 @@ final class KafkaLoggers {
 
     static String key(String logger) {
         return logger.equals(ROOT) || logger.equals(Loggers.OWN)
-                ? ConfigKeys.LOGGING_LEVEL.name()
+                ? RequestKeys.LOGGING_LEVEL.name()
                 : ConfigKeys.LOGGER_PREFIX + logger;
     }
 

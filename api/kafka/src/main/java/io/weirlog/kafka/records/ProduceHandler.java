@@ -14,9 +14,9 @@ import io.weirlog.record.RecordBatch;
 import io.weirlog.replication.append.Acks;
 import io.weirlog.replication.append.AppendResult;
 import io.weirlog.replication.execution.ReplicationClock;
-import io.weirlog.server.config.ConfigKeys;
 import io.weirlog.server.config.ConfigOrigin;
 import io.weirlog.server.config.NodeConfig;
+import io.weirlog.server.config.RequestKeys;
 import io.weirlog.server.listener.ServedBroker;
 import io.weirlog.server.partition.BatchAppend;
 import io.weirlog.server.partition.BatchAppends;
@@ -81,7 +81,7 @@ public final class ProduceHandler extends BrokerHandler<ProduceRequestData, Prod
     /// `max.request.bytes` if an operator has set it, or while followers may be unable to copy a larger batch.
     private static IntSupplier batchBytesMax(NodeConfig config, TopicLookup topics) {
         var isSet = config.settings().stream()
-                .anyMatch(setting -> setting.key().equals(ConfigKeys.MAX_REQUEST_BYTES.name())
+                .anyMatch(setting -> setting.key().equals(RequestKeys.MAX_REQUEST_BYTES.name())
                         && !(setting.origin() instanceof ConfigOrigin.Default));
         return () -> isSet || !Feature.LARGE_BATCHES.isIn(topics.image().featureLevel())
                 ? config.limits().maxRequestBytes()

@@ -2,8 +2,8 @@ package io.weirlog.kafka.share;
 
 import io.weirlog.metadata.core.Feature;
 import io.weirlog.server.LogRateLimiter;
-import io.weirlog.server.config.ConfigKeys;
 import io.weirlog.server.config.NodeConfig;
+import io.weirlog.server.config.NodeKeys;
 import io.weirlog.v1.QueueSettings;
 import java.time.Duration;
 import java.util.Optional;
@@ -71,7 +71,7 @@ public final class ConsumerGroups {
                         "The new consumer group '{}' has the name of a share group, and each of the two gets all records."
                                 + " Set {}=true to refuse such a group, as Kafka does.{}",
                         group,
-                        ConfigKeys.KAFKA_GROUP_NAMES_STRICT.name(),
+                        NodeKeys.KAFKA_GROUP_NAMES_STRICT.name(),
                         leftOut == 0 ? "" : " " + leftOut + " such warnings were left out."));
     }
 

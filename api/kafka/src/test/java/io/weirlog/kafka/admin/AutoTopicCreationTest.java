@@ -10,7 +10,8 @@ import io.weirlog.kafka.KafkaClients;
 import io.weirlog.kafka.KafkaSetup;
 import io.weirlog.kafka.Wire;
 import io.weirlog.server.NodeStartException;
-import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.config.NodeKeys;
+import io.weirlog.server.config.TopicKeys;
 import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.server.fixture.TestNode;
 import java.nio.file.Path;
@@ -45,8 +46,8 @@ class AutoTopicCreationTest {
     @BeforeAll
     static void start(@TempDir Path folder) throws NodeStartException {
         cluster = KafkaSetup.cluster(folder, 2)
-                .with(ConfigKeys.AUTO_CREATE_TOPICS_ENABLE, "true")
-                .with(ConfigKeys.NUM_PARTITIONS, "3")
+                .with(NodeKeys.AUTO_CREATE_TOPICS_ENABLE, "true")
+                .with(TopicKeys.NUM_PARTITIONS, "3")
                 .startAll();
         node = cluster.node(1);
         admin = Admins.of(node);
@@ -126,7 +127,7 @@ class AutoTopicCreationTest {
 
     @Test
     void itCanBeSwitchedOffAtRunTime() throws Exception {
-        var key = ConfigKeys.AUTO_CREATE_TOPICS_ENABLE.name();
+        var key = NodeKeys.AUTO_CREATE_TOPICS_ENABLE.name();
         node.client().settings().set(Map.of(key, "false"));
         try {
             assertEquals(Errors.UNKNOWN_TOPIC_OR_PARTITION, error(lookFor(node, "switched", true), "switched"));

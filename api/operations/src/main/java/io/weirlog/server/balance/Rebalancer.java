@@ -14,8 +14,8 @@ import io.weirlog.metadata.image.RebalanceImage;
 import io.weirlog.scheduler.Scheduler;
 import io.weirlog.server.Timers;
 import io.weirlog.server.Uuids;
-import io.weirlog.server.config.ConfigKeys;
 import io.weirlog.server.config.LiveConfig;
+import io.weirlog.server.config.StorageKeys;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.concurrent.ScheduledExecutorService;
@@ -68,9 +68,9 @@ public final class Rebalancer implements AutoCloseable {
 
     static BalanceSettings settings(LiveConfig config) {
         return new BalanceSettings(
-                config.get(ConfigKeys.BALANCE_AUTO),
-                config.get(ConfigKeys.BALANCE_DEAD_BROKER_TIMEOUT).toMillis(),
-                config.get(ConfigKeys.BALANCE_DISK_PERCENT));
+                config.get(StorageKeys.BALANCE_AUTO),
+                config.get(StorageKeys.BALANCE_DEAD_BROKER_TIMEOUT).toMillis(),
+                config.get(StorageKeys.BALANCE_DISK_PERCENT));
     }
 
     private void round() {

@@ -2,7 +2,7 @@ package io.weirlog.server.node;
 
 import io.grpc.ServerServiceDefinition;
 import io.weirlog.metadata.MetadataListener;
-import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.config.NodeKeys;
 import io.weirlog.server.grpc.admin.DeleteRecordsCalls;
 import io.weirlog.server.grpc.consume.ConsumerApi;
 import io.weirlog.server.grpc.produce.ProducerApi;
@@ -67,7 +67,7 @@ final class DataServices implements BrokerPart {
                 broker.monitor,
                 refused,
                 authorizer,
-                () -> broker.metadata.liveConfig().get(ConfigKeys.KAFKA_RECOMPRESSION_ENABLE));
+                () -> broker.metadata.liveConfig().get(NodeKeys.KAFKA_RECOMPRESSION_ENABLE));
         appends = new BatchAppends(
                 broker.metadata.feed(), broker.settings, broker.partitions, dependencies, transactions.open());
         producer = broker.resources.opened(producer(broker.topics, Optional.of(broker.relay)));

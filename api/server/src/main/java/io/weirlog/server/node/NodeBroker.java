@@ -9,8 +9,8 @@ import io.weirlog.metadata.image.Endpoint;
 import io.weirlog.replication.ReplicaManager;
 import io.weirlog.server.ListenerNames;
 import io.weirlog.server.NodeStartException;
-import io.weirlog.server.config.ConfigKeys;
 import io.weirlog.server.config.NodeConfig;
+import io.weirlog.server.config.RequestKeys;
 import io.weirlog.server.controller.BrokerLifecycleManager;
 import io.weirlog.server.controller.LateDisks;
 import io.weirlog.server.grpc.auth.AccessControl;
@@ -59,7 +59,7 @@ final class NodeBroker implements AutoCloseable {
     private static final int ENVELOPE_BYTES = 64 * 1024;
     /// The largest message with one stored batch. It does not depend on this node's `max.request.bytes`: the batch may
     /// have come through another node, or before the key was lowered.
-    static final int STORED_MESSAGE_BYTES_MAX = ConfigKeys.BATCH_BYTES_MAX + ENVELOPE_BYTES;
+    static final int STORED_MESSAGE_BYTES_MAX = RequestKeys.BATCH_BYTES_MAX + ENVELOPE_BYTES;
 
     private final NodeConfig config;
     private final NodeIdentity identity;

@@ -3,9 +3,9 @@ package io.weirlog.server.node;
 import io.weirlog.metadata.image.Endpoint;
 import io.weirlog.server.NodeStartException;
 import io.weirlog.server.config.ConfigKey;
-import io.weirlog.server.config.ConfigKeys;
 import io.weirlog.server.config.HttpConfig;
 import io.weirlog.server.config.NodeConfig;
+import io.weirlog.server.config.NodeKeys;
 import io.weirlog.server.config.Role;
 import io.weirlog.server.config.TlsMode;
 import io.weirlog.server.grpc.auth.AccessControl;
@@ -118,7 +118,7 @@ final class NodeHttp implements AutoCloseable {
             LOG.info("metrics and probes are at {}", httpAddress(host, opened));
             return Optional.of(opened);
         } catch (IOException e) {
-            throw cannotListen(port.getAsInt(), ConfigKeys.HTTP_PORT, e);
+            throw cannotListen(port.getAsInt(), NodeKeys.HTTP_PORT, e);
         }
     }
 
@@ -133,7 +133,7 @@ final class NodeHttp implements AutoCloseable {
             return Optional.of(
                     resources.opened(new RestPort(address, new RegistryApi(), readiness, logins, tls.httpPort())));
         } catch (IOException e) {
-            throw cannotListen(port.getAsInt(), ConfigKeys.SCHEMAS_PORT, e);
+            throw cannotListen(port.getAsInt(), NodeKeys.SCHEMAS_PORT, e);
         }
     }
 

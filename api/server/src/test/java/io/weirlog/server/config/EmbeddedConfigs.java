@@ -10,12 +10,12 @@ public final class EmbeddedConfigs {
 
     public static NodeConfig with(Path dataDir, ConfigKey<?> key, Object value) {
         var sources = ConfigSources.NONE
-                .withFlag(ConfigKeys.DATA_DIR, dataDir.toString())
-                .withFlag(ConfigKeys.CLIENT_HOST, "127.0.0.1")
-                .withFlag(ConfigKeys.CLIENT_PORT, "0")
-                .withFlag(ConfigKeys.INTERNAL_PORT, "0")
-                .withFlag(ConfigKeys.RAFT_PORT, "0")
-                .withFlag(ConfigKeys.HTTP_PORT, "off")
+                .withFlag(NodeKeys.DATA_DIR, dataDir.toString())
+                .withFlag(NodeKeys.CLIENT_HOST, "127.0.0.1")
+                .withFlag(NodeKeys.CLIENT_PORT, "0")
+                .withFlag(NodeKeys.INTERNAL_PORT, "0")
+                .withFlag(NodeKeys.RAFT_PORT, "0")
+                .withFlag(NodeKeys.HTTP_PORT, "off")
                 .withFlag(key, value.toString());
         var result = NodeConfigLoader.load(sources);
         return assertInstanceOf(ConfigResult.Valid.class, result, result::toString)

@@ -23,7 +23,7 @@ class LiveConfigTest {
     private long nowMillis;
     private final LiveConfig live = new LiveConfig(
             NodeSetup.in(Path.of("unused"))
-                    .with(ConfigKeys.NUM_PARTITIONS, "2")
+                    .with(TopicKeys.NUM_PARTITIONS, "2")
                     .withVariable("WEIRLOG_LOGGING_LEVEL_IO_GRPC", "DEBUG")
                     .config(),
             () -> Instant.ofEpochMilli(nowMillis));
@@ -73,7 +73,7 @@ class LiveConfigTest {
             assertTrue(Loggers.levels(layers.config()).containsKey(Loggers.OWN));
         }
         live.apply(List.of(stored(CLUSTER, "num.partitions", "3"), stored(SELF, "num.partitions", "many")));
-        assertEquals(3, live.get(ConfigKeys.NUM_PARTITIONS));
+        assertEquals(3, live.get(TopicKeys.NUM_PARTITIONS));
     }
 
     @Test

@@ -15,7 +15,7 @@ import io.weirlog.common.Futures;
 import io.weirlog.record.Compression;
 import io.weirlog.server.ProtoTimes;
 import io.weirlog.server.Uuids;
-import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.config.NodeKeys;
 import io.weirlog.server.fixture.NodeSetup;
 import io.weirlog.server.fixture.Shared;
 import io.weirlog.server.fixture.TestCluster;
@@ -59,8 +59,8 @@ class DemandedSchemasTest {
             "demands",
             folder -> NodeSetup.in(folder)
                     .withSchemas()
-                    .with(ConfigKeys.HTTP_PORT, "0")
-                    .with(ConfigKeys.HTTP_RECORDS_ENABLE, "true")
+                    .with(NodeKeys.HTTP_PORT, "0")
+                    .with(NodeKeys.HTTP_RECORDS_ENABLE, "true")
                     .start());
 
     private final TestNode node = SHARED.get();
@@ -234,7 +234,7 @@ class DemandedSchemasTest {
     @Test
     @Tag("long")
     void aLeaderWithoutThePortChecksForwardedRecordsAndOutlastsTheRegistry(@TempDir Path folder) {
-        try (var cluster = new TestCluster(folder, 4, 1).with(1, ConfigKeys.SCHEMAS_PORT, "0")) {
+        try (var cluster = new TestCluster(folder, 4, 1).with(1, NodeKeys.SCHEMAS_PORT, "0")) {
             cluster.start(1, 2, 3);
             var origin = cluster.node(1);
             var good = register(origin, "t-value");

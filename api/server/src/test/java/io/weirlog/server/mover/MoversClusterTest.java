@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.weirlog.client.CapacityKey;
 import io.weirlog.client.CapacitySubject;
 import io.weirlog.server.Uuids;
-import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.config.NodeKeys;
 import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.v1.CreateTopicRequest;
 import io.weirlog.v1.ErrorReason;
@@ -37,7 +37,7 @@ class MoversClusterTest extends MoverScenarios {
 
     @BeforeAll
     static void start(@TempDir Path folder) {
-        cluster = new TestCluster(folder, 3, 3).with(ConfigKeys.HTTP_PORT, "0").startAll();
+        cluster = new TestCluster(folder, 3, 3).with(NodeKeys.HTTP_PORT, "0").startAll();
         // The internal topics get their replicas while all nodes run.
         var queue = SomeQueue.create(cluster.node(1), "first");
         queue.put(queue.request(1, "a"));

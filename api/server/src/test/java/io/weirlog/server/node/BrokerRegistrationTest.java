@@ -15,10 +15,11 @@ import io.weirlog.metadata.command.RejectReason;
 import io.weirlog.metadata.image.Endpoint;
 import io.weirlog.server.ListenerNames;
 import io.weirlog.server.NodeStartException;
-import io.weirlog.server.config.ConfigKeys;
 import io.weirlog.server.config.ConfigResult;
 import io.weirlog.server.config.ConfigSources;
+import io.weirlog.server.config.ControllerKeys;
 import io.weirlog.server.config.NodeConfigLoader;
+import io.weirlog.server.config.NodeKeys;
 import io.weirlog.server.node.directory.CleanShutdownFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -60,11 +61,11 @@ class BrokerRegistrationTest {
 
     private BrokerRegistration registration(MetadataClient client) {
         var sources = ConfigSources.NONE
-                .withFlag(ConfigKeys.NODE_ID, "5")
-                .withFlag(ConfigKeys.ROLES, "broker")
-                .withFlag(ConfigKeys.DATA_DIR, directory.toString())
-                .withFlag(ConfigKeys.CONTROLLER_QUORUM, "1@127.0.0.1")
-                .withFlag(ConfigKeys.BROKER_SESSION_TIMEOUT_MS, Integer.toString(SESSION_MILLIS));
+                .withFlag(NodeKeys.NODE_ID, "5")
+                .withFlag(NodeKeys.ROLES, "broker")
+                .withFlag(NodeKeys.DATA_DIR, directory.toString())
+                .withFlag(ControllerKeys.CONTROLLER_QUORUM, "1@127.0.0.1")
+                .withFlag(ControllerKeys.BROKER_SESSION_TIMEOUT_MS, Integer.toString(SESSION_MILLIS));
         var config = assertInstanceOf(ConfigResult.Valid.class, NodeConfigLoader.load(sources))
                 .config();
         return new BrokerRegistration(

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.client.WeirlogException;
-import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.config.NodeKeys;
 import io.weirlog.server.fixture.NodeSetup;
 import io.weirlog.v1.SchemaDefinition;
 import java.nio.file.Files;
@@ -65,8 +65,8 @@ class LoadedClassesTest {
 
         public static void main(String[] arguments) throws Exception {
             try (var node = NodeSetup.in(Path.of("data").toAbsolutePath())
-                    .with(ConfigKeys.HTTP_PORT, "0")
-                    .with(ConfigKeys.HTTP_RECORDS_ENABLE, "true")
+                    .with(NodeKeys.HTTP_PORT, "0")
+                    .with(NodeKeys.HTTP_RECORDS_ENABLE, "true")
                     .start()) {
                 node.createTopic("orders", 1, Map.of());
                 node.append("orders", 0, "one");

@@ -10,7 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.client.RestoreOptions;
-import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.config.ArchiveKeys;
 import io.weirlog.server.fixture.NodeSetup;
 import io.weirlog.server.fixture.TestNode;
 import java.nio.file.Files;
@@ -32,7 +32,7 @@ class FlushTest {
 
     private TestNode start(String name) throws Exception {
         return NodeSetup.in(folder.resolve(name))
-                .with(ConfigKeys.ARCHIVE_URL, folder.resolve("store").toString())
+                .with(ArchiveKeys.ARCHIVE_URL, folder.resolve("store").toString())
                 .start();
     }
 

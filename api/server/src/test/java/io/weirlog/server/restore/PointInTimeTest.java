@@ -14,7 +14,7 @@ import io.weirlog.client.RestoreReport;
 import io.weirlog.client.RestoreSettings;
 import io.weirlog.client.WeirlogClient;
 import io.weirlog.server.ProtoTimes;
-import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.config.ArchiveKeys;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.v1.AlterTopicRequest;
 import io.weirlog.v1.ErrorReason;
@@ -82,7 +82,7 @@ class PointInTimeTest {
             scene.archive(node, "former", 2);
             assertEquals(1, records(client, "orders").size());
         }
-        try (var node = scene.startNode("one", setup -> setup.with(ConfigKeys.ARCHIVE_KEEP_MS, "200"))) {
+        try (var node = scene.startNode("one", setup -> setup.with(ArchiveKeys.ARCHIVE_KEEP_MS, "200"))) {
             var source = node.client().admin().describeTopic("orders").id().toString();
             node.client().admin().deleteTopic("orders");
             await(

@@ -23,7 +23,7 @@ import io.weirlog.metadata.command.MetadataEvent;
 import io.weirlog.metadata.core.MetadataState;
 import io.weirlog.record.RecordBatch;
 import io.weirlog.server.NodeStartException;
-import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.config.ArchiveKeys;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.server.request.ProblemException;
 import io.weirlog.v1.RestoreRequest;
@@ -55,7 +55,7 @@ class RestoreRemainsTest {
 
     /// Only a flush makes this node upload.
     private TestNode startOld() throws NodeStartException {
-        var old = scene.startNode("old", setup -> setup.with(ConfigKeys.ARCHIVE_INTERVAL_MS, "3600000"));
+        var old = scene.startNode("old", setup -> setup.with(ArchiveKeys.ARCHIVE_INTERVAL_MS, "3600000"));
         old.create("orders", 1, TIERED);
         old.create("prices", 1, COMPACTED);
         return old;
@@ -202,7 +202,7 @@ class RestoreRemainsTest {
             flush(old, 2, 1);
             backup = scene.backupOf(old.client());
         }
-        try (var node = scene.startNode("new", setup -> setup.with(ConfigKeys.ARCHIVE_KEEP_MS, "200"))) {
+        try (var node = scene.startNode("new", setup -> setup.with(ArchiveKeys.ARCHIVE_KEEP_MS, "200"))) {
             var client = node.client();
             restore(client, RestoreOptions.cluster(backup.name()));
             client.backups().adopt(backup.name(), true);

@@ -20,7 +20,7 @@ import io.weirlog.log.store.ObjectStore;
 import io.weirlog.log.store.StoreLocation;
 import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.server.NodeStartException;
-import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.config.ArchiveKeys;
 import io.weirlog.server.fixture.NodeSetup;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.v1.Backup;
@@ -46,9 +46,9 @@ public record RestoreScene(Path root) {
             Map.of("remote.storage.enable", "true", "cleanup.policy", "compact,delete");
 
     public NodeSetup archiving(NodeSetup setup) {
-        return setup.with(ConfigKeys.ARCHIVE_URL, root.toString())
-                .with(ConfigKeys.ARCHIVE_INTERVAL_MS, "50")
-                .with(ConfigKeys.ARCHIVE_CHECKPOINT_INTERVAL_MS, "200");
+        return setup.with(ArchiveKeys.ARCHIVE_URL, root.toString())
+                .with(ArchiveKeys.ARCHIVE_INTERVAL_MS, "50")
+                .with(ArchiveKeys.ARCHIVE_CHECKPOINT_INTERVAL_MS, "200");
     }
 
     /// Starts a node in a folder beside the store, and waits for its first checkpoint.

@@ -37,7 +37,7 @@ import io.weirlog.metadata.core.MetadataState;
 import io.weirlog.metadata.image.SettingImage;
 import io.weirlog.record.RecordBatch;
 import io.weirlog.server.NodeStartException;
-import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.config.ArchiveKeys;
 import io.weirlog.server.fixture.NodeSetup;
 import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.server.fixture.TestNode;
@@ -340,8 +340,8 @@ class RestoreTest {
         }
         var objects = scene.files(backup.name(), ".records");
         var orders = new RestoreOptions(Optional.of(backup.name()), Optional.of("orders"), Optional.empty(), true);
-        try (var first = start(setup("first").with(ConfigKeys.ARCHIVE_KEEP_MS, "200"));
-                var second = start(setup("second").with(ConfigKeys.ARCHIVE_KEEP_MS, "200"))) {
+        try (var first = start(setup("first").with(ArchiveKeys.ARCHIVE_KEEP_MS, "200"));
+                var second = start(setup("second").with(ArchiveKeys.ARCHIVE_KEEP_MS, "200"))) {
             assertRefused("no backup 'nope'", () -> restore(first.client(), RestoreOptions.cluster("nope")));
             assertTrue(restore(first.client(), orders).notes().getFirst().contains("a checkpoint is skipped"));
             assertEquals(
@@ -424,7 +424,7 @@ class RestoreTest {
         }
         // Version 0.3.0 runs again once an operator puts its marker back.
         var marker = Files.writeString(scene.root().resolve(first + "/cluster"), "marker");
-        try (var node = start(setup("new").with(ConfigKeys.ARCHIVE_KEEP_MS, "200"))) {
+        try (var node = start(setup("new").with(ArchiveKeys.ARCHIVE_KEEP_MS, "200"))) {
             node.create("orders", 1, TIERED);
             write(node.client(), "orders", 0, 1);
             scene.awaitBackup(node.client(), "orders");
@@ -433,7 +433,7 @@ class RestoreTest {
             assertFalse(scene.files(first, ".records").isEmpty());
         }
         Files.delete(marker);
-        try (var node = start(setup("third").with(ConfigKeys.ARCHIVE_KEEP_MS, "200"))) {
+        try (var node = start(setup("third").with(ArchiveKeys.ARCHIVE_KEEP_MS, "200"))) {
             node.client().backups().adopt(second, true);
             await(
                     "a sweep of the first backup",
@@ -505,7 +505,7 @@ class RestoreTest {
             }
             scene.awaitBackup(old.client(), "input", "output");
         }
-        try (var old = start(setup("old").with(ConfigKeys.ARCHIVE_INTERVAL_MS, "3600000"))) {
+        try (var old = start(setup("old").with(ArchiveKeys.ARCHIVE_INTERVAL_MS, "3600000"))) {
             commit(old.client(), "input", 2);
             commit(old.client(), "output", 10);
             await(() -> old.client().groups().list().missing().isEmpty());

@@ -10,7 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.client.RestoreOptions;
-import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.config.ArchiveKeys;
 import io.weirlog.server.fixture.NodeSetup;
 import io.weirlog.server.fixture.TestCluster;
 import java.io.IOException;
@@ -144,7 +144,7 @@ class RivalClustersTest extends RivalScene {
     @Test
     void theKeepOfAStoppedBrokerStillCounts() throws Exception {
         try (var nodes = new TestCluster(folder.resolve("nodes"), 2, 1, path -> scene.archiving(NodeSetup.in(path)))
-                .with(1, ConfigKeys.ARCHIVE_KEEP_MS, BRIEFLY)
+                .with(1, ArchiveKeys.ARCHIVE_KEEP_MS, BRIEFLY)
                 .startAll()) {
             var client = nodes.node(1).client();
             var backup = scene.backupOf(client);

@@ -8,7 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.weirlog.client.RestoreOptions;
 import io.weirlog.client.WeirlogException;
 import io.weirlog.server.NodeStartException;
-import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.config.ArchiveKeys;
+import io.weirlog.server.config.NodeKeys;
 import io.weirlog.server.fixture.NodeSetup;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.testing.FreePorts;
@@ -43,8 +44,8 @@ abstract class RivalScene {
     TestNode start(String name, String keepMillis) throws NodeStartException {
         internalPort = FreePorts.next();
         return scene.archiving(NodeSetup.in(folder.resolve(name)))
-                .with(ConfigKeys.INTERNAL_PORT, Integer.toString(internalPort))
-                .with(ConfigKeys.ARCHIVE_KEEP_MS, keepMillis)
+                .with(NodeKeys.INTERNAL_PORT, Integer.toString(internalPort))
+                .with(ArchiveKeys.ARCHIVE_KEEP_MS, keepMillis)
                 .start();
     }
 

@@ -29,7 +29,7 @@ import io.weirlog.schemas.parser.SchemaParser;
 import io.weirlog.server.InternalTopics;
 import io.weirlog.server.NodeStartException;
 import io.weirlog.server.ProtoTimes;
-import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.config.ArchiveKeys;
 import io.weirlog.server.fixture.NodeSetup;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.v1.CompatibilityLevel;
@@ -69,7 +69,7 @@ class SchemaRestoreTest extends RivalScene {
     /// Only a flush writes a checkpoint.
     private TestNode start(String name) throws NodeStartException {
         var node = scene.archiving(NodeSetup.in(folder.resolve(name)))
-                .with(ConfigKeys.ARCHIVE_CHECKPOINT_INTERVAL_MS, "600000")
+                .with(ArchiveKeys.ARCHIVE_CHECKPOINT_INTERVAL_MS, "600000")
                 .withSchemas()
                 .start();
         awaitAccepted(() -> node.client().backups().list());

@@ -14,7 +14,7 @@ import io.grpc.StatusRuntimeException;
 import io.weirlog.client.CapacityKey;
 import io.weirlog.client.CapacitySubject;
 import io.weirlog.client.RestoreOptions;
-import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.config.ArchiveKeys;
 import io.weirlog.server.fixture.NodeSetup;
 import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.server.fixture.TestNode;
@@ -70,7 +70,7 @@ class SwitchOffTest {
     void aRestoredTopicIsDownloadedByAllReplicasFirst() throws Exception {
         var scene = new RestoreScene(folder.resolve("store"));
         try (var cluster = new TestCluster(folder, 2, 1)
-                .with(ConfigKeys.ARCHIVE_URL, scene.root().toString())
+                .with(ArchiveKeys.ARCHIVE_URL, scene.root().toString())
                 .startAll()) {
             var node = cluster.node(1);
             var client = node.client();
@@ -125,7 +125,7 @@ class SwitchOffTest {
     @Test
     void aDownloadLeavesAQuotaToTheWriters() throws Exception {
         try (var node = NodeSetup.in(folder.resolve("node"))
-                .with(ConfigKeys.ARCHIVE_URL, folder.resolve("store").toString())
+                .with(ArchiveKeys.ARCHIVE_URL, folder.resolve("store").toString())
                 .start()) {
             var client = node.client();
             node.create("orders", 1, TIERED);

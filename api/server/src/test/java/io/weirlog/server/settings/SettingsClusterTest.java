@@ -13,7 +13,10 @@ import io.weirlog.client.Settings;
 import io.weirlog.client.WeirlogClient;
 import io.weirlog.client.WeirlogException;
 import io.weirlog.common.BrokerId;
-import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.config.NodeKeys;
+import io.weirlog.server.config.SecurityKeys;
+import io.weirlog.server.config.StorageKeys;
+import io.weirlog.server.config.TopicKeys;
 import io.weirlog.server.fixture.NodeSetup;
 import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.v1.CreateTopicRequest;
@@ -49,8 +52,8 @@ class SettingsClusterTest {
     @Test
     void allNodesFollowTheSettingsAndKeepThem() {
         try (var cluster = new TestCluster(folder, 3, 1)
-                .with(1, ConfigKeys.ROLES, "controller")
-                .with(2, ConfigKeys.NUM_PARTITIONS, "9")
+                .with(1, NodeKeys.ROLES, "controller")
+                .with(2, TopicKeys.NUM_PARTITIONS, "9")
                 .startAll()) {
             var settings = cluster.node(3).client().settings();
             var two = settings.ofNode(TWO);
@@ -91,7 +94,7 @@ class SettingsClusterTest {
     @ValueSource(strings = {"client.max.connections", "client.max.connections.per.address"})
     void aStoredLimitDoesNotLockOutTheCallThatUnsetsIt(String key) throws Exception {
         try (var node = NodeSetup.secured(folder, "on")
-                .with(ConfigKeys.AUTH_SUPER_USERS, "ann")
+                .with(SecurityKeys.AUTH_SUPER_USERS, "ann")
                 .start()) {
             node.client().admin().access().createUser("ann", "a long password".toCharArray());
             var users = node.client().settings().ofNode(new BrokerId(1)).describe();
@@ -124,7 +127,7 @@ class SettingsClusterTest {
     void aLowerReserveLetsAFullDiskTakeAppends() throws Exception {
         assumeTrue(folder.toFile().getUsableSpace() < 1L << 39, "the largest reserve must exceed the free space");
         try (var node =
-                NodeSetup.in(folder).with(ConfigKeys.DISK_RESERVE, "1TiB").start()) {
+                NodeSetup.in(folder).with(StorageKeys.DISK_RESERVE, "1TiB").start()) {
             node.create("t", 1);
             var refused = assertThrows(StatusRuntimeException.class, () -> node.append("t", 0, "refused"));
             assertEquals(Status.Code.RESOURCE_EXHAUSTED, refused.getStatus().getCode());

@@ -17,8 +17,8 @@ import io.weirlog.coordinator.schemas.SchemaRequests.Deletion;
 import io.weirlog.coordinator.schemas.SchemaRequests.Registration;
 import io.weirlog.coordinator.schemas.VersionKey;
 import io.weirlog.log.fault.FaultyStore;
-import io.weirlog.server.config.ConfigKeys;
 import io.weirlog.server.config.ConfigType;
+import io.weirlog.server.config.RequestKeys;
 import io.weirlog.storage.v1.SchemaEntryRecord;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -270,7 +270,7 @@ class SchemaCopiesTest {
 
     @Test
     void theLargestRegistryFitsIntoAnObject() {
-        var limit = ConfigKeys.SCHEMAS_MAX_BYTES.type();
+        var limit = RequestKeys.SCHEMAS_MAX_BYTES.type();
         assertInstanceOf(ConfigType.Parsed.Bad.class, limit.parse(Integer.toString(SchemaCopies.BYTES_MAX / 2 + 1)));
 
         var machine = new SchemaMachine(Long.MAX_VALUE);

@@ -21,8 +21,8 @@ import io.weirlog.metadata.image.RebalanceImage.State;
 import io.weirlog.server.ServerProblems;
 import io.weirlog.server.Uuids;
 import io.weirlog.server.balance.BalanceCalls;
-import io.weirlog.server.config.ConfigKeys;
 import io.weirlog.server.config.LiveConfig;
+import io.weirlog.server.config.StorageKeys;
 import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.server.request.ProblemException;
 import io.weirlog.server.request.ServiceBuilder;
@@ -175,7 +175,7 @@ public final class BalanceApi {
         }
         try {
             var survey = brokers.survey(image, _ -> true);
-            var load = ClusterLoad.of(image, survey, removed, config.get(ConfigKeys.BALANCE_DISK_PERCENT));
+            var load = ClusterLoad.of(image, survey, removed, config.get(StorageKeys.BALANCE_DISK_PERCENT));
             return switch (BalancePlanner.plan(load)) {
                 case BalancePlan.Planned plan -> new Preview(survey, load, plan);
                 case BalancePlan.Refused(var message) ->

@@ -11,8 +11,8 @@ import io.weirlog.metadata.MetadataClient;
 import io.weirlog.metadata.MetadataListener;
 import io.weirlog.replication.ReplicaManager;
 import io.weirlog.server.Timers;
-import io.weirlog.server.config.ConfigKeys;
 import io.weirlog.server.config.LiveConfig;
+import io.weirlog.server.config.RequestKeys;
 import io.weirlog.server.coordinator.CoordinatorCalls;
 import io.weirlog.server.coordinator.CoordinatorPartitions;
 import io.weirlog.server.coordinator.Coordinators;
@@ -116,7 +116,7 @@ public final class QueueServices implements AutoCloseable {
                 listing,
                 new QueuePositions(topics, consumer::offsets, executor),
                 groups::describeGroup,
-                () -> live.get(ConfigKeys.QUEUE_LONG_RETRIES_ENABLE));
+                () -> live.get(RequestKeys.QUEUE_LONG_RETRIES_ENABLE));
         this.records = new LeasedRecords(
                 new ReplicaRecords(topics, partitions, consumer, relay, leaders), CACHE_BYTES, System::nanoTime);
         this.retention = new QueueRetention(topics, queues, partitions, timers);

@@ -9,7 +9,7 @@ import io.grpc.Metadata;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.MetadataUtils;
 import io.weirlog.metadata.access.ScramMechanism;
-import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.config.SecurityKeys;
 import io.weirlog.server.fixture.NodeSetup;
 import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.server.fixture.TestNode;
@@ -67,8 +67,8 @@ class BalancedLoginTest {
                         2,
                         1,
                         data -> NodeSetup.in(data).withClient(client -> client.token(NodeSetup.ADMIN_TOKEN)))
-                .with(ConfigKeys.AUTH_MODE, "on")
-                .with(ConfigKeys.AUTH_ADMIN_TOKEN_FILE, adminToken.toString())
+                .with(SecurityKeys.AUTH_MODE, "on")
+                .with(SecurityKeys.AUTH_ADMIN_TOKEN_FILE, adminToken.toString())
                 .startAll()) {
             var access = cluster.node(1).client().admin().access();
             access.createUser("ann", "pencil".toCharArray());
@@ -85,7 +85,7 @@ class BalancedLoginTest {
     @Test
     void aFirstLoginNeedsNoController(@TempDir Path folder) throws Exception {
         try (var cluster = new TestCluster(folder, 2, 1, NodeSetup::in)
-                .with(ConfigKeys.AUTH_MODE, "observe")
+                .with(SecurityKeys.AUTH_MODE, "observe")
                 .startAll()) {
             cluster.node(2).client().admin().access().createUser("ann", "pencil".toCharArray());
             cluster.stop(1);

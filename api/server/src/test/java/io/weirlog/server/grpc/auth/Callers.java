@@ -10,7 +10,7 @@ import io.grpc.Metadata;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.MetadataUtils;
 import io.weirlog.metadata.access.ScramMechanism;
-import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.config.NodeKeys;
 import io.weirlog.server.fixture.NodeSetup;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.server.node.Node;
@@ -62,9 +62,7 @@ final class Callers implements AutoCloseable {
 
     /// A node with that `auth.mode`, which serves records over HTTP too.
     static NodeSetup setup(Path folder, String mode) throws IOException {
-        return NodeSetup.secured(folder, mode)
-                .with(ConfigKeys.HTTP_PORT, "0")
-                .with(ConfigKeys.HTTP_RECORDS_ENABLE, "true");
+        return NodeSetup.secured(folder, mode).with(NodeKeys.HTTP_PORT, "0").with(NodeKeys.HTTP_RECORDS_ENABLE, "true");
     }
 
     Channel showing(String authorization) {

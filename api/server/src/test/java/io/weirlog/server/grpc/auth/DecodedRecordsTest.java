@@ -11,7 +11,7 @@ import com.google.gson.JsonParser;
 import com.google.gson.JsonPrimitive;
 import com.google.protobuf.ByteString;
 import io.weirlog.client.NewTopic;
-import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.config.NodeKeys;
 import io.weirlog.server.fixture.NodeSetup;
 import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.server.fixture.TestNode;
@@ -55,7 +55,7 @@ class DecodedRecordsTest {
     void start(@TempDir Path folder) throws Exception {
         running = Callers.setup(folder, "on")
                 .withSchemas()
-                .with(ConfigKeys.HTTP_RECORDS_MASK, "iban")
+                .with(NodeKeys.HTTP_RECORDS_MASK, "iban")
                 .start();
         node = new Callers(running);
     }
@@ -320,7 +320,7 @@ class DecodedRecordsTest {
             id = before.client().schemas().register("t-value", schema).getId();
             before.client().admin().createTopic(new NewTopic("t", 1, 1, Map.of()));
         }
-        var setup = Callers.setup(folder, "on").with(ConfigKeys.HTTP_RECORDS_MASK, "iban");
+        var setup = Callers.setup(folder, "on").with(NodeKeys.HTTP_RECORDS_MASK, "iban");
         try (var off = new Callers(setup.start())) {
             var records = new Gson().toJson(Map.of("records", List.of(value(id, "044154"))));
             assertEquals(200, off.http("/v1/topics/t/records", ADMIN, records).statusCode());
@@ -336,10 +336,10 @@ class DecodedRecordsTest {
     void anOutageOfTheRegistryRefusesRecordsAndCostsNoAttempt(@TempDir Path folder) throws Exception {
         try (var cluster = new TestCluster(
                         folder, 3, 1, home -> NodeSetup.in(home).withSchemas())
-                .with(1, ConfigKeys.ROLES, "controller")
-                .with(ConfigKeys.HTTP_PORT, "0")
-                .with(ConfigKeys.HTTP_RECORDS_ENABLE, "true")
-                .with(ConfigKeys.HTTP_RECORDS_MASK, "iban")) {
+                .with(1, NodeKeys.ROLES, "controller")
+                .with(NodeKeys.HTTP_PORT, "0")
+                .with(NodeKeys.HTTP_RECORDS_ENABLE, "true")
+                .with(NodeKeys.HTTP_RECORDS_MASK, "iban")) {
             cluster.start(1, 2);
             var schema = SchemaDefinition.newBuilder().setText("\"string\"").build();
             int id = cluster.node(2)

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.grpc.Channel;
 import io.grpc.stub.StreamObserver;
-import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.config.RequestKeys;
 import io.weirlog.v1.AclOperation;
 import io.weirlog.v1.AclResourceType;
 import io.weirlog.v1.AdminServiceGrpc;
@@ -90,7 +90,7 @@ class GroupSharesTest {
 
     @Test
     void aUserWhoseShareIsFullIsRefusedByNameAndOthersWork(@TempDir Path folder) throws Exception {
-        var setup = Callers.setup(folder, "on").with(ConfigKeys.COORDINATOR_MEMORY_BYTES, "1MiB");
+        var setup = Callers.setup(folder, "on").with(RequestKeys.COORDINATOR_MEMORY_BYTES, "1MiB");
         try (var node = new Callers(setup.start())) {
             var _ = AdminServiceGrpc.newBlockingStub(node.admin())
                     .createTopic(CreateTopicRequest.newBuilder()

@@ -10,7 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.config.SecurityKeys;
 import io.weirlog.server.security.CapturedTrail;
 import io.weirlog.v1.AdminServiceGrpc;
 import io.weirlog.v1.AlterTopicRequest;
@@ -148,7 +148,7 @@ class HiddenConfigsTest {
 
     @Test
     void aStrictNodeDemandsTheRight(@TempDir Path other) throws Exception {
-        var setup = Callers.setup(other, "on").with(ConfigKeys.AUTH_TOPIC_CONFIGS_STRICT, "true");
+        var setup = Callers.setup(other, "on").with(SecurityKeys.AUTH_TOPIC_CONFIGS_STRICT, "true");
         try (var strict = new Callers(setup.start())) {
             var reader = reader(strict, "read");
             assertFalse(seesConfigs(strict, reader, "read"));
@@ -159,7 +159,7 @@ class HiddenConfigsTest {
 
     @Test
     void observeRecordsOnceWhatWouldBeHidden(@TempDir Path other) throws Exception {
-        var setup = Callers.setup(other, "observe").with(ConfigKeys.AUTH_TOPIC_CONFIGS_STRICT, "true");
+        var setup = Callers.setup(other, "observe").with(SecurityKeys.AUTH_TOPIC_CONFIGS_STRICT, "true");
         try (var trail = CapturedTrail.open();
                 var observing = new Callers(setup.start())) {
             var reader = reader(observing, "read");

@@ -7,7 +7,7 @@ import static io.weirlog.v1.AclResourceType.ACL_RESOURCE_TYPE_TOPIC;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.grpc.Channel;
-import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.config.TopicKeys;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.v1.AdminServiceGrpc;
 import io.weirlog.v1.AppendRequest;
@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 class HistoryRightsTest {
     @Test
     void hiddenTopicsAndGroupsCountInNoSum(@TempDir Path folder) throws Exception {
-        var setup = Callers.setup(folder, "on").with(ConfigKeys.METRICS_GROUP_LAG_INTERVAL, "1s");
+        var setup = Callers.setup(folder, "on").with(TopicKeys.METRICS_GROUP_LAG_INTERVAL, "1s");
         try (var node = new Callers(setup.start())) {
             var admin = node.admin();
             fill(admin);

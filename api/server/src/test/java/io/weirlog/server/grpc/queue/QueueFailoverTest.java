@@ -13,7 +13,7 @@ import io.grpc.StatusRuntimeException;
 import io.weirlog.server.InternalTopics;
 import io.weirlog.server.ProtoTimes;
 import io.weirlog.server.Uuids;
-import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.config.RequestKeys;
 import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.server.fixture.TestQueue;
 import io.weirlog.v1.ControlQueueRequest;
@@ -249,7 +249,7 @@ class QueueFailoverTest {
 
     @Test
     void waitingTakesLeaveRoomForSettlements() {
-        try (var cluster = new TestCluster(folder, 2, 1).with(ConfigKeys.RELAY_MAX_IN_FLIGHT, "2")) {
+        try (var cluster = new TestCluster(folder, 2, 1).with(RequestKeys.RELAY_MAX_IN_FLIGHT, "2")) {
             cluster.start(1, 2);
             cluster.node(1).create(NAME, 1);
             int coordinator = at(cluster, 1).create(settings()).coordinator();

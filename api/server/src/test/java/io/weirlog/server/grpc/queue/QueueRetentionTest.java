@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.weirlog.client.PartitionRef;
 import io.weirlog.client.ProducerRecord;
 import io.weirlog.coordinator.queue.message.Start;
-import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.config.StorageKeys;
 import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.server.fixture.TestQueue;
@@ -89,7 +89,7 @@ class QueueRetentionTest {
     @Test
     void noReplicaCompactsTheJobsOfItsRetentionQueueAndOtherQueuesCountThem() {
         try (var cluster = new TestCluster(folder, 2, 1)) {
-            var node = cluster.with(ConfigKeys.LOG_CLEANER_BACKOFF_MS, "50")
+            var node = cluster.with(StorageKeys.LOG_CLEANER_BACKOFF_MS, "50")
                     .startAll()
                     .node(1);
             fill(node, "held", Map.of("retention.queue", "held"));

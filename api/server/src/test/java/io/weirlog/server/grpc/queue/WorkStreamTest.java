@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.google.protobuf.ByteString;
 import io.weirlog.server.ProtoTimes;
-import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.config.RequestKeys;
 import io.weirlog.server.fixture.NodeSetup;
 import io.weirlog.server.fixture.Shared;
 import io.weirlog.server.fixture.TestNode;
@@ -158,8 +158,8 @@ class WorkStreamTest {
     @Tag("long")
     void streamsThatLackMemoryGetTheirJobsLaterAndLoseNoAttempt(@TempDir Path folder) throws Exception {
         try (var small = NodeSetup.in(folder)
-                .with(ConfigKeys.MAX_REQUEST_BYTES, "1200000")
-                .with(ConfigKeys.REQUEST_MEMORY_BYTES, "1500000")
+                .with(RequestKeys.MAX_REQUEST_BYTES, "1200000")
+                .with(RequestKeys.REQUEST_MEMORY_BYTES, "1500000")
                 .start()) {
             small.create("empty", 1);
             small.create("large", 1);

@@ -11,7 +11,7 @@ import io.weirlog.client.AccessOperation;
 import io.weirlog.client.AccessRule;
 import io.weirlog.client.ResourceType;
 import io.weirlog.client.TlsOptions;
-import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.config.NodeKeys;
 import io.weirlog.server.fixture.NodeSetup;
 import io.weirlog.server.fixture.TestAuthority;
 import io.weirlog.server.fixture.TestHttps;
@@ -50,8 +50,8 @@ class RegistryRoutesTest {
         var authority = TestAuthority.in(folder);
         node = NodeSetup.secured(folder, "on")
                 .with(TestHttps.settings(authority.node()))
-                .with(ConfigKeys.HTTP_PORT, "off")
-                .with(ConfigKeys.HTTP_TLS, "false")
+                .with(NodeKeys.HTTP_PORT, "off")
+                .with(NodeKeys.HTTP_TLS, "false")
                 .withClient(client ->
                         client.token(NodeSetup.ADMIN_TOKEN).tls(TlsOptions.trusting(folder.resolve("ca.crt"))))
                 .withSchemas()
