@@ -54,7 +54,7 @@ final class TokenCreateCommand extends ClientCommand {
                             + token.listing().expiresAt() + ":");
         }
         print(token::text, () -> {
-            var json = TokenListCommand.json(token.listing());
+            var json = TokenListCommand.COLUMNS.object(token.listing());
             json.addProperty("token", token.text());
             return json;
         });

@@ -1,18 +1,21 @@
 package io.weirlog.cli.access;
 
-import com.google.gson.JsonObject;
 import io.weirlog.cli.support.ClientCommand;
-import io.weirlog.cli.support.Json;
-import io.weirlog.cli.support.TextTable;
+import io.weirlog.cli.support.Columns;
 import io.weirlog.client.TokenListing;
 import java.time.Instant;
-import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Option;
 
 @Command(name = "list", description = "List all tokens, expired ones included.")
 final class TokenListCommand extends ClientCommand {
+    static final Columns<TokenListing> COLUMNS = new Columns<TokenListing>()
+            .column("ID", "id", TokenListing::id)
+            .column("USER", "user", TokenListing::user)
+            .column("EXPIRES", "expires_at", TokenListing::expiresAt, TokenListCommand::expiry)
+            .column("DESCRIPTION", "description", TokenListing::description);
+
     @Option(names = "--own", description = "List only your own tokens, which needs no permission.")
     private boolean own;
 
@@ -21,26 +24,12 @@ final class TokenListCommand extends ClientCommand {
         try (var client = bootstrap.client()) {
             var access = client.admin().access();
             var tokens = own ? access.self().listTokens() : access.listTokens();
-            print(() -> text(tokens, Instant.now()), () -> Json.array(tokens, TokenListCommand::json));
+            print(COLUMNS, tokens);
         }
         return ExitCode.OK;
     }
 
-    private static String text(List<TokenListing> tokens, Instant now) {
-        var table = new TextTable("ID", "USER", "EXPIRES", "DESCRIPTION");
-        for (var token : tokens) {
-            var expired = token.expiresAt().isAfter(now) ? "" : " (expired)";
-            table.row(token.id(), token.user(), token.expiresAt() + expired, token.description());
-        }
-        return table.toString();
-    }
-
-    static JsonObject json(TokenListing token) {
-        var json = new JsonObject();
-        json.addProperty("id", token.id());
-        json.addProperty("user", token.user());
-        json.addProperty("expires_at", token.expiresAt().toString());
-        json.addProperty("description", token.description());
-        return json;
+    private static String expiry(Instant time) {
+        return time + (time.isAfter(Instant.now()) ? "" : " (expired)");
     }
 }

@@ -1,9 +1,9 @@
 package io.weirlog.cli.archive;
 
 import io.weirlog.cli.support.ClientCommand;
+import io.weirlog.cli.support.Columns;
 import io.weirlog.cli.support.CommandFailed;
 import io.weirlog.cli.support.Json;
-import io.weirlog.cli.support.TextTable;
 import io.weirlog.server.ProtoTimes;
 import io.weirlog.server.request.ProblemException;
 import io.weirlog.server.restore.CheckpointList;
@@ -23,6 +23,13 @@ import picocli.CommandLine.Option;
             "With --archive it reads the store, and needs no cluster."
         })
 final class ArchiveCheckpointsCommand extends ClientCommand {
+    private static final Columns<BackupCheckpoint> COLUMNS = new Columns<BackupCheckpoint>()
+            .column("CHECKPOINT", "time", one -> ProtoTimes.instant(one.getTime()))
+            .column(
+                    "FOLLOWED BY",
+                    "followed_by",
+                    one -> Optional.of(one.getReason()).filter(why -> !why.isEmpty()));
+
     @Option(names = "--from", paramLabel = "BACKUP", description = "Another cluster's id, or the name of its backup.")
     private Optional<String> backup = Optional.empty();
 
@@ -32,17 +39,9 @@ final class ArchiveCheckpointsCommand extends ClientCommand {
     @Override
     public Integer call() throws CommandFailed, IOException {
         var checkpoints = checkpoints();
-        var table = new TextTable("CHECKPOINT", "FOLLOWED BY");
-        checkpoints.forEach(one ->
-                table.row(ProtoTimes.instant(one.getTime()), one.getReason().isEmpty() ? "-" : one.getReason()));
         print(
-                () -> checkpoints.isEmpty() ? "no checkpoint yet" : table.toString(),
-                () -> Json.object("checkpoints", Json.array(checkpoints, checkpoint -> {
-                    var one = Json.object(
-                            "time", ProtoTimes.instant(checkpoint.getTime()).toString());
-                    one.addProperty("followed_by", checkpoint.getReason().isEmpty() ? null : checkpoint.getReason());
-                    return one;
-                })));
+                () -> checkpoints.isEmpty() ? "no checkpoint yet" : COLUMNS.table(checkpoints),
+                () -> Json.object("checkpoints", COLUMNS.array(checkpoints)));
         return ExitCode.OK;
     }
 

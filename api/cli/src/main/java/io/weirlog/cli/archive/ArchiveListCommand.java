@@ -1,19 +1,33 @@
 package io.weirlog.cli.archive;
 
 import com.google.gson.JsonObject;
-import com.google.gson.JsonPrimitive;
 import io.weirlog.cli.support.ClientCommand;
+import io.weirlog.cli.support.Columns;
 import io.weirlog.cli.support.CommandFailed;
 import io.weirlog.cli.support.Json;
 import io.weirlog.cli.support.Quantities;
-import io.weirlog.cli.support.TextTable;
 import io.weirlog.server.ProtoTimes;
+import io.weirlog.v1.Backup;
+import io.weirlog.v1.DeletedTopic;
 import io.weirlog.v1.ListBackupsResponse;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 
 @Command(name = "list", description = "List the clusters' backups and the deleted topics that can be restored.")
 final class ArchiveListCommand extends ClientCommand {
+    private static final Columns<Backup> BACKUPS = new Columns<Backup>()
+            .column("BACKUP", "name", Backup::getName)
+            .column("CHECKPOINT", "checkpoint_time", one -> ProtoTimes.instant(one.getCheckpointTime()))
+            .column("CLUSTER", "own", Backup::getOwn, own -> own ? "this one" : "another")
+            .column("ADOPTED BY", "successor", Backup::getSuccessor, Quantities::dashIfEmpty)
+            .column("USED BY", "used_by", Backup::getUsedByList, ids -> ids.isEmpty() ? "-" : String.join(",", ids));
+
+    private static final Columns<DeletedTopic> TOPICS = new Columns<DeletedTopic>()
+            .column("DELETED TOPIC", "name", DeletedTopic::getName)
+            .column("ID", "id", DeletedTopic::getId)
+            .column("PARTITIONS", "partitions", DeletedTopic::getPartitions)
+            .column("BYTES", "size_bytes", DeletedTopic::getSizeBytes, Quantities::number);
+
     @Override
     public Integer call() throws CommandFailed {
         try (var client = bootstrap.client()) {
@@ -24,40 +38,13 @@ final class ArchiveListCommand extends ClientCommand {
     }
 
     private static String text(ListBackupsResponse list) {
-        var backups = new TextTable("BACKUP", "CHECKPOINT", "CLUSTER", "ADOPTED BY", "USED BY");
-        list.getBackupsList()
-                .forEach(one -> backups.row(
-                        one.getName(),
-                        ProtoTimes.instant(one.getCheckpointTime()),
-                        one.getOwn() ? "this one" : "another",
-                        one.getSuccessor().isEmpty() ? "-" : one.getSuccessor(),
-                        one.getUsedByCount() == 0 ? "-" : String.join(",", one.getUsedByList())));
-        var topics = new TextTable("DELETED TOPIC", "ID", "PARTITIONS", "BYTES");
-        list.getDeletedTopicsList()
-                .forEach(one -> topics.row(
-                        one.getName(), one.getId(), one.getPartitions(), Quantities.number(one.getSizeBytes())));
-        return (list.getBackupsCount() == 0 ? "no checkpoint yet" : backups) + "\n\n"
-                + (list.getDeletedTopicsCount() == 0 ? "no deleted topic" : topics);
+        return (list.getBackupsCount() == 0 ? "no checkpoint yet" : BACKUPS.table(list.getBackupsList())) + "\n\n"
+                + (list.getDeletedTopicsCount() == 0 ? "no deleted topic" : TOPICS.table(list.getDeletedTopicsList()));
     }
 
     private static JsonObject json(ListBackupsResponse list) {
-        var json = Json.object("backups", Json.array(list.getBackupsList(), backup -> {
-            var one = Json.object("name", backup.getName());
-            one.addProperty(
-                    "checkpoint_time",
-                    ProtoTimes.instant(backup.getCheckpointTime()).toString());
-            one.addProperty("own", backup.getOwn());
-            one.addProperty("successor", backup.getSuccessor());
-            one.add("used_by", Json.array(backup.getUsedByList(), JsonPrimitive::new));
-            return one;
-        }));
-        json.add("deleted_topics", Json.array(list.getDeletedTopicsList(), topic -> {
-            var one = Json.object("name", topic.getName());
-            one.addProperty("id", topic.getId());
-            one.addProperty("partitions", topic.getPartitions());
-            one.addProperty("size_bytes", topic.getSizeBytes());
-            return one;
-        }));
+        var json = Json.object("backups", BACKUPS.array(list.getBackupsList()));
+        json.add("deleted_topics", TOPICS.array(list.getDeletedTopicsList()));
         return json;
     }
 }

@@ -3,11 +3,12 @@ package io.weirlog.cli.archive;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
 import io.weirlog.cli.support.ClientCommand;
+import io.weirlog.cli.support.Columns;
 import io.weirlog.cli.support.CommandFailed;
 import io.weirlog.cli.support.Confirmation;
 import io.weirlog.cli.support.Json;
 import io.weirlog.cli.support.Quantities;
-import io.weirlog.cli.support.TextTable;
+import io.weirlog.v1.NewerHead;
 import io.weirlog.v1.ResumeArchiveResponse;
 import java.time.Duration;
 import java.util.StringJoiner;
@@ -61,17 +62,7 @@ final class ArchiveResumeCommand extends ClientCommand {
                         ? "this cluster would leave the folder " + plan.getFormerFolder()
                         : "this cluster owns the folder " + plan.getFormerFolder() + ": nothing changes");
         if (plan.getHeadCount() > 0) {
-            var table = new TextTable("TOPIC", "PARTITION", "OWN END", "NEWER START", "NEWER END", "TAKEN");
-            var refusal = newerHeads ? "no: the logs may differ" : "only with --newer-heads";
-            plan.getHeadsList()
-                    .forEach(head -> table.row(
-                            head.getTopic(),
-                            head.getPartition(),
-                            head.getOwnEndOffset(),
-                            head.getStartOffset(),
-                            head.getEndOffset(),
-                            head.getTaken() ? "yes" : refusal));
-            lines.add(table.toString());
+            lines.add(heads().table(plan.getHeadsList()));
         }
         if (plan.getOtherTopicsCount() > 0) {
             lines.add("only a restore brings the other history's records of "
@@ -91,21 +82,24 @@ final class ArchiveResumeCommand extends ClientCommand {
                         + "; a recovery is open: see `weirlog recovery status`";
     }
 
-    private static JsonObject json(ResumeArchiveResponse result) {
+    private Columns<NewerHead> heads() {
+        var refusal = newerHeads ? "no: the logs may differ" : "only with --newer-heads";
+        return new Columns<NewerHead>()
+                .column("TOPIC", "topic", NewerHead::getTopic)
+                .column("PARTITION", "partition", NewerHead::getPartition)
+                .column("OWN END", "own_end_offset", NewerHead::getOwnEndOffset)
+                .column("NEWER START", "start_offset", NewerHead::getStartOffset)
+                .column("NEWER END", "end_offset", NewerHead::getEndOffset)
+                .column("TAKEN", "taken", NewerHead::getTaken, taken -> taken ? "yes" : refusal);
+    }
+
+    private JsonObject json(ResumeArchiveResponse result) {
         var json = Json.object("former_folder", result.getFormerFolder());
         json.addProperty("folder", result.getFolder());
         json.addProperty("needed", result.getNeeded());
         json.addProperty("head_count", result.getHeadCount());
         json.addProperty("taken_count", result.getTakenCount());
-        json.add("heads", Json.array(result.getHeadsList(), head -> {
-            var one = Json.object("topic", head.getTopic());
-            one.addProperty("partition", head.getPartition());
-            one.addProperty("own_end_offset", head.getOwnEndOffset());
-            one.addProperty("start_offset", head.getStartOffset());
-            one.addProperty("end_offset", head.getEndOffset());
-            one.addProperty("taken", head.getTaken());
-            return one;
-        }));
+        json.add("heads", heads().array(result.getHeadsList()));
         json.add("other_topics", Json.array(result.getOtherTopicsList(), JsonPrimitive::new));
         json.add("notes", Json.strings(result.getNotesList()));
         return json;

@@ -2,17 +2,16 @@ package io.weirlog.cli.archive;
 
 import com.google.gson.JsonObject;
 import io.weirlog.cli.support.ClientCommand;
+import io.weirlog.cli.support.Columns;
 import io.weirlog.cli.support.CommandFailed;
 import io.weirlog.cli.support.Json;
 import io.weirlog.cli.support.Quantities;
-import io.weirlog.cli.support.TextTable;
 import io.weirlog.server.config.Units;
 import io.weirlog.server.status.ArchiveLosses;
 import io.weirlog.v1.BrokerArchiveStatus;
 import io.weirlog.v1.DescribeArchiveResponse;
 import io.weirlog.v1.PartitionArchiveStatus;
 import io.weirlog.v1.TopicArchiveStatus;
-import java.util.List;
 import java.util.Optional;
 import java.util.StringJoiner;
 import picocli.CommandLine.Command;
@@ -21,6 +20,38 @@ import picocli.CommandLine.Parameters;
 
 @Command(name = "status", description = "Show whether the brokers reach the store, and how far each topic is archived.")
 final class ArchiveStatusCommand extends ClientCommand {
+    private static final Columns<BrokerArchiveStatus> BROKERS = new Columns<BrokerArchiveStatus>()
+            .column("BROKER", "broker_id", BrokerArchiveStatus::getBrokerId)
+            .column("STORE", "url", BrokerArchiveStatus::getUrl, Quantities::dashIfEmpty)
+            .column("CACHE", "cache_bytes", BrokerArchiveStatus::getCacheBytes, Units::showSize)
+            .jsonOnly("download_records", BrokerArchiveStatus::getDownloadRecords)
+            .jsonOnly("download_problem", BrokerArchiveStatus::getDownloadProblem)
+            .column("STATE", "state", ArchiveStatusCommand::state);
+
+    private static final Columns<PartitionArchiveStatus> PARTITIONS = new Columns<PartitionArchiveStatus>()
+            .column("PARTITION", "partition", PartitionArchiveStatus::getPartition)
+            .column("START", "start_offset", PartitionArchiveStatus::getStartOffset)
+            .column("END", "end_offset", PartitionArchiveStatus::getEndOffset)
+            .column("ARCHIVED", "size_bytes", PartitionArchiveStatus::getSizeBytes, Units::showSize);
+
+    private static final Columns<TopicArchiveStatus> TOPICS = new Columns<TopicArchiveStatus>()
+            .column("TOPIC", "topic", TopicArchiveStatus::getTopic)
+            .column("ARCHIVED", "size_bytes", TopicArchiveStatus::getSizeBytes, Units::showSize)
+            .textOnly("WAITING", one -> Units.showSize(one.getLagBytes()))
+            .column("RECORDS", "lag_records", TopicArchiveStatus::getLagRecords)
+            .jsonOnly("lag_bytes", TopicArchiveStatus::getLagBytes)
+            .column("FOR", "lag_seconds", one -> one.getLag().getSeconds(), seconds -> seconds + " s")
+            .textOnly(
+                    "VERIFIED",
+                    one -> one.hasVerificationAge() ? one.getVerificationAge().getSeconds() + " s ago" : "-")
+            .column("STATE", "state", ArchiveStatusCommand::state)
+            .jsonOnly("switching_off", TopicArchiveStatus::getSwitchingOff)
+            .jsonOnly(
+                    "verification_age_seconds", one -> one.getVerificationAge().getSeconds())
+            .jsonOnly("given_up_records", TopicArchiveStatus::getGivenUpRecords)
+            .jsonOnly("losses", one -> Json.array(one.getLossesList(), ArchiveRepairCommand::lossJson))
+            .jsonOnly("partitions", one -> PARTITIONS.array(one.getPartitionsList()));
+
     @Parameters(arity = "0..1", paramLabel = "TOPIC", description = "Show only this topic, with its partitions.")
     private Optional<String> topic = Optional.empty();
 
@@ -43,17 +74,17 @@ final class ArchiveStatusCommand extends ClientCommand {
         if (archive.getFolder().isEmpty()) {
             parts.add(
                     "The cluster has no archive. It needs feature level 3, and a working archive.url on each broker.");
-            return parts.add(brokers(archive.getBrokersList())).toString();
+            return parts.add(BROKERS.table(archive.getBrokersList())).toString();
         }
         parts.add("The cluster's folder in the store is " + archive.getFolder() + ".");
         if (archive.hasAtRiskRecords()) {
             parts.add(atRisk(archive));
         }
-        parts.add(brokers(archive.getBrokersList()));
+        parts.add(BROKERS.table(archive.getBrokersList()));
         parts.add(
                 archive.getTopicsCount() == 0
                         ? "No topic has remote.storage.enable=true."
-                        : topics(archive.getTopicsList()));
+                        : TOPICS.table(archive.getTopicsList()));
         archive.getBrokersList().stream()
                 .filter(broker -> broker.getDownloadRecords() > 0)
                 .forEach(broker -> parts.add(downloads(broker)));
@@ -64,7 +95,7 @@ final class ArchiveStatusCommand extends ClientCommand {
         if (archive.getOmittedTopics() > 0) {
             parts.add("Not shown: " + Quantities.count(archive.getOmittedTopics(), "topic") + " with less lag.");
         }
-        topic.ifPresent(_ -> parts.add(partitions(archive.getTopics(0))));
+        topic.ifPresent(_ -> parts.add(PARTITIONS.table(archive.getTopics(0).getPartitionsList())));
         return parts.toString();
     }
 
@@ -79,41 +110,6 @@ final class ArchiveStatusCommand extends ClientCommand {
         return "Broker " + broker.getBrokerId() + " has up to "
                 + Quantities.count(broker.getDownloadRecords(), "record") + " left to download"
                 + (broker.getDownloadProblem().isEmpty() ? "." : ": " + broker.getDownloadProblem());
-    }
-
-    private static String brokers(List<BrokerArchiveStatus> brokers) {
-        var table = new TextTable("BROKER", "STORE", "CACHE", "STATE");
-        for (var broker : brokers) {
-            table.row(
-                    broker.getBrokerId(),
-                    broker.getUrl().isEmpty() ? "-" : broker.getUrl(),
-                    Units.showSize(broker.getCacheBytes()),
-                    state(broker));
-        }
-        return table.toString();
-    }
-
-    private static String topics(List<TopicArchiveStatus> topics) {
-        var table = new TextTable("TOPIC", "ARCHIVED", "WAITING", "RECORDS", "FOR", "VERIFIED", "STATE");
-        for (var one : topics) {
-            table.row(
-                    one.getTopic(),
-                    Units.showSize(one.getSizeBytes()),
-                    Units.showSize(one.getLagBytes()),
-                    one.getLagRecords(),
-                    one.getLag().getSeconds() + " s",
-                    one.hasVerificationAge() ? one.getVerificationAge().getSeconds() + " s ago" : "-",
-                    state(one));
-        }
-        return table.toString();
-    }
-
-    private static String partitions(TopicArchiveStatus topic) {
-        var table = new TextTable("PARTITION", "START", "END", "ARCHIVED");
-        for (var one : topic.getPartitionsList()) {
-            table.row(one.getPartition(), one.getStartOffset(), one.getEndOffset(), Units.showSize(one.getSizeBytes()));
-        }
-        return table.toString();
     }
 
     private static String state(BrokerArchiveStatus broker) {
@@ -146,48 +142,13 @@ final class ArchiveStatusCommand extends ClientCommand {
 
     private static JsonObject json(DescribeArchiveResponse archive) {
         var json = Json.object("folder", archive.getFolder());
-        json.add("brokers", Json.array(archive.getBrokersList(), ArchiveStatusCommand::json));
-        json.add("topics", Json.array(archive.getTopicsList(), ArchiveStatusCommand::json));
+        json.add("brokers", BROKERS.array(archive.getBrokersList()));
+        json.add("topics", TOPICS.array(archive.getTopicsList()));
         json.addProperty("omitted_topics", archive.getOmittedTopics());
         if (archive.hasAtRiskRecords()) {
             json.addProperty("at_risk_records", archive.getAtRiskRecords());
             json.addProperty("at_risk_unknown_partitions", archive.getAtRiskUnknownPartitions());
         }
-        return json;
-    }
-
-    private static JsonObject json(BrokerArchiveStatus broker) {
-        var json = new JsonObject();
-        json.addProperty("broker_id", broker.getBrokerId());
-        json.addProperty("url", broker.getUrl());
-        json.addProperty("cache_bytes", broker.getCacheBytes());
-        json.addProperty("download_records", broker.getDownloadRecords());
-        json.addProperty("download_problem", broker.getDownloadProblem());
-        json.addProperty("state", state(broker));
-        return json;
-    }
-
-    private static JsonObject json(TopicArchiveStatus topic) {
-        var json = Json.object("topic", topic.getTopic());
-        json.addProperty("size_bytes", topic.getSizeBytes());
-        json.addProperty("lag_records", topic.getLagRecords());
-        json.addProperty("lag_bytes", topic.getLagBytes());
-        json.addProperty("lag_seconds", topic.getLag().getSeconds());
-        json.addProperty("state", state(topic));
-        json.addProperty("switching_off", topic.getSwitchingOff());
-        json.addProperty("verification_age_seconds", topic.getVerificationAge().getSeconds());
-        json.addProperty("given_up_records", topic.getGivenUpRecords());
-        json.add("losses", Json.array(topic.getLossesList(), ArchiveRepairCommand::lossJson));
-        json.add("partitions", Json.array(topic.getPartitionsList(), ArchiveStatusCommand::json));
-        return json;
-    }
-
-    private static JsonObject json(PartitionArchiveStatus partition) {
-        var json = new JsonObject();
-        json.addProperty("partition", partition.getPartition());
-        json.addProperty("start_offset", partition.getStartOffset());
-        json.addProperty("end_offset", partition.getEndOffset());
-        json.addProperty("size_bytes", partition.getSizeBytes());
         return json;
     }
 }

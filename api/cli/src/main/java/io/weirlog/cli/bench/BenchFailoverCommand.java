@@ -3,12 +3,11 @@ package io.weirlog.cli.bench;
 import com.google.gson.JsonObject;
 import io.weirlog.cli.record.ProducerFlags;
 import io.weirlog.cli.support.ClientCommand;
+import io.weirlog.cli.support.Columns;
 import io.weirlog.cli.support.CommandFailed;
 import io.weirlog.cli.support.Interruption;
-import io.weirlog.cli.support.Json;
 import io.weirlog.cli.support.LiveLine;
 import io.weirlog.cli.support.Quantities;
-import io.weirlog.cli.support.TextTable;
 import io.weirlog.client.Acknowledgement;
 import io.weirlog.client.ProducerRecord;
 import java.time.Duration;
@@ -32,6 +31,11 @@ final class BenchFailoverCommand extends ClientCommand {
     private static final int RATE_DEFAULT = 1_000;
     private static final int RECORD_BYTES_DEFAULT = 100;
     private static final long NOTICED_MILLIS_MIN = 200;
+
+    private static final Columns<Pauses.Pause> PAUSES = new Columns<Pauses.Pause>()
+            .column("PARTITION", "partition", Pauses.Pause::partition)
+            .column("LONGEST PAUSE MS", "pause_millis", BenchFailoverCommand::millis, Quantities::number)
+            .column("FROM", "from", BenchFailoverCommand::time);
 
     @Mixin
     private final BenchFlags load = new BenchFlags();
@@ -67,7 +71,7 @@ final class BenchFailoverCommand extends ClientCommand {
             }
             var longest = pauses.longest(System.nanoTime());
             var setup = topic.setup(load.recordBytesOr(RECORD_BYTES_DEFAULT), flags.options());
-            print(() -> setup.line() + table(longest), () -> json(setup, result, longest));
+            print(() -> setup.line() + PAUSES.table(longest), () -> json(setup, result, longest));
             result.requireSuccess();
         }
         return ExitCode.OK;
@@ -81,14 +85,14 @@ final class BenchFailoverCommand extends ClientCommand {
     private void acknowledged(Pauses pauses, Acknowledgement acknowledgement, long nowNanos) {
         pauses.acknowledged(acknowledgement.partition(), nowNanos)
                 .ifPresent(pause -> print(
-                        () -> "partition " + pause.partition() + ": nothing acknowledged for " + millis(pause)
-                                + " ms, from " + time(pause) + " on",
-                        () -> json(pause)));
+                        () -> "partition " + pause.partition() + ": nothing acknowledged for "
+                                + Quantities.number(millis(pause)) + " ms, from " + time(pause) + " on",
+                        () -> PAUSES.object(pause)));
         streams().out().flush();
     }
 
-    private static String millis(Pauses.Pause pause) {
-        return Quantities.number(TimeUnit.NANOSECONDS.toMillis(pause.nanos()));
+    private static long millis(Pauses.Pause pause) {
+        return TimeUnit.NANOSECONDS.toMillis(pause.nanos());
     }
 
     private static Instant time(Pauses.Pause pause) {
@@ -97,26 +101,12 @@ final class BenchFailoverCommand extends ClientCommand {
                 .truncatedTo(ChronoUnit.MILLIS);
     }
 
-    private static String table(List<Pauses.Pause> longest) {
-        var table = new TextTable("PARTITION", "LONGEST PAUSE MS", "FROM");
-        longest.forEach(pause -> table.row(pause.partition(), millis(pause), time(pause)));
-        return table.toString();
-    }
-
-    private static JsonObject json(Pauses.Pause pause) {
-        var json = new JsonObject();
-        json.addProperty("partition", pause.partition());
-        json.addProperty("pause_millis", TimeUnit.NANOSECONDS.toMillis(pause.nanos()));
-        json.addProperty("from", time(pause).toString());
-        return json;
-    }
-
     private static JsonObject json(BenchSetup setup, BenchWriter.Result result, List<Pauses.Pause> longest) {
         var json = new JsonObject();
         json.addProperty("topic", setup.topic().name());
         json.add("setup", setup.json());
         json.addProperty("records", result.tally().acknowledged());
-        json.add("longest_pauses", Json.array(longest, BenchFailoverCommand::json));
+        json.add("longest_pauses", PAUSES.array(longest));
         return json;
     }
 }

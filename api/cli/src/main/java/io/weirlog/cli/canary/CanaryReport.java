@@ -1,9 +1,9 @@
 package io.weirlog.cli.canary;
 
 import com.google.gson.JsonObject;
+import io.weirlog.cli.support.Columns;
 import io.weirlog.cli.support.Json;
 import io.weirlog.cli.support.Quantities;
-import io.weirlog.cli.support.TextTable;
 import io.weirlog.common.BrokerId;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -19,6 +19,16 @@ import java.util.stream.Collectors;
 /// @param unchecked the brokers that led no partition of the topic at the end
 record CanaryReport(
         List<Row> rows, List<BrokerId> unchecked, Map<Failure.Cause, Long> anomalies, Optional<Failure> failure) {
+    private static final Columns<Row> COLUMNS = new Columns<Row>()
+            .column("PARTITION", "partition", Row::partition)
+            .column("LEADER", "leader", Row::leader)
+            .column("WRITTEN", "written", row -> row.counts.written)
+            .column("FAILED", "failed", row -> row.counts.failed)
+            .column("READ", "read", row -> row.counts.read)
+            .column("P50 MS", "p50_micros", Row::p50Micros, CanaryReport::millis)
+            .column("P99 MS", "p99_micros", Row::p99Micros, CanaryReport::millis)
+            .column("LONGEST GAP MS", "longest_gap_millis", row -> row.longestGap.toMillis());
+
     record Counts(long written, long failed, long read) {}
 
     record Row(
@@ -32,18 +42,7 @@ record CanaryReport(
     String text() {
         var lines = new ArrayList<String>();
         if (!rows.isEmpty()) {
-            var table = new TextTable(
-                    "PARTITION", "LEADER", "WRITTEN", "FAILED", "READ", "P50 MS", "P99 MS", "LONGEST GAP MS");
-            rows.forEach(row -> table.row(
-                    row.partition,
-                    row.leader.map(BrokerId::toString).orElse("-"),
-                    row.counts.written,
-                    row.counts.failed,
-                    row.counts.read,
-                    millis(row.p50Micros),
-                    millis(row.p99Micros),
-                    row.longestGap.toMillis()));
-            lines.add(table.toString());
+            lines.add(COLUMNS.table(rows));
         }
         unchecked.forEach(
                 broker -> lines.add("broker " + broker + " is unchecked: it leads no partition of the topic"));
@@ -73,20 +72,7 @@ record CanaryReport(
         json.addProperty("detail", failure.map(Failure::detail).orElse(null));
         anomalies.forEach((cause, count) -> json.addProperty(cause.label(), count));
         json.add("unchecked_brokers", Json.ids(unchecked));
-        json.add("partitions", Json.array(rows, CanaryReport::json));
-        return json;
-    }
-
-    private static JsonObject json(Row row) {
-        var json = new JsonObject();
-        json.addProperty("partition", row.partition);
-        json.addProperty("leader", row.leader.map(BrokerId::value).orElse(null));
-        json.addProperty("written", row.counts.written);
-        json.addProperty("failed", row.counts.failed);
-        json.addProperty("read", row.counts.read);
-        json.add("p50_micros", Json.numberOrNull(row.p50Micros));
-        json.add("p99_micros", Json.numberOrNull(row.p99Micros));
-        json.addProperty("longest_gap_millis", row.longestGap.toMillis());
+        json.add("partitions", COLUMNS.array(rows));
         return json;
     }
 }

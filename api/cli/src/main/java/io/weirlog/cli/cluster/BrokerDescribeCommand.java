@@ -36,7 +36,7 @@ final class BrokerDescribeCommand extends ClientCommand {
     }
 
     private static String text(BrokerDescription broker, Set<BrokerId> cordoned, StopCheck check) {
-        return BrokerOutput.table(List.of(broker), cordoned)
+        return BrokerOutput.columns(cordoned).table(List.of(broker))
                 + System.lineSeparator()
                 + System.lineSeparator()
                 + verdict(check);
@@ -66,7 +66,7 @@ final class BrokerDescribeCommand extends ClientCommand {
     }
 
     private static JsonObject json(BrokerDescription broker, Set<BrokerId> cordoned, StopCheck check) {
-        var json = BrokerOutput.json(broker, cordoned);
+        var json = BrokerOutput.columns(cordoned).object(broker);
         json.addProperty("can_stop", check.safe());
         json.add("unavailable", Json.strings(check.unavailable()));
         json.add("under_min_in_sync", Json.strings(check.underMinInSync()));

@@ -1,7 +1,6 @@
 package io.weirlog.cli.cluster;
 
 import io.weirlog.cli.support.ClientCommand;
-import io.weirlog.cli.support.Json;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 
@@ -12,9 +11,7 @@ final class BrokerListCommand extends ClientCommand {
         try (var client = bootstrap.client()) {
             var brokers = client.admin().describeCluster().brokers();
             var cordoned = client.disks().cordonedBrokers();
-            print(
-                    () -> BrokerOutput.table(brokers, cordoned),
-                    () -> Json.array(brokers, broker -> BrokerOutput.json(broker, cordoned)));
+            print(BrokerOutput.columns(cordoned), brokers);
         }
         return ExitCode.OK;
     }

@@ -2,12 +2,15 @@ package io.weirlog.cli.cluster;
 
 import com.google.gson.JsonObject;
 import io.weirlog.cli.support.ClientCommand;
+import io.weirlog.cli.support.Columns;
 import io.weirlog.cli.support.Json;
 import io.weirlog.cli.support.TextTable;
+import io.weirlog.client.BrokerDescription;
 import io.weirlog.client.ClusterDescription;
 import io.weirlog.common.BrokerId;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
@@ -33,6 +36,11 @@ final class ClusterInfoCommand extends ClientCommand {
         return ExitCode.OK;
     }
 
+    private static Columns<BrokerDescription> brokers(Set<BrokerId> cordoned, Map<BrokerId, String> versions) {
+        return BrokerOutput.columns(cordoned)
+                .column("VERSION", "version", broker -> Optional.ofNullable(versions.get(broker.id())));
+    }
+
     private static String text(ClusterDescription cluster, Set<BrokerId> cordoned, Map<BrokerId, String> versions) {
         var controllers = new TextTable("CONTROLLER", "ADDRESS", "STATE", "VERSION");
         cluster.controllers()
@@ -52,7 +60,7 @@ final class ClusterInfoCommand extends ClientCommand {
                 "",
                 controllers.toString(),
                 "",
-                BrokerOutput.table(cluster.brokers(), cordoned, versions));
+                brokers(cordoned, versions).table(cluster.brokers()));
     }
 
     private static JsonObject json(ClusterDescription cluster, Set<BrokerId> cordoned, Map<BrokerId, String> versions) {
@@ -69,11 +77,7 @@ final class ClusterInfoCommand extends ClientCommand {
             entry.addProperty("version", versions.get(controller.node()));
             return entry;
         }));
-        json.add("brokers", Json.array(cluster.brokers(), broker -> {
-            var entry = BrokerOutput.json(broker, cordoned);
-            entry.addProperty("version", versions.get(broker.id()));
-            return entry;
-        }));
+        json.add("brokers", brokers(cordoned, versions).array(cluster.brokers()));
         return json;
     }
 }

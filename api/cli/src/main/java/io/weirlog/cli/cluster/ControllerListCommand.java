@@ -2,10 +2,10 @@ package io.weirlog.cli.cluster;
 
 import com.google.gson.JsonObject;
 import io.weirlog.cli.support.ClientCommand;
-import io.weirlog.cli.support.Json;
-import io.weirlog.cli.support.TextTable;
+import io.weirlog.cli.support.Columns;
 import io.weirlog.client.ControllerDescription;
 import io.weirlog.client.ControllersDescription;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 
@@ -20,26 +20,25 @@ final class ControllerListCommand extends ClientCommand {
         return ExitCode.OK;
     }
 
+    private static Columns<ControllerDescription> columns(ControllersDescription all) {
+        return new Columns<ControllerDescription>()
+                .column("NODE", "node_id", ControllerDescription::node)
+                .column("ADDRESS", "address", ControllerDescription::address)
+                .column("ROLE", "role", one -> role(all, one))
+                .textOnly("LOG END", one -> one.progress().map(known -> known.matchEnd()))
+                .jsonIfPresent("match_end", one -> one.progress().map(known -> known.matchEnd()))
+                .textOnly("LAG", one -> one.progress().map(known -> known.lagEntries()))
+                .jsonIfPresent("lag_entries", one -> one.progress().map(known -> known.lagEntries()))
+                .textOnly("LAST CONTACT", one -> silenceMillis(one).map(millis -> millis + " ms"))
+                .jsonIfPresent("since_last_contact_ms", ControllerListCommand::silenceMillis);
+    }
+
+    private static Optional<Long> silenceMillis(ControllerDescription controller) {
+        return controller.progress().map(known -> known.sinceLastContact().toMillis());
+    }
+
     private static String text(ControllersDescription all) {
-        var table = new TextTable("NODE", "ADDRESS", "ROLE", "LOG END", "LAG", "LAST CONTACT");
-        for (var controller : all.controllers()) {
-            table.row(
-                    controller.node(),
-                    controller.address(),
-                    role(all, controller),
-                    controller
-                            .progress()
-                            .map(known -> Long.toString(known.matchEnd()))
-                            .orElse("-"),
-                    controller
-                            .progress()
-                            .map(known -> Long.toString(known.lagEntries()))
-                            .orElse("-"),
-                    controller
-                            .progress()
-                            .map(known -> known.sinceLastContact().toMillis() + " ms")
-                            .orElse("-"));
-        }
+        var table = columns(all).table(all.controllers());
         return "term %d, committed up to %d of %d%n%n%s".formatted(all.term(), all.commitEnd(), all.logEnd(), table);
     }
 
@@ -57,19 +56,7 @@ final class ControllerListCommand extends ClientCommand {
         json.addProperty("term", all.term());
         json.addProperty("log_end", all.logEnd());
         json.addProperty("commit_end", all.commitEnd());
-        json.add("controllers", Json.array(all.controllers(), controller -> {
-            var one = new JsonObject();
-            one.addProperty("node_id", controller.node().value());
-            one.addProperty("address", controller.address());
-            one.addProperty("role", role(all, controller));
-            controller.progress().ifPresent(known -> {
-                one.addProperty("match_end", known.matchEnd());
-                one.addProperty("lag_entries", known.lagEntries());
-                one.addProperty(
-                        "since_last_contact_ms", known.sinceLastContact().toMillis());
-            });
-            return one;
-        }));
+        json.add("controllers", columns(all).array(all.controllers()));
         return json;
     }
 }

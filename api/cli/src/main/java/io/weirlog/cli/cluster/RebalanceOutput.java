@@ -1,7 +1,7 @@
 package io.weirlog.cli.cluster;
 
-import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
+import io.weirlog.cli.support.Columns;
 import io.weirlog.cli.support.Json;
 import io.weirlog.cli.support.Quantities;
 import io.weirlog.cli.support.TextTable;
@@ -24,6 +24,11 @@ import java.util.stream.Collectors;
 final class RebalanceOutput {
     private static final int MOVES_SHOWN_MAX = 10;
     private static final String ARROW = " -> ";
+
+    private static final Columns<ReplicaMove> MOVES = new Columns<ReplicaMove>()
+            .partition(ReplicaMove::partition)
+            .column("FROM", "from", ReplicaMove::current, RebalanceOutput::ids)
+            .column("TO", "to", ReplicaMove::target, RebalanceOutput::ids);
 
     private RebalanceOutput() {}
 
@@ -83,11 +88,7 @@ final class RebalanceOutput {
 
     private static void addMoves(List<String> lines, List<ReplicaMove> moves, long count) {
         if (!moves.isEmpty()) {
-            var table = new TextTable("PARTITION", "FROM", "TO");
-            moves.stream()
-                    .limit(MOVES_SHOWN_MAX)
-                    .forEach(move -> table.row(move.partition(), ids(move.current()), ids(move.target())));
-            lines.add(table.toString());
+            lines.add(MOVES.table(moves.stream().limit(MOVES_SHOWN_MAX).toList()));
         }
         if (count > MOVES_SHOWN_MAX) {
             lines.add("and " + Quantities.number(count - MOVES_SHOWN_MAX) + " more");
@@ -140,7 +141,7 @@ final class RebalanceOutput {
         json.add("between_disks", json(plan.betweenDisks()));
         json.addProperty("seconds_min", plan.minDuration().toMillis() / 1_000.0);
         json.addProperty("skipped_partitions", plan.skippedPartitions());
-        json.add("moves", json(plan.moves()));
+        json.add("moves", MOVES.array(plan.moves()));
         return json;
     }
 
@@ -154,7 +155,7 @@ final class RebalanceOutput {
         json.add("left", json(status.left()));
         json.add("slowed_bytes_per_second", Json.numberOrNull(status.slowedBytesPerSecond()));
         json.addProperty("note", status.note());
-        json.add("in_flight", json(status.inFlight()));
+        json.add("in_flight", MOVES.array(status.inFlight()));
         return json;
     }
 
@@ -181,14 +182,5 @@ final class RebalanceOutput {
         json.addProperty("moves", work.moves());
         json.addProperty("bytes", work.bytes());
         return json;
-    }
-
-    private static JsonArray json(List<ReplicaMove> moves) {
-        return Json.array(moves, move -> {
-            var json = Json.partition(move.partition());
-            json.add("from", Json.ids(move.current()));
-            json.add("to", Json.ids(move.target()));
-            return json;
-        });
     }
 }

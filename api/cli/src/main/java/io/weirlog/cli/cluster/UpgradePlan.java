@@ -1,8 +1,8 @@
 package io.weirlog.cli.cluster;
 
 import com.google.gson.JsonObject;
+import io.weirlog.cli.support.Columns;
 import io.weirlog.cli.support.Json;
-import io.weirlog.cli.support.TextTable;
 import io.weirlog.client.Admin;
 import io.weirlog.client.FeatureLevel;
 import io.weirlog.client.FeatureUpgrade;
@@ -15,6 +15,13 @@ import java.util.OptionalInt;
 /// @param possible what an upgrade would do now
 /// @param newer the levels above that of the cluster, the next one first
 record UpgradePlan(FeatureUpgrade possible, List<FeatureLevel> newer, List<NodeDescription> nodes) {
+    private static final Columns<NodeDescription> NODES = new Columns<NodeDescription>()
+            .column("NODE", "node_id", NodeDescription::node)
+            .textOnly("ROLES", UpgradePlan::roles)
+            .column("VERSION", "version", NodeDescription::version)
+            .textOnly("FEATURE LEVELS", UpgradePlan::levels)
+            .jsonOnly("feature_level_max", NodeDescription::featureLevelMax);
+
     /// @param wanted the target level, or empty for the highest that all nodes support
     static UpgradePlan of(Admin admin, OptionalInt wanted) {
         return new UpgradePlan(admin.upgradeCluster(wanted, true), admin.newerFeatureLevels(), admin.describeNodes());
@@ -27,7 +34,8 @@ record UpgradePlan(FeatureUpgrade possible, List<FeatureLevel> newer, List<NodeD
         if (nodes.stream().noneMatch(node -> node.featureLevelMax() >= next)) {
             return "";
         }
-        var text = new StringBuilder(table()).append(System.lineSeparator().repeat(2));
+        var text = new StringBuilder(NODES.table(nodes))
+                .append(System.lineSeparator().repeat(2));
         int last = Math.max(next, possible.level());
         for (var level : newer) {
             if (level.level() <= last) {
@@ -40,12 +48,6 @@ record UpgradePlan(FeatureUpgrade possible, List<FeatureLevel> newer, List<NodeD
                 "This cannot be undone: versions that do not support level %d can no longer join.%n".formatted(last));
         behind(next).forEach(node -> text.append(hint(node)).append(System.lineSeparator()));
         return text.append(System.lineSeparator()).toString();
-    }
-
-    private String table() {
-        var table = new TextTable("NODE", "ROLES", "VERSION", "FEATURE LEVELS");
-        nodes.forEach(node -> table.row(node.node(), roles(node), node.version().orElse("-"), levels(node)));
-        return table.toString();
     }
 
     private static String roles(NodeDescription node) {
@@ -80,13 +82,7 @@ record UpgradePlan(FeatureUpgrade possible, List<FeatureLevel> newer, List<NodeD
     }
 
     void addTo(JsonObject json) {
-        json.add("nodes", Json.array(nodes, node -> {
-            var entry = new JsonObject();
-            entry.addProperty("node_id", node.node().value());
-            entry.addProperty("version", node.version().orElse(null));
-            entry.addProperty("feature_level_max", node.featureLevelMax());
-            return entry;
-        }));
+        json.add("nodes", NODES.array(nodes));
         json.add("newer_levels", Json.array(newer, level -> {
             var entry = new JsonObject();
             entry.addProperty("feature_level", level.level());

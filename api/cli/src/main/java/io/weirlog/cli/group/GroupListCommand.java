@@ -1,11 +1,7 @@
 package io.weirlog.cli.group;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonObject;
 import io.weirlog.cli.support.ClientCommand;
-import io.weirlog.cli.support.Json;
-import io.weirlog.cli.support.Quantities;
-import io.weirlog.cli.support.TextTable;
+import io.weirlog.cli.support.Columns;
 import io.weirlog.client.GroupDescription;
 import io.weirlog.client.GroupListing;
 import io.weirlog.client.Groups;
@@ -33,6 +29,15 @@ final class GroupListCommand extends ClientCommand {
     /// Bounds the wait for lags, because a hanging leader delays the answer for each group that reads from it.
     private static final long LAGS_SECONDS_MAX = 10;
 
+    private static final Columns<Row> COLUMNS = new Columns<Row>()
+            .column("GROUP", "group", row -> row.group.group())
+            .column("STATE", "state", row -> GroupOutput.state(row.group.state()))
+            .column("MEMBERS", "members", row -> row.group.members())
+            .column("COORDINATOR", "coordinator", row -> row.group.coordinator().broker())
+            .column("LAG", "lag_records", Row::lag)
+            .textOnly("BEHIND FOR", row -> row.age.map(GroupOutput::age))
+            .jsonOnly("lag_age_ms", row -> row.age.map(Duration::toMillis));
+
     /// Keeps only sums, because the partitions of all groups may not fit into the heap.
     private record Row(GroupListing group, OptionalLong lag, Optional<Duration> age) {
         /// @param partitions empty if the group could not be described
@@ -55,7 +60,7 @@ final class GroupListCommand extends ClientCommand {
         try (var client = bootstrap.client()) {
             var list = client.groups().list();
             var rows = rows(client.groups(), list.groups());
-            print(() -> table(rows), () -> json(rows));
+            print(COLUMNS, rows);
             list.missing().forEach(why -> streams().report("groups may be missing: " + why.getMessage()));
             return list.missing().isEmpty() ? ExitCode.OK : ExitCode.SOFTWARE;
         }
@@ -74,31 +79,5 @@ final class GroupListCommand extends ClientCommand {
                             : Row.of(listed.get(i), List.of()))
                     .toList();
         }
-    }
-
-    private static String table(List<Row> rows) {
-        var table = new TextTable("GROUP", "STATE", "MEMBERS", "COORDINATOR", "LAG", "BEHIND FOR");
-        rows.forEach(row -> table.row(
-                row.group().group(),
-                GroupOutput.state(row.group().state()),
-                row.group().members(),
-                row.group().coordinator().broker(),
-                Quantities.orDash(row.lag()),
-                row.age().map(GroupOutput::age).orElse("-")));
-        return table.toString();
-    }
-
-    private static JsonArray json(List<Row> rows) {
-        return Json.array(rows, row -> {
-            var group = row.group();
-            var json = new JsonObject();
-            json.addProperty("group", group.group());
-            json.addProperty("state", GroupOutput.state(group.state()));
-            json.addProperty("members", group.members());
-            json.addProperty("coordinator", group.coordinator().broker().value());
-            json.add("lag_records", Json.numberOrNull(row.lag()));
-            json.addProperty("lag_age_ms", row.age().map(Duration::toMillis).orElse(null));
-            return json;
-        });
     }
 }

@@ -1,10 +1,9 @@
 package io.weirlog.cli.group;
 
 import com.google.gson.JsonObject;
+import io.weirlog.cli.support.Columns;
 import io.weirlog.cli.support.ErrorLines;
-import io.weirlog.cli.support.Json;
 import io.weirlog.cli.support.Quantities;
-import io.weirlog.cli.support.TextTable;
 import io.weirlog.client.GroupDescription;
 import io.weirlog.client.GroupState;
 import io.weirlog.client.PartitionRef;
@@ -15,6 +14,23 @@ import java.util.stream.Collectors;
 
 /// Formats groups as text and JSON.
 final class GroupOutput {
+    private static final Columns<GroupDescription.Member> MEMBERS = new Columns<GroupDescription.Member>()
+            .column("MEMBER", "member", GroupDescription.Member::member)
+            .column("INSTANCE", "instance", one -> one.instance().orElse(""), Quantities::dashIfEmpty)
+            .column("CLIENT", "client_id", GroupDescription.Member::clientId, Quantities::dashIfEmpty)
+            .column("EPOCH", "epoch", GroupDescription.Member::epoch)
+            .column("PARTITIONS", "assigned", GroupDescription.Member::assigned, GroupOutput::names)
+            .column("REVOKING", "revoking", GroupDescription.Member::revoking, GroupOutput::names);
+
+    private static final Columns<GroupDescription.Partition> PARTITIONS = new Columns<GroupDescription.Partition>()
+            .partition(GroupDescription.Partition::partition)
+            .column("COMMITTED", "committed", GroupDescription.Partition::committed)
+            .column("HIGH WATERMARK", "high_watermark", GroupDescription.Partition::highWatermark)
+            .column("LAG", "lag_records", GroupDescription.Partition::lagRecords)
+            .textOnly("BEHIND FOR", one -> one.lagAge().map(GroupOutput::age))
+            .jsonOnly("lag_age_ms", one -> one.lagAge().map(Duration::toMillis))
+            .column("MEMBER", "member", one -> one.member().orElse(""), Quantities::dashIfEmpty);
+
     private GroupOutput() {}
 
     static String state(GroupState state) {
@@ -28,36 +44,12 @@ final class GroupOutput {
                 .append("coordinator: broker ")
                 .append(group.coordinator().broker());
         if (!group.members().isEmpty()) {
-            lines.append(System.lineSeparator().repeat(2)).append(members(group.members()));
+            lines.append(System.lineSeparator().repeat(2)).append(MEMBERS.table(group.members()));
         }
         if (!group.partitions().isEmpty()) {
-            lines.append(System.lineSeparator().repeat(2)).append(partitions(group.partitions()));
+            lines.append(System.lineSeparator().repeat(2)).append(PARTITIONS.table(group.partitions()));
         }
         return lines.toString();
-    }
-
-    private static TextTable members(List<GroupDescription.Member> members) {
-        var table = new TextTable("MEMBER", "INSTANCE", "CLIENT", "EPOCH", "PARTITIONS", "REVOKING");
-        members.forEach(member -> table.row(
-                member.member(),
-                member.instance().orElse("-"),
-                member.clientId().isEmpty() ? "-" : member.clientId(),
-                member.epoch(),
-                names(member.assigned()),
-                names(member.revoking())));
-        return table;
-    }
-
-    private static TextTable partitions(List<GroupDescription.Partition> partitions) {
-        var table = new TextTable("PARTITION", "COMMITTED", "HIGH WATERMARK", "LAG", "BEHIND FOR", "MEMBER");
-        partitions.forEach(one -> table.row(
-                one.partition(),
-                Quantities.orDash(one.committed()),
-                Quantities.orDash(one.highWatermark()),
-                Quantities.orDash(one.lagRecords()),
-                one.lagAge().map(GroupOutput::age).orElse("-"),
-                one.member().orElse("-")));
-        return table;
     }
 
     /// Formats whole seconds, or milliseconds for an age below one second.
@@ -77,30 +69,8 @@ final class GroupOutput {
         json.addProperty("state", state(group.state()));
         json.addProperty("reason", group.reason());
         json.addProperty("coordinator", group.coordinator().broker().value());
-        json.add("members", Json.array(group.members(), GroupOutput::json));
-        json.add("partitions", Json.array(group.partitions(), GroupOutput::json));
-        return json;
-    }
-
-    private static JsonObject json(GroupDescription.Member member) {
-        var json = new JsonObject();
-        json.addProperty("member", member.member());
-        json.addProperty("instance", member.instance().orElse(""));
-        json.addProperty("client_id", member.clientId());
-        json.addProperty("epoch", member.epoch());
-        json.add("assigned", Json.array(member.assigned(), Json::partition));
-        json.add("revoking", Json.array(member.revoking(), Json::partition));
-        return json;
-    }
-
-    private static JsonObject json(GroupDescription.Partition partition) {
-        var json = Json.partition(partition.partition());
-        json.add("committed", Json.numberOrNull(partition.committed()));
-        json.add("high_watermark", Json.numberOrNull(partition.highWatermark()));
-        json.add("lag_records", Json.numberOrNull(partition.lagRecords()));
-        json.addProperty(
-                "lag_age_ms", partition.lagAge().map(Duration::toMillis).orElse(null));
-        json.addProperty("member", partition.member().orElse(""));
+        json.add("members", MEMBERS.array(group.members()));
+        json.add("partitions", PARTITIONS.array(group.partitions()));
         return json;
     }
 }

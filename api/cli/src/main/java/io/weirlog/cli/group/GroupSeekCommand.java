@@ -1,13 +1,10 @@
 package io.weirlog.cli.group;
 
-import com.google.gson.JsonArray;
 import io.weirlog.cli.support.ClientCommand;
+import io.weirlog.cli.support.Columns;
 import io.weirlog.cli.support.CommandFailed;
 import io.weirlog.cli.support.Confirmation;
 import io.weirlog.cli.support.ErrorLines;
-import io.weirlog.cli.support.Json;
-import io.weirlog.cli.support.Quantities;
-import io.weirlog.cli.support.TextTable;
 import io.weirlog.client.GroupSeek;
 import io.weirlog.client.PartitionRef;
 import io.weirlog.client.SeekOutcome;
@@ -32,6 +29,12 @@ import picocli.CommandLine.Parameters;
             "Exits with 1 if this fails for any partition."
         })
 final class GroupSeekCommand extends ClientCommand {
+    private static final Columns<SeekOutcome> COLUMNS = new Columns<SeekOutcome>()
+            .partition(SeekOutcome::partition)
+            .column("OLD OFFSET", "old_offset", SeekOutcome::before)
+            .column("NEW OFFSET", "new_offset", SeekOutcome::after)
+            .jsonOnly("problem", GroupSeekCommand::why);
+
     @Mixin
     private final Confirmation confirmation = new Confirmation();
 
@@ -94,7 +97,7 @@ final class GroupSeekCommand extends ClientCommand {
             }
             var plan = groups.planSeek(name, wanted());
             if (!output.json()) {
-                streams().out().println(table(plan));
+                streams().out().println(COLUMNS.table(plan));
             }
             var shown = shown(plan);
             if (shown.isEmpty() || !Confirmation.ask(streams(), "Set them?")) {
@@ -127,7 +130,7 @@ final class GroupSeekCommand extends ClientCommand {
     }
 
     private int tell(List<SeekOutcome> outcomes) {
-        print(() -> table(outcomes), () -> json(outcomes));
+        print(COLUMNS, outcomes);
         return complain(outcomes);
     }
 
@@ -147,22 +150,5 @@ final class GroupSeekCommand extends ClientCommand {
         return outcome.refused()
                 .map(why -> ErrorLines.oneLine(String.valueOf(why.getMessage())))
                 .orElse("");
-    }
-
-    private static String table(List<SeekOutcome> outcomes) {
-        var table = new TextTable("PARTITION", "OLD OFFSET", "NEW OFFSET");
-        outcomes.forEach(
-                one -> table.row(one.partition(), Quantities.orDash(one.before()), Quantities.orDash(one.after())));
-        return table.toString();
-    }
-
-    private static JsonArray json(List<SeekOutcome> outcomes) {
-        return Json.array(outcomes, one -> {
-            var json = Json.partition(one.partition());
-            json.add("old_offset", Json.numberOrNull(one.before()));
-            json.add("new_offset", Json.numberOrNull(one.after()));
-            json.addProperty("problem", why(one));
-            return json;
-        });
     }
 }

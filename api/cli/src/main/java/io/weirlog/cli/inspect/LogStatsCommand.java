@@ -1,9 +1,9 @@
 package io.weirlog.cli.inspect;
 
 import com.google.gson.JsonObject;
+import io.weirlog.cli.support.Columns;
 import io.weirlog.cli.support.CommandFailed;
 import io.weirlog.cli.support.OutputCommand;
-import io.weirlog.cli.support.TextTable;
 import io.weirlog.log.inspect.LogStats;
 import io.weirlog.server.config.Units;
 import java.io.IOException;
@@ -11,7 +11,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Locale;
-import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
@@ -19,77 +19,49 @@ import picocli.CommandLine.Parameters;
 
 @Command(name = "stats", description = "Show sizes, counts, compression, producers and times.")
 final class LogStatsCommand extends OutputCommand {
+    private static final Columns<Row> COLUMNS = new Columns<Row>()
+            .textOnly("LOG", Row::name)
+            .column("SEGMENTS", "segments", row -> row.stats.segments())
+            .column("BATCHES", "batches", row -> row.stats.batches())
+            .column("RECORDS", "records", row -> row.stats.records())
+            .column("START", "log_start_offset", row -> row.stats.startOffset())
+            .column("END", "log_end_offset", row -> row.stats.endOffset())
+            .column("SIZE", "log_bytes", row -> row.stats.logBytes(), Units::showSize)
+            .column("INDEXES", "index_bytes", row -> row.stats.indexBytes(), Units::showSize)
+            .jsonOnly("unpacked_bytes", row -> row.stats.unpackedBytes())
+            .textOnly("RATIO", row -> String.format(Locale.ROOT, "%.2f", row.stats.compressionRatio()))
+            .jsonOnly("compression_ratio", row -> row.stats.compressionRatio())
+            .textOnly("PRODUCERS", row -> row.stats.producers().map(all -> all.known()))
+            .jsonIfPresent("producers", row -> row.stats.producers().map(all -> all.known()))
+            .jsonIfPresent("open_transactions", row -> row.stats.producers().map(all -> all.openTransactions()))
+            .jsonIfPresent(
+                    "producers_as_of_offset", row -> row.stats.producers().map(all -> all.offset()))
+            .textOnly("FIRST", row -> boxed(row.stats.firstTimestampMillis()).map(Instant::ofEpochMilli))
+            .jsonIfPresent("first_timestamp_ms", row -> boxed(row.stats.firstTimestampMillis()))
+            .textOnly("LAST", row -> boxed(row.stats.lastTimestampMillis()).map(Instant::ofEpochMilli))
+            .jsonIfPresent("last_timestamp_ms", row -> boxed(row.stats.lastTimestampMillis()));
+
     @Parameters(paramLabel = "DIR", description = LogCommand.DIRECTORY)
     private Path directory = Path.of("");
 
+    private record Row(String name, LogStats stats) {}
+
     @Override
     public Integer call() throws IOException, CommandFailed {
-        var all = new LinkedHashMap<String, LogStats>();
+        var all = new LinkedHashMap<String, Row>();
         for (var log : LogCommand.find(directory, streams().err()::println)) {
-            all.put(log.directory().toString(), LogStats.of(log));
+            var name = log.directory().toString();
+            all.put(name, new Row(name, LogStats.of(log)));
         }
-        print(() -> table(all), () -> {
+        print(() -> COLUMNS.table(all.values()), () -> {
             var json = new JsonObject();
-            all.forEach((name, stats) -> json.add(name, json(stats)));
+            all.forEach((name, row) -> json.add(name, COLUMNS.object(row)));
             return json;
         });
         return ExitCode.OK;
     }
 
-    private static String table(Map<String, LogStats> all) {
-        var table = new TextTable(
-                "LOG",
-                "SEGMENTS",
-                "BATCHES",
-                "RECORDS",
-                "START",
-                "END",
-                "SIZE",
-                "INDEXES",
-                "RATIO",
-                "PRODUCERS",
-                "FIRST",
-                "LAST");
-        all.forEach((name, stats) -> table.row(
-                name,
-                stats.segments(),
-                stats.batches(),
-                stats.records(),
-                stats.startOffset(),
-                stats.endOffset(),
-                Units.showSize(stats.logBytes()),
-                Units.showSize(stats.indexBytes()),
-                String.format(Locale.ROOT, "%.2f", stats.compressionRatio()),
-                stats.producers()
-                        .map(producers -> String.valueOf(producers.known()))
-                        .orElse("-"),
-                time(stats.firstTimestampMillis()),
-                time(stats.lastTimestampMillis())));
-        return table.toString();
-    }
-
-    private static String time(OptionalLong millis) {
-        return millis.isEmpty() ? "-" : Instant.ofEpochMilli(millis.getAsLong()).toString();
-    }
-
-    private static JsonObject json(LogStats stats) {
-        var json = new JsonObject();
-        json.addProperty("segments", stats.segments());
-        json.addProperty("batches", stats.batches());
-        json.addProperty("records", stats.records());
-        json.addProperty("log_start_offset", stats.startOffset());
-        json.addProperty("log_end_offset", stats.endOffset());
-        json.addProperty("log_bytes", stats.logBytes());
-        json.addProperty("index_bytes", stats.indexBytes());
-        json.addProperty("unpacked_bytes", stats.unpackedBytes());
-        json.addProperty("compression_ratio", stats.compressionRatio());
-        stats.producers().ifPresent(producers -> {
-            json.addProperty("producers", producers.known());
-            json.addProperty("open_transactions", producers.openTransactions());
-            json.addProperty("producers_as_of_offset", producers.offset());
-        });
-        stats.firstTimestampMillis().ifPresent(millis -> json.addProperty("first_timestamp_ms", millis));
-        stats.lastTimestampMillis().ifPresent(millis -> json.addProperty("last_timestamp_ms", millis));
-        return json;
+    private static Optional<Long> boxed(OptionalLong millis) {
+        return millis.stream().boxed().findAny();
     }
 }

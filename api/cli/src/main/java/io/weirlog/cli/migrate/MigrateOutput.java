@@ -2,9 +2,9 @@ package io.weirlog.cli.migrate;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
+import io.weirlog.cli.support.Columns;
 import io.weirlog.cli.support.Json;
 import io.weirlog.cli.support.Quantities;
-import io.weirlog.cli.support.TextTable;
 import io.weirlog.server.config.Units;
 import java.util.List;
 import java.util.Locale;
@@ -21,18 +21,43 @@ final class MigrateOutput {
     private static final String NEVER_OF_ACCESS =
             "Not moved: super.users, allow.everyone.if.no.acl.found, and delegation tokens.";
 
+    private static final Columns<DryRunResult> FORECASTS = new Columns<DryRunResult>()
+            .column("TOPIC", "topic", one -> one.plan().name())
+            .column("PARTITIONS", "partitions", one -> one.plan().topic().partitions())
+            .column("OFFSETS TO COPY", "offsets_to_copy", one -> one.plan().toCopy(), Quantities::number)
+            .jsonIfPresent("disk_bytes", one -> one.diskBytes().stream().boxed().findAny())
+            .column("IN WEIRLOG", "in_weirlog", one -> words(one.plan().copy()))
+            .column(
+                    "CONFIGS LEFT OUT",
+                    "configs_left_out",
+                    one -> one.plan().topic().leftOut(),
+                    keys -> String.join(", ", keys))
+            .jsonOnly("notes", DryRunResult::notes)
+            .jsonOnly("problem", one -> one.problem().orElse(""));
+
+    private static final Columns<MigrationResult.Topic> TOPICS = new Columns<MigrationResult.Topic>()
+            .column("TOPIC", "topic", MigrationResult.Topic::name)
+            .column("PARTITIONS", "partitions", MigrationResult.Topic::partitions)
+            .column("OFFSETS COPIED", "offsets_copied", MigrationResult.Topic::copied, Quantities::number)
+            .column("RECORDS COMPARED", "records_compared", MigrationResult.Topic::compared, Quantities::number)
+            .column("STATE", "state", topic -> word(topic.state()))
+            .jsonOnly("problem", topic -> topic.problem().orElse(""))
+            .jsonOnly("notes", MigrationResult.Topic::notes);
+
+    private static final Columns<MigrationResult.Group> GROUPS = new Columns<MigrationResult.Group>()
+            .column("GROUP", "group", MigrationResult.Group::name)
+            .column("PARTITIONS MOVED", "partitions_moved", MigrationResult.Group::partitions)
+            .jsonOnly("problem", group -> group.problem().orElse(""));
+
+    private static final Columns<AccessMigration.Item> ITEMS = new Columns<AccessMigration.Item>()
+            .column("KIND", "kind", AccessMigration.Item::kind)
+            .column("IN KAFKA", "in_kafka", AccessMigration.Item::text)
+            .column("STATE", "state", item -> word(item.state()))
+            .jsonOnly("problem", item -> item.problem().orElse(""));
+
     private MigrateOutput() {}
 
     static String table(List<DryRunResult> forecasts) {
-        var table = new TextTable("TOPIC", "PARTITIONS", "OFFSETS TO COPY", "IN WEIRLOG", "CONFIGS LEFT OUT");
-        forecasts.stream()
-                .map(DryRunResult::plan)
-                .forEach(topic -> table.row(
-                        topic.name(),
-                        topic.topic().partitions(),
-                        Quantities.number(topic.toCopy()),
-                        words(topic.copy()),
-                        String.join(", ", topic.topic().leftOut())));
         long bytes = forecasts.stream()
                 .mapToLong(topic -> topic.diskBytes().orElse(0))
                 .sum();
@@ -40,7 +65,7 @@ final class MigrateOutput {
                 ? ""
                 : "The copies need about " + Units.showSize(bytes) + " more on Weirlog's disks."
                         + System.lineSeparator();
-        return table + System.lineSeparator() + System.lineSeparator() + room + NEVER;
+        return FORECASTS.table(forecasts) + System.lineSeparator() + System.lineSeparator() + room + NEVER;
     }
 
     private static String words(TopicPlan.Copy copy) {
@@ -53,35 +78,13 @@ final class MigrateOutput {
     }
 
     static JsonArray json(List<DryRunResult> forecasts) {
-        return Json.array(forecasts, forecast -> {
-            var topic = forecast.plan();
-            var json = new JsonObject();
-            json.addProperty("topic", topic.name());
-            json.addProperty("partitions", topic.topic().partitions());
-            json.addProperty("offsets_to_copy", topic.toCopy());
-            forecast.diskBytes().ifPresent(bytes -> json.addProperty("disk_bytes", bytes));
-            json.addProperty("in_weirlog", words(topic.copy()));
-            json.add("configs_left_out", Json.strings(topic.topic().leftOut()));
-            json.add("notes", Json.strings(forecast.notes()));
-            json.addProperty("problem", forecast.problem().orElse(""));
-            return json;
-        });
+        return FORECASTS.array(forecasts);
     }
 
     static String table(MigrationResult outcome, boolean finish, boolean hasAllSchemas) {
-        var table = new TextTable("TOPIC", "PARTITIONS", "OFFSETS COPIED", "RECORDS COMPARED", "STATE");
-        outcome.topics()
-                .forEach(topic -> table.row(
-                        topic.name(),
-                        topic.partitions(),
-                        Quantities.number(topic.copied()),
-                        Quantities.number(topic.compared()),
-                        word(topic.state())));
-        var text = new StringBuilder(table.toString());
+        var text = new StringBuilder(TOPICS.table(outcome.topics()));
         if (!outcome.groups().isEmpty()) {
-            var groupTable = new TextTable("GROUP", "PARTITIONS MOVED");
-            outcome.groups().forEach(group -> groupTable.row(group.name(), group.partitions()));
-            text.append(System.lineSeparator()).append(System.lineSeparator()).append(groupTable);
+            text.append(System.lineSeparator().repeat(2)).append(GROUPS.table(outcome.groups()));
         }
         return outcome.isComplete() && hasAllSchemas
                 ? text + System.lineSeparator() + System.lineSeparator() + (finish ? MOVED : AGAIN)
@@ -96,24 +99,14 @@ final class MigrateOutput {
     }
 
     static String table(AccessMigration.Result result) {
-        var table = new TextTable("KIND", "IN KAFKA", "STATE");
-        result.items().forEach(item -> table.row(item.kind(), item.text(), word(item.state())));
-        return (result.items().isEmpty() ? "Kafka lists no ACLs, quotas or users." : table.toString())
+        return (result.items().isEmpty() ? "Kafka lists no ACLs, quotas or users." : ITEMS.table(result.items()))
                 + System.lineSeparator()
                 + System.lineSeparator()
                 + NEVER_OF_ACCESS;
     }
 
     static JsonObject json(AccessMigration.Result result) {
-        var json = new JsonObject();
-        json.add("items", Json.array(result.items(), item -> {
-            var one = new JsonObject();
-            one.addProperty("kind", item.kind());
-            one.addProperty("in_kafka", item.text());
-            one.addProperty("state", word(item.state()));
-            one.addProperty("problem", item.problem().orElse(""));
-            return one;
-        }));
+        var json = Json.object("items", ITEMS.array(result.items()));
         json.add("notes", Json.strings(result.notes()));
         return json;
     }
@@ -132,27 +125,8 @@ final class MigrateOutput {
     }
 
     static JsonObject json(MigrationResult outcome) {
-        var topics = Json.array(outcome.topics(), topic -> {
-            var json = new JsonObject();
-            json.addProperty("topic", topic.name());
-            json.addProperty("partitions", topic.partitions());
-            json.addProperty("offsets_copied", topic.copied());
-            json.addProperty("records_compared", topic.compared());
-            json.addProperty("state", word(topic.state()));
-            json.addProperty("problem", topic.problem().orElse(""));
-            json.add("notes", Json.strings(topic.notes()));
-            return json;
-        });
-        var groups = Json.array(outcome.groups(), group -> {
-            var json = new JsonObject();
-            json.addProperty("group", group.name());
-            json.addProperty("partitions_moved", group.partitions());
-            json.addProperty("problem", group.problem().orElse(""));
-            return json;
-        });
-        var json = new JsonObject();
-        json.add("topics", topics);
-        json.add("groups", groups);
+        var json = Json.object("topics", TOPICS.array(outcome.topics()));
+        json.add("groups", GROUPS.array(outcome.groups()));
         return json;
     }
 }

@@ -1,7 +1,6 @@
 package io.weirlog.cli.queue;
 
 import io.weirlog.cli.support.ClientCommand;
-import io.weirlog.cli.support.Json;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 
@@ -17,9 +16,7 @@ final class QueueListCommand extends ClientCommand {
         try (var client = bootstrap.client()) {
             var list = client.queues().list();
             var paused = client.queues().listPaused();
-            print(
-                    () -> QueueOutput.table(list.queues(), paused),
-                    () -> Json.array(list.queues(), queue -> QueueOutput.json(queue, paused.contains(queue.queue()))));
+            print(QueueOutput.columns(paused::contains), list.queues());
             list.missing().forEach(why -> streams().report("queues may be missing: " + why.getMessage()));
             return list.missing().isEmpty() ? ExitCode.OK : ExitCode.SOFTWARE;
         }

@@ -1,6 +1,7 @@
 package io.weirlog.cli.queue;
 
 import com.google.gson.JsonObject;
+import io.weirlog.cli.support.Columns;
 import io.weirlog.cli.support.Json;
 import io.weirlog.cli.support.Quantities;
 import io.weirlog.cli.support.TextTable;
@@ -10,14 +11,20 @@ import io.weirlog.client.QueueListing;
 import io.weirlog.client.QueueStatus;
 import io.weirlog.server.config.Units;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
-import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /// Formats queues as text and JSON.
 final class QueueOutput {
+    private static final Columns<QueueDescription.Partition> PARTITIONS = new Columns<QueueDescription.Partition>()
+            .partition(QueueDescription.Partition::partition)
+            .column("FINISHED UP TO", "start_offset", QueueDescription.Partition::startOffset)
+            .column("NEXT", "next_offset", QueueDescription.Partition::nextOffset)
+            .column("END", "end_offset", QueueDescription.Partition::endOffset)
+            .column("OPEN JOBS", "open_jobs", QueueDescription.Partition::openJobs);
+
     private QueueOutput() {}
 
     static String title(QueueDescription queue) {
@@ -38,21 +45,31 @@ final class QueueOutput {
                 .collect(Collectors.joining(","));
     }
 
-    static String table(List<QueueListing> queues, Set<String> paused) {
-        var table = new TextTable("QUEUE", "READY", "LEASED", "WAITING", "DEAD LETTERS", "DONE", "OLDEST", "TOPICS");
-        for (var queue : queues) {
-            var jobs = queue.figures();
-            table.row(
-                    queue.queue(),
-                    jobs.ready(),
-                    jobs.leased(),
-                    jobs.waiting(),
-                    jobs.deadLetters(),
-                    jobs.done(),
-                    oldest(jobs),
-                    topics(queue.topics()) + (paused.contains(queue.queue()) ? " (paused)" : ""));
-        }
-        return table.toString();
+    static Columns<QueueListing> columns(Predicate<String> paused) {
+        return new Columns<QueueListing>()
+                .column("QUEUE", "queue", QueueListing::queue)
+                .jsonOnly("topics", queue -> numbers(queue.topics()))
+                .column("READY", "ready", queue -> queue.figures().ready())
+                .column("LEASED", "leased", queue -> queue.figures().leased())
+                .column("WAITING", "waiting", queue -> queue.figures().waiting())
+                .jsonOnly("delayed", queue -> queue.figures().delayed())
+                .jsonOnly("dying", queue -> queue.figures().dying())
+                .column("DEAD LETTERS", "dead_letters", queue -> queue.figures().deadLetters())
+                .column("DONE", "done", queue -> queue.figures().done())
+                .jsonOnly("dead", queue -> queue.figures().dead())
+                .jsonOnly("gone", queue -> queue.figures().gone())
+                .textOnly("OLDEST", queue -> oldest(queue.figures()))
+                .jsonOnly("oldest_age_ms", queue -> queue.figures().oldestAge().map(Duration::toMillis))
+                .textOnly("TOPICS", queue -> topics(queue.topics()) + (paused.test(queue.queue()) ? " (paused)" : ""))
+                .jsonOnly("paused", queue -> paused.test(queue.queue()))
+                .jsonOnly("idle_workers", QueueListing::idleWorkers)
+                .jsonOnly("coordinator", queue -> queue.coordinator().broker());
+    }
+
+    private static JsonObject numbers(Map<String, ? extends Number> byName) {
+        var json = new JsonObject();
+        byName.forEach(json::addProperty);
+        return json;
     }
 
     static String text(QueueStatus status) {
@@ -67,14 +84,6 @@ final class QueueOutput {
                         jobs.dying(),
                         jobs.deadLetters(),
                         oldest(jobs));
-        var partitions = new TextTable("PARTITION", "FINISHED UP TO", "NEXT", "END", "OPEN JOBS");
-        queue.partitions()
-                .forEach(one -> partitions.row(
-                        one.partition(),
-                        Quantities.orDash(one.startOffset()),
-                        one.nextOffset(),
-                        one.endOffset(),
-                        one.openJobs()));
         return String.join(
                 System.lineSeparator(),
                 title(queue),
@@ -87,7 +96,7 @@ final class QueueOutput {
                 "",
                 figures.toString(),
                 "",
-                partitions.toString());
+                PARTITIONS.table(queue.partitions()));
     }
 
     private static String totals(QueueStatus status, QueueFigures jobs) {
@@ -134,35 +143,10 @@ final class QueueOutput {
                         settings.orderByKey() ? ", ordered by key" : "");
     }
 
-    static JsonObject json(QueueListing queue, boolean paused) {
-        var json = Json.object("queue", queue.queue());
-        var topics = new JsonObject();
-        queue.topics().forEach(topics::addProperty);
-        json.add("topics", topics);
-        var jobs = queue.figures();
-        json.addProperty("ready", jobs.ready());
-        json.addProperty("leased", jobs.leased());
-        json.addProperty("waiting", jobs.waiting());
-        json.add("delayed", Json.numberOrNull(jobs.delayed()));
-        json.addProperty("dying", jobs.dying());
-        json.addProperty("dead_letters", jobs.deadLetters());
-        json.addProperty("done", jobs.done());
-        json.addProperty("dead", jobs.dead());
-        json.addProperty("gone", jobs.gone());
-        json.addProperty(
-                "oldest_age_ms", jobs.oldestAge().map(Duration::toMillis).orElse(null));
-        json.addProperty("paused", paused);
-        json.addProperty("idle_workers", queue.idleWorkers());
-        json.addProperty("coordinator", queue.coordinator().broker().value());
-        return json;
-    }
-
     static JsonObject json(QueueStatus status) {
         var queue = status.description();
-        var json = json(queue.summary(), status.paused());
-        var reasons = new JsonObject();
-        status.goneBy().forEach(reasons::addProperty);
-        json.add("gone_by", reasons);
+        var json = columns(_ -> status.paused()).object(queue.summary());
+        json.add("gone_by", numbers(status.goneBy()));
         json.add("put", Json.numberOrNull(status.put()));
         json.addProperty("repeated", status.repeated());
         json.addProperty("kicked", status.kicked());
@@ -180,16 +164,7 @@ final class QueueOutput {
         json.addProperty("max_open_jobs", settings.maxOpenJobs());
         json.addProperty("order_by_key", settings.orderByKey());
         json.addProperty("dead_topic", settings.deadTopic().orElse(null));
-        json.add("partitions", Json.array(queue.partitions(), QueueOutput::json));
-        return json;
-    }
-
-    private static JsonObject json(QueueDescription.Partition partition) {
-        var json = Json.partition(partition.partition());
-        json.add("start_offset", Json.numberOrNull(partition.startOffset()));
-        json.addProperty("next_offset", partition.nextOffset());
-        json.addProperty("end_offset", partition.endOffset());
-        json.addProperty("open_jobs", partition.openJobs());
+        json.add("partitions", PARTITIONS.array(queue.partitions()));
         return json;
     }
 }

@@ -1,16 +1,13 @@
 package io.weirlog.cli.queue;
 
-import com.google.gson.JsonObject;
+import io.weirlog.cli.support.Columns;
 import io.weirlog.cli.support.CommandFailed;
 import io.weirlog.cli.support.Confirmation;
-import io.weirlog.cli.support.Json;
 import io.weirlog.cli.support.Quantities;
-import io.weirlog.cli.support.TextTable;
 import io.weirlog.client.PartitionRef;
 import io.weirlog.client.StartAt;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
@@ -26,6 +23,11 @@ import picocli.CommandLine.Option;
             "All records from the new offsets on become ready. Unfinished jobs before them are dropped."
         })
 final class QueueSeekCommand extends NamedQueueCommand {
+    private static final Columns<Move> COLUMNS = new Columns<Move>()
+            .partition(Move::partition)
+            .column("OLD OFFSET", "old_offset", Move::before)
+            .column("NEW OFFSET", "new_offset", Move::after);
+
     @Mixin
     private final Confirmation confirmation = new Confirmation();
 
@@ -63,24 +65,11 @@ final class QueueSeekCommand extends NamedQueueCommand {
                 warn("this seek drops up to " + Quantities.count(dropped, "unfinished job"));
             }
             if (!dryRun) {
-                confirmation.require(streams(), table(moves) + "\nSet them?", "set");
+                confirmation.require(streams(), COLUMNS.table(moves) + "\nSet them?", "set");
                 queues.seek(name, plan);
             }
-            print(() -> table(moves), () -> Json.array(moves, QueueSeekCommand::json));
+            print(COLUMNS, moves);
         }
         return ExitCode.OK;
-    }
-
-    private static String table(List<Move> moves) {
-        var table = new TextTable("PARTITION", "OLD OFFSET", "NEW OFFSET");
-        moves.forEach(move -> table.row(move.partition, Quantities.orDash(move.before), move.after));
-        return table.toString();
-    }
-
-    private static JsonObject json(Move move) {
-        var json = Json.partition(move.partition);
-        json.add("old_offset", Json.numberOrNull(move.before));
-        json.addProperty("new_offset", move.after);
-        return json;
     }
 }

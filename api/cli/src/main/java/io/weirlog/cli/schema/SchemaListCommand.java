@@ -1,11 +1,7 @@
 package io.weirlog.cli.schema;
 
 import io.weirlog.cli.support.ClientCommand;
-import io.weirlog.cli.support.Json;
-import io.weirlog.cli.support.TextTable;
 import io.weirlog.v1.ListSchemaVersionsRequest;
-import io.weirlog.v1.SchemaVersion;
-import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
@@ -35,20 +31,9 @@ final class SchemaListCommand extends ClientCommand {
         try (var client = bootstrap.client()) {
             var versions = client.schemas().versions(request.build());
             print(
-                    () -> versions.isEmpty() ? "no subjects" : table(versions),
-                    () -> Json.array(versions, SchemaTexts::json));
+                    () -> versions.isEmpty() ? "no subjects" : SchemaTexts.VERSIONS.table(versions),
+                    () -> SchemaTexts.VERSIONS.array(versions));
         }
         return ExitCode.OK;
-    }
-
-    private static String table(List<SchemaVersion> versions) {
-        var table = new TextTable("SUBJECT", "VERSION", "ID", "FORMAT", "STATE");
-        versions.forEach(one -> table.row(
-                one.getSubject(),
-                one.getVersion(),
-                one.getId(),
-                SchemaTexts.word(one.getSchema().getType()),
-                one.getDeleted() ? "deleted" : "live"));
-        return table.toString();
     }
 }

@@ -27,7 +27,7 @@ final class SchemaRegisterCommand extends ClientCommand {
                     schema ->
                             client.schemas().register(request.setSchema(schema).build()));
             var version = result.getVersion();
-            var json = SchemaTexts.json(version);
+            var json = SchemaTexts.VERSIONS.object(version);
             json.addProperty("created", result.getCreated());
             print(
                     () -> (result.getCreated() ? "registered " : "already registered as ")

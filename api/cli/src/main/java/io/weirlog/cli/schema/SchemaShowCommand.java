@@ -45,7 +45,7 @@ final class SchemaShowCommand extends ClientCommand {
                 var found = client.schemas().get(subject.orElseThrow(), number).getVersion();
                 var name = SchemaTexts.name(found.getSubject(), found.getVersion())
                         + (found.getDeleted() ? " (deleted)" : "");
-                show(name + ", id " + found.getId(), SchemaTexts.json(found), found.getSchema());
+                show(name + ", id " + found.getId(), SchemaTexts.VERSIONS.object(found), found.getSchema());
             }
         }
         return ExitCode.OK;

@@ -1,7 +1,6 @@
 package io.weirlog.cli.schema;
 
-import com.google.gson.JsonObject;
-import io.weirlog.cli.support.Json;
+import io.weirlog.cli.support.Columns;
 import io.weirlog.schemas.ParsedSchema;
 import io.weirlog.schemas.SchemaException;
 import io.weirlog.schemas.SchemaFormat;
@@ -21,6 +20,13 @@ import java.util.regex.Pattern;
 
 /// Parses and names the registry's messages, for all commands that use schemas.
 public final class SchemaTexts {
+    static final Columns<SchemaVersion> VERSIONS = new Columns<SchemaVersion>()
+            .column("SUBJECT", "subject", SchemaVersion::getSubject)
+            .column("VERSION", "version", SchemaVersion::getVersion)
+            .column("ID", "id", SchemaVersion::getId)
+            .column("FORMAT", "format", one -> word(one.getSchema().getType()))
+            .column("STATE", "deleted", SchemaVersion::getDeleted, deleted -> deleted ? "deleted" : "live");
+
     private SchemaTexts() {}
 
     /// @param version empty for the latest
@@ -85,14 +91,5 @@ public final class SchemaTexts {
         } catch (NumberFormatException e) {
             throw new IllegalArgumentException("a version is a number or latest, and '" + text + "' is neither", e);
         }
-    }
-
-    static JsonObject json(SchemaVersion version) {
-        var json = Json.object("subject", version.getSubject());
-        json.addProperty("version", version.getVersion());
-        json.addProperty("id", version.getId());
-        json.addProperty("format", word(version.getSchema().getType()));
-        json.addProperty("deleted", version.getDeleted());
-        return json;
     }
 }

@@ -8,12 +8,28 @@ import com.google.gson.JsonPrimitive;
 import io.weirlog.client.PartitionRef;
 import io.weirlog.common.BrokerId;
 import java.util.Collection;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Function;
 
 /// Builds the JSON values that several commands print.
 public final class Json {
     private Json() {}
+
+    /// An empty optional becomes null, and a value without a JSON type of its own becomes its text.
+    static JsonElement of(Object value) {
+        return switch (value) {
+            case JsonElement json -> json;
+            case Number number -> new JsonPrimitive(number);
+            case Boolean flag -> new JsonPrimitive(flag);
+            case BrokerId broker -> new JsonPrimitive(broker.value());
+            case PartitionRef partition -> partition(partition);
+            case Optional<?> optional -> optional.map(Json::of).orElse(JsonNull.INSTANCE);
+            case OptionalLong optional -> numberOrNull(optional);
+            case Collection<?> items -> array(items, Json::of);
+            default -> new JsonPrimitive(value.toString());
+        };
+    }
 
     public static JsonObject object(String name, String value) {
         return object(name, new JsonPrimitive(value));

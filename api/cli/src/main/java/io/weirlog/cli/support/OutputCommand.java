@@ -1,6 +1,7 @@
 package io.weirlog.cli.support;
 
 import com.google.gson.JsonElement;
+import java.util.Collection;
 import java.util.function.Supplier;
 import picocli.CommandLine.Mixin;
 
@@ -11,5 +12,9 @@ public abstract class OutputCommand extends BaseCommand {
 
     protected final void print(Supplier<String> text, Supplier<JsonElement> json) {
         output.print(streams().out(), text, json);
+    }
+
+    protected final <T> void print(Columns<T> columns, Collection<T> rows) {
+        print(() -> columns.table(rows), () -> columns.array(rows));
     }
 }

@@ -26,6 +26,10 @@ public final class Quantities {
         return value.isPresent() ? Long.toString(value.getAsLong()) : "-";
     }
 
+    public static String dashIfEmpty(String text) {
+        return text.isEmpty() ? "-" : text;
+    }
+
     public static String seconds(Duration duration) {
         return String.format(Locale.ROOT, "%.1f s", duration.toMillis() / 1_000.0);
     }

@@ -4,21 +4,11 @@ import com.google.gson.JsonObject;
 import io.weirlog.cli.support.Json;
 import io.weirlog.client.PartitionDescription;
 import io.weirlog.client.TopicDescription;
-import io.weirlog.client.TopicListing;
 import java.util.OptionalLong;
 
 /// Formats topics as JSON with the gRPC API's field names. Unknown values are omitted.
 final class TopicJson {
     private TopicJson() {}
-
-    static JsonObject of(TopicListing topic) {
-        var json = new JsonObject();
-        json.addProperty("name", topic.name());
-        json.addProperty("topic_id", topic.id().toString());
-        json.addProperty("partitions", topic.partitions());
-        json.addProperty("replication_factor", topic.replicationFactor());
-        return json;
-    }
 
     static JsonObject of(TopicDescription topic) {
         var json = new JsonObject();

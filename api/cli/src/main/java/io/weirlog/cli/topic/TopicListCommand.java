@@ -1,27 +1,25 @@
 package io.weirlog.cli.topic;
 
 import io.weirlog.cli.support.ClientCommand;
-import io.weirlog.cli.support.Json;
-import io.weirlog.cli.support.TextTable;
+import io.weirlog.cli.support.Columns;
 import io.weirlog.client.TopicListing;
-import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 
 @Command(name = "list", description = "List all topics.")
 final class TopicListCommand extends ClientCommand {
+    private static final Columns<TopicListing> COLUMNS = new Columns<TopicListing>()
+            .column("TOPIC", "name", TopicListing::name)
+            .jsonOnly("topic_id", TopicListing::id)
+            .column("PARTITIONS", "partitions", TopicListing::partitions)
+            .column("REPLICAS", "replication_factor", TopicListing::replicationFactor)
+            .textOnly("ID", TopicListing::id);
+
     @Override
     public Integer call() {
         try (var client = bootstrap.client()) {
-            var topics = client.admin().listTopics();
-            print(() -> table(topics), () -> Json.array(topics, TopicJson::of));
+            print(COLUMNS, client.admin().listTopics());
         }
         return ExitCode.OK;
-    }
-
-    private static String table(List<TopicListing> topics) {
-        var table = new TextTable("TOPIC", "PARTITIONS", "REPLICAS", "ID");
-        topics.forEach(topic -> table.row(topic.name(), topic.partitions(), topic.replicationFactor(), topic.id()));
-        return table.toString();
     }
 }

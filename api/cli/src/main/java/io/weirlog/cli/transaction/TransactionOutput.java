@@ -1,6 +1,7 @@
 package io.weirlog.cli.transaction;
 
 import com.google.gson.JsonObject;
+import io.weirlog.cli.support.Columns;
 import io.weirlog.cli.support.Json;
 import io.weirlog.cli.support.TextTable;
 import io.weirlog.client.TransactionDescription;
@@ -12,14 +13,19 @@ import java.util.Locale;
 
 /// Formats transactions as text and JSON.
 final class TransactionOutput {
+    static final Columns<TransactionListing> COLUMNS = new Columns<TransactionListing>()
+            .column("TRANSACTIONAL ID", "transactional_id", TransactionListing::transactionalId)
+            .column("STATE", "state", one -> state(one.state()))
+            .textOnly("BEGUN", TransactionListing::begun)
+            .jsonOnly("begin_time", one -> one.begun().map(Instant::toString).orElse(""))
+            .column("PRODUCER", "producer_id", TransactionListing::producerId)
+            .column("EPOCH", "producer_epoch", TransactionListing::producerEpoch)
+            .column("COORDINATOR", "coordinator", one -> one.coordinator().broker());
+
     private TransactionOutput() {}
 
-    static String state(TransactionState state) {
+    private static String state(TransactionState state) {
         return state.name().toLowerCase(Locale.ROOT);
-    }
-
-    static String begun(TransactionListing transaction) {
-        return transaction.begun().map(Instant::toString).orElse("-");
     }
 
     static String text(TransactionDescription transaction) {
@@ -28,7 +34,7 @@ final class TransactionOutput {
         transaction
                 .abortedWithin()
                 .ifPresent(left -> line(lines, "aborted in", left.toSeconds() + "s unless it ends before"));
-        line(lines, "begun", begun(summary));
+        line(lines, "begun", summary.begun().map(Instant::toString).orElse("-"));
         line(lines, "timeout", transaction.timeout().toMillis() + "ms");
         line(lines, "last ended by", ender(transaction, "-"));
         line(lines, "last used", transaction.used().toString());
@@ -53,20 +59,8 @@ final class TransactionOutput {
                 .orElse(none);
     }
 
-    static JsonObject json(TransactionListing transaction) {
-        var json = new JsonObject();
-        json.addProperty("transactional_id", transaction.transactionalId());
-        json.addProperty("state", state(transaction.state()));
-        json.addProperty(
-                "begin_time", transaction.begun().map(Instant::toString).orElse(""));
-        json.addProperty("producer_id", transaction.producerId());
-        json.addProperty("producer_epoch", transaction.producerEpoch());
-        json.addProperty("coordinator", transaction.coordinator().broker().value());
-        return json;
-    }
-
     static JsonObject json(TransactionDescription transaction) {
-        var json = json(transaction.summary());
+        var json = COLUMNS.object(transaction.summary());
         json.addProperty("timeout_ms", transaction.timeout().toMillis());
         json.addProperty(
                 "aborted_within_ms",
