@@ -5,6 +5,8 @@ import java.util.function.IntFunction;
 /// Makes the text of a client safe for a log or a terminal, where it could otherwise forge a line, move the cursor, or
 /// reverse the text that follows it.
 public final class SafeText {
+    private static final int QUOTED_CHARS_MAX = 64;
+
     private SafeText() {}
 
     /// Returns whether a code point is a control, an invisible format character, a separator of lines or paragraphs, or
@@ -24,6 +26,12 @@ public final class SafeText {
     /// Returns the text with `?` in place of each unsafe character.
     public static String of(String text) {
         return replace(text, codePoint -> "?");
+    }
+
+    /// Quotes a refused value for an error message, shortened and as [#of] shows it. Messages reach logs, so the value
+    /// must be neither a secret nor a record's content.
+    public static String quoted(String value) {
+        return "'" + of(value.length() <= QUOTED_CHARS_MAX ? value : value.substring(0, QUOTED_CHARS_MAX) + "…") + "'";
     }
 
     /// As [#of], but keeps line feeds and tabs.

@@ -86,7 +86,9 @@ final class ListenerSettings {
         }
         if (open.size() > LISTENERS_MAX) {
             problems.add(open.getLast()
-                    .problem(ListenerKeys.PORT, "a broker has at most " + LISTENERS_MAX + " Kafka listeners"));
+                    .problem(
+                            ListenerKeys.PORT,
+                            "a broker has at most " + LISTENERS_MAX + " Kafka listeners, not " + open.size()));
         }
         return problems;
     }

@@ -109,7 +109,8 @@ public final class NodeConfigLoader {
             problems.add(problem(
                     settings,
                     RequestKeys.REQUEST_MEMORY_BYTES,
-                    "must not be less than max.request.bytes, or the largest request could never be accepted"));
+                    "must not be less than max.request.bytes, or the largest request could never be accepted; it is "
+                            + value(settings, RequestKeys.REQUEST_MEMORY_BYTES)));
         }
         var ports = new LinkedHashMap<ConfigKey<?>, Integer>();
         for (var key : List.of(NodeKeys.CLIENT_PORT, NodeKeys.INTERNAL_PORT, NodeKeys.RAFT_PORT)) {
@@ -168,7 +169,11 @@ public final class NodeConfigLoader {
         }
         var voters = quorum.get();
         if (voters.stream().map(VoterAddress::id).distinct().count() < voters.size()) {
-            problems.add(problem(settings, ControllerKeys.CONTROLLER_QUORUM, "names a node twice"));
+            problems.add(problem(
+                    settings,
+                    ControllerKeys.CONTROLLER_QUORUM,
+                    "names a node twice: "
+                            + voters.stream().map(VoterAddress::id).toList()));
         }
         var own = voters.stream().filter(voter -> voter.id().equals(nodeId)).findFirst();
         if (!controller && own.isPresent()) {

@@ -1,6 +1,7 @@
 package io.weirlog.server.security;
 
 import com.google.protobuf.ByteString;
+import io.weirlog.common.SafeText;
 import io.weirlog.metadata.access.AccessRule;
 import io.weirlog.metadata.access.AccessToken;
 import io.weirlog.metadata.access.HostPattern;
@@ -59,7 +60,7 @@ public final class AccessTranslation {
                     Optional.of(now),
                     Optional.empty());
             if (credentials.put(mechanism, credential) != null) {
-                throw new IllegalArgumentException("there are two `verifiers` for one mechanism");
+                throw new IllegalArgumentException("there are two `verifiers` for one mechanism, " + mechanism);
             }
         }
         if (credentials.isEmpty()) {
@@ -74,7 +75,8 @@ public final class AccessTranslation {
 
     public static Duration lifetime(com.google.protobuf.Duration said, Duration max, String maxInWords) {
         if (said.getSeconds() < 0 || said.getSeconds() > max.toSeconds() || said.getNanos() < 0) {
-            throw new IllegalArgumentException("`lifetime` is at most " + maxInWords);
+            throw new IllegalArgumentException(
+                    "`lifetime` is at most " + maxInWords + ", not " + said.getSeconds() + " s");
         }
         var lifetime = Duration.ofSeconds(said.getSeconds(), said.getNanos());
         if (lifetime.isZero()) {
@@ -144,7 +146,7 @@ public final class AccessTranslation {
         }
         var host = host(text);
         if (host.isAny() || host.prefixBits() < host.addressBits()) {
-            throw new IllegalArgumentException("`host` is one address here, or empty");
+            throw new IllegalArgumentException("`host` is one address here, or empty, not " + SafeText.quoted(text));
         }
         try {
             return Optional.of(InetAddress.getByAddress(host.address()));

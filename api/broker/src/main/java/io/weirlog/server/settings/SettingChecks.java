@@ -79,8 +79,8 @@ public final class SettingChecks {
             int connections = after.limits().clients().connectionsMax();
             long filesMax = machine.openFilesMax().get().orElse(Long.MAX_VALUE);
             if (connections > before.limits().clients().connectionsMax() && connections >= filesMax) {
-                problems.add("client.max.connections: the process may open only " + filesMax
-                        + " files, so connections could leave none for the logs");
+                problems.add("client.max.connections: the process may open only " + filesMax + " files, so "
+                        + connections + " connections could leave none for the logs");
             }
         }
         return List.copyOf(problems);

@@ -35,7 +35,8 @@ public final class SettingMessages {
     public static AlterSettings command(RequestId id, AlterSettingsRequest request, long nowMillis) {
         long ttlMillis = ProtoTimes.millis(request.getTtl());
         if (request.hasTtl() && (ttlMillis < TTL_MILLIS_MIN || ttlMillis > TTL_MILLIS_MAX)) {
-            throw ProblemException.invalid("a temporary value lasts from 1 second to 30 days");
+            throw ProblemException.invalid(
+                    "a temporary value lasts from 1 second to 30 days, not " + ttlMillis + " ms");
         }
         var set = new TreeMap<>(request.getSetMap());
         set.replaceAll((_, value) -> value.strip());

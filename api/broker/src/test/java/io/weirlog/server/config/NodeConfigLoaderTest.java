@@ -271,7 +271,7 @@ class NodeConfigLoaderTest {
         kafka.port, 7180, 'kafka.port: 7180 is http.port too (flag -c)'
         http.port, 7173, 'http.port: 7173 is raft.port too (flag -c)'
         raft.port, 7172, 'raft.port: 7172 is internal.port too (flag -c)'
-        request.memory.bytes, 1MiB, 'request.memory.bytes: must not be less than max.request.bytes, or the largest request could never be accepted (flag -c)'
+        request.memory.bytes, 1MiB, 'request.memory.bytes: must not be less than max.request.bytes, or the largest request could never be accepted; it is 1048576 (flag -c)'
         """)
     void keysMustNotContradictEachOther(String key, String value, String problem) {
         assertEquals(List.of(problem), problems(sources(List.of(new Flag(key, value, "-c")))));

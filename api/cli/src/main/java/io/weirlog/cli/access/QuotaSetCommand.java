@@ -70,7 +70,8 @@ final class QuotaSetCommand extends ClientCommand {
                     "with --topics, only --partitions and --stored can be limited: set the others without --topics");
         }
         if (partitions.filter(count -> count != Math.rint(count)).isPresent()) {
-            throw new CommandFailed("with --topics, --partitions takes a whole number");
+            throw new CommandFailed(
+                    "with --topics, --partitions takes a whole number, not " + partitions.orElseThrow());
         }
         var limits = new EnumMap<CapacityKey, Long>(CapacityKey.class);
         partitions.ifPresent(count -> limits.put(CapacityKey.PARTITIONS, count.longValue()));

@@ -4,6 +4,7 @@ import io.weirlog.cli.support.CommandFailed;
 import io.weirlog.cli.support.ErrorLines;
 import io.weirlog.client.CapacitySubject;
 import io.weirlog.client.QuotaSubject;
+import io.weirlog.common.SafeText;
 import java.util.Optional;
 import picocli.CommandLine.Option;
 
@@ -45,7 +46,8 @@ final class QuotaSubjectOptions {
         }
         var pattern = topics.get();
         if (!pattern.endsWith("*")) {
-            throw new CommandFailed("--topics takes a prefix that ends with *, such as 'shop-*'");
+            throw new CommandFailed(
+                    "--topics takes a prefix that ends with *, such as 'shop-*', not " + SafeText.quoted(pattern));
         }
         return Optional.of(new CapacitySubject.Topics(pattern.substring(0, pattern.length() - 1)));
     }

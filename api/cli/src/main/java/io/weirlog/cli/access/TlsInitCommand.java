@@ -68,7 +68,7 @@ final class TlsInitCommand extends BaseCommand {
     @Override
     public Integer call() throws IOException, CommandFailed {
         if (days < 1 || days > DAYS_MAX) {
-            throw usageError("--days must be from 1 to " + DAYS_MAX);
+            throw usageError("--days must be from 1 to " + DAYS_MAX + ", not " + days);
         }
         if (clients.isEmpty() && (renew || !Files.exists(certificate(USUAL_CLIENT)))) {
             clients = List.of(USUAL_CLIENT);

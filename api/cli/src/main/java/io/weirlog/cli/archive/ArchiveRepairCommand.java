@@ -7,6 +7,7 @@ import io.weirlog.cli.support.CommandFailed;
 import io.weirlog.cli.support.Confirmation;
 import io.weirlog.cli.support.Json;
 import io.weirlog.client.Backups;
+import io.weirlog.common.SafeText;
 import io.weirlog.server.status.ArchiveLosses;
 import io.weirlog.v1.ArchiveLoss;
 import io.weirlog.v1.ArchiveRange;
@@ -80,7 +81,8 @@ final class ArchiveRepairCommand extends ClientCommand {
         }
         var parts = RANGE.matcher(giveUp.get());
         if (!parts.matches()) {
-            throw new CommandFailed("--give-up takes the first and the last offset, such as 100-199");
+            throw new CommandFailed("--give-up takes the first and the last offset, such as 100-199, not "
+                    + SafeText.quoted(giveUp.get()));
         }
         return Optional.of(ArchiveRange.newBuilder()
                 .setStartOffset(Long.parseLong(parts.group(1)))

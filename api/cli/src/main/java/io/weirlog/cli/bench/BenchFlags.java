@@ -105,7 +105,8 @@ final class BenchFlags {
     int recordBytesOr(int byDefault) {
         int bytes = recordBytes.orElse(byDefault);
         if (bytes < Values.STAMP_BYTES || bytes > RECORD_BYTES_MAX) {
-            throw wrong("--record-bytes must be from " + Values.STAMP_BYTES + " to " + RECORD_BYTES_MAX);
+            throw wrong(
+                    "--record-bytes must be from " + Values.STAMP_BYTES + " to " + RECORD_BYTES_MAX + ", not " + bytes);
         }
         return bytes;
     }
@@ -120,7 +121,7 @@ final class BenchFlags {
 
     private int atLeastOne(int value, String option) {
         if (value < 1) {
-            throw wrong(option + " must be at least 1");
+            throw wrong(option + " must be at least 1, not " + value);
         }
         return value;
     }

@@ -7,6 +7,7 @@ import io.weirlog.cli.support.ClientCommand;
 import io.weirlog.cli.support.CommandFailed;
 import io.weirlog.cli.support.ErrorLines;
 import io.weirlog.cli.support.Interruption;
+import io.weirlog.common.SafeText;
 import io.weirlog.server.config.Units;
 import java.time.Duration;
 import java.time.Instant;
@@ -87,14 +88,15 @@ public final class CanaryCommand extends ClientCommand {
 
     private void validate() {
         if (!topic.contains(CanaryTopic.NAME)) {
-            throw usageError("--topic must be a name that contains " + CanaryTopic.NAME + ", such as "
-                    + CanaryTopic.NAME + "-2, so that the canary writes to no other topic");
+            throw usageError(
+                    "--topic must be a name that contains " + CanaryTopic.NAME + ", such as " + CanaryTopic.NAME
+                            + "-2, so that the canary writes to no other topic; it is " + SafeText.quoted(topic));
         }
         if (replicas.filter(count -> count < 1).isPresent()) {
-            throw usageError("--replication-factor must be at least 1");
+            throw usageError("--replication-factor must be at least 1, not " + replicas.orElseThrow());
         }
         if (duration.isPresent() && !duration.get().isPositive()) {
-            throw usageError("--for must be positive");
+            throw usageError("--for must be positive, not " + duration.get().toMillis() + " ms");
         }
         if (interval.compareTo(INTERVAL_MIN) < 0) {
             throw usageError("--interval must be at least " + Units.showDuration(INTERVAL_MIN));
@@ -105,7 +107,7 @@ public final class CanaryCommand extends ClientCommand {
                     + " times --interval, and at most " + Units.showDuration(OUTAGE_MAX));
         }
         if (metricsPort.filter(port -> port < 0 || port > PORT_MAX).isPresent()) {
-            throw usageError("--metrics-port must be from 0 to " + PORT_MAX);
+            throw usageError("--metrics-port must be from 0 to " + PORT_MAX + ", not " + metricsPort.orElseThrow());
         }
     }
 

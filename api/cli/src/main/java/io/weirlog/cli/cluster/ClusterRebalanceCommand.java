@@ -67,7 +67,7 @@ final class ClusterRebalanceCommand extends ClientCommand {
                     "--status, --attach, --pause, --resume and --cancel exclude each other, --remove and --dry-run");
         }
         if (remove.stream().anyMatch(id -> id < 0)) {
-            throw usageError("--remove takes broker ids, which start at 0");
+            throw usageError("--remove takes broker ids, which start at 0, not " + Collections.min(remove));
         }
         try (var client = bootstrap.client()) {
             var rebalances = client.rebalances();

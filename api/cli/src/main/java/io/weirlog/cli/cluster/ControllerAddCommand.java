@@ -22,7 +22,7 @@ final class ControllerAddCommand extends ClientCommand {
     @Override
     public Integer call() {
         if (nodeId < 0) {
-            throw new IllegalArgumentException("NODE_ID must not be negative");
+            throw new IllegalArgumentException("NODE_ID must not be negative: " + nodeId);
         }
         try (var client = bootstrap.client()) {
             var voters = client.controllers().add(Converters.brokerId(nodeId), address);

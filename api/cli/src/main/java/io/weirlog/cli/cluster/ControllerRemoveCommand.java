@@ -14,7 +14,7 @@ final class ControllerRemoveCommand extends ClientCommand {
     @Override
     public Integer call() {
         if (nodeId < 0) {
-            throw new IllegalArgumentException("NODE_ID must not be negative");
+            throw new IllegalArgumentException("NODE_ID must not be negative: " + nodeId);
         }
         try (var client = bootstrap.client()) {
             var voters = client.controllers().remove(Converters.brokerId(nodeId));

@@ -1,6 +1,7 @@
 package io.weirlog.cli.queue;
 
 import io.weirlog.client.PartitionRef;
+import io.weirlog.common.SafeText;
 import java.util.regex.Pattern;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
@@ -21,7 +22,9 @@ record JobName(PartitionRef partition, long offset) {
         public JobName convert(String text) {
             var parts = FORM.matcher(text);
             if (!parts.matches()) {
-                throw new TypeConversionException("name a job by its topic, partition and offset, such as mail-0@17");
+                throw new TypeConversionException(
+                        "name a job by its topic, partition and offset, such as mail-0@17, not "
+                                + SafeText.quoted(text));
             }
             return new JobName(
                     new PartitionRef(parts.group(1), Integer.parseInt(parts.group(2))), Long.parseLong(parts.group(3)));

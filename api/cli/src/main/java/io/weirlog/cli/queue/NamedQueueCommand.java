@@ -14,7 +14,7 @@ abstract class NamedQueueCommand extends ClientCommand {
 
     protected final void requirePositive(String option, long value) {
         if (value < 1) {
-            throw usageError(option + " must be positive");
+            throw usageError(option + " must be positive, not " + value);
         }
     }
 }

@@ -83,7 +83,7 @@ final class QueueWorkCommand extends BaseCommand {
     @Override
     public Integer call() throws CommandFailed, InterruptedException, ExecutionException {
         if (maxJobs < 1) {
-            throw usageError("--max-jobs must be positive");
+            throw usageError("--max-jobs must be positive, not " + maxJobs);
         }
         if (jobTimeout.isZero() || jobTimeout.compareTo(JOB_TIMEOUT_MAX) > 0) {
             throw usageError("--job-timeout must be between 1ms and " + Units.showDuration(JOB_TIMEOUT_MAX));

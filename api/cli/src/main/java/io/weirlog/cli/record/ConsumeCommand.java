@@ -152,10 +152,10 @@ public final class ConsumeCommand extends ClientCommand {
 
     private void check() {
         require(!topics.isEmpty() || group.hasPattern(), "name a topic to read");
-        require(partition.isEmpty() || topics.size() == 1, "--partition needs one topic");
-        require(last.orElse(0L) >= 0, "--last must not be negative");
+        require(partition.isEmpty() || topics.size() == 1, "--partition needs one topic, not " + topics.size());
+        require(last.orElse(0L) >= 0, "--last must not be negative: " + last.orElse(0L));
         require(last.isEmpty() || group.name().isEmpty(), "--last cannot be used with --group: see weirlog group seek");
-        require(maxRecords.orElse(0L) >= 0, "--max-records must not be negative");
+        require(maxRecords.orElse(0L) >= 0, "--max-records must not be negative: " + maxRecords.orElse(0L));
         require(
                 output.json() || !decoded.contains(RecordPart.KEY) || fields.contains(RecordPrinter.Field.KEY),
                 "--decode key needs the key in --print, such as --print key,value");

@@ -76,7 +76,7 @@ final class TransactionAbortCommand extends ClientCommand {
 
     private void abort(WeirlogClient client, LeftOpen leftOpen) throws CommandFailed {
         if (leftOpen.partition < 0) {
-            throw new CommandFailed("--partition counts from 0");
+            throw new CommandFailed("--partition counts from 0, but is " + leftOpen.partition);
         }
         var partition = new PartitionRef(leftOpen.topic, leftOpen.partition);
         var what = "the transaction of producer " + leftOpen.producerId + " in " + partition;

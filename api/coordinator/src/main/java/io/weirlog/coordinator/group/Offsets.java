@@ -254,7 +254,8 @@ final class Offsets {
         if (RequestChecks.bytes(offset.note()) > GroupConfig.NOTE_BYTES_MAX) {
             return Optional.of(RequestChecks.refused(
                     GroupError.NOTE_TOO_LONG,
-                    "offset metadata has at most %d bytes: shorten it".formatted(GroupConfig.NOTE_BYTES_MAX)));
+                    "offset metadata has at most %d bytes: shorten it from %d"
+                            .formatted(GroupConfig.NOTE_BYTES_MAX, RequestChecks.bytes(offset.note()))));
         }
         var topic = topics.topics().topic(partition.topicId());
         if (topic.isEmpty() || partition.partition() >= topic.get().partitions()) {

@@ -1,5 +1,6 @@
 package io.weirlog.coordinator.group;
 
+import io.weirlog.common.SafeText;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.coordinator.assignment.MemberId;
 import io.weirlog.coordinator.pattern.TopicPattern;
@@ -121,8 +122,8 @@ final class RequestChecks {
                     .formatted(what, GroupConfig.ID_CHARS_MAX, id.length()));
         }
         if (!id.codePoints().allMatch(RequestChecks::isPrintable) || !id.strip().equals(id)) {
-            return Optional.of(
-                    "a %s must not contain control characters, nor begin or end with a space".formatted(what));
+            return Optional.of("a %s must not contain control characters, nor begin or end with a space: %s"
+                    .formatted(what, SafeText.quoted(id)));
         }
         return Optional.empty();
     }

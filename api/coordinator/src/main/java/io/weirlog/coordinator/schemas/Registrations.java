@@ -125,7 +125,8 @@ final class Registrations {
     private int id(Registration request, ByteString fingerprint) {
         if (request.id().isPresent()) {
             if (request.id().getAsInt() < 0) {
-                throw SchemaRefusal.notPermitted("an id is not negative");
+                throw SchemaRefusal.notPermitted(
+                        "an id is not negative: " + request.id().getAsInt());
             }
             if (store.id(request.id().getAsInt())
                     .filter(former -> !former.fingerprint().equals(fingerprint))

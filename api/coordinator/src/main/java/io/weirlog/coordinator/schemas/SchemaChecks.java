@@ -1,5 +1,6 @@
 package io.weirlog.coordinator.schemas;
 
+import io.weirlog.common.SafeText;
 import java.nio.charset.StandardCharsets;
 import java.util.HashSet;
 
@@ -23,7 +24,8 @@ public final class SchemaChecks {
         if (!isName(subject)) {
             throw new SchemaRefusal(
                     SchemaRefusal.Reason.INVALID_SUBJECT,
-                    "a subject has 1 to " + NAME_BYTES_MAX + " bytes, and no control characters");
+                    "a subject has 1 to " + NAME_BYTES_MAX + " bytes, and no control characters: "
+                            + SafeText.quoted(subject));
         }
         if (subject.startsWith(":.") || subject.startsWith(":*:")) {
             throw new SchemaRefusal(
@@ -54,8 +56,8 @@ public final class SchemaChecks {
         for (var reference : schema.references()) {
             subject(reference.target().subject());
             if (!isName(reference.name()) || !names.add(reference.name())) {
-                throw SchemaRefusal.invalidSchema(
-                        "each reference needs a name of its own, with 1 to " + NAME_BYTES_MAX + " bytes");
+                throw SchemaRefusal.invalidSchema("each reference needs a name of its own, with 1 to " + NAME_BYTES_MAX
+                        + " bytes: " + SafeText.quoted(reference.name()));
             }
         }
     }

@@ -1,5 +1,6 @@
 package io.weirlog.coordinator.transaction;
 
+import io.weirlog.common.SafeText;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.coordinator.transaction.TransactionReply.Refused;
 import io.weirlog.record.TransactionMarker.Outcome;
@@ -47,7 +48,7 @@ final class RequestChecks {
             problem = "a transactional id has at most %d characters, this one has %d"
                     .formatted(TransactionConfig.ID_CHARS_MAX, text.length());
         } else if (!text.codePoints().allMatch(RequestChecks::isPrintable)) {
-            problem = "a transactional id must not contain control characters";
+            problem = "a transactional id must not contain control characters: " + SafeText.quoted(text);
         }
         return Optional.ofNullable(problem)
                 .map(message -> TransactionRefusals.refused(TransactionError.INVALID_ID, message));

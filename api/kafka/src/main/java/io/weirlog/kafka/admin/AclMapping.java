@@ -1,5 +1,6 @@
 package io.weirlog.kafka.admin;
 
+import io.weirlog.common.SafeText;
 import io.weirlog.metadata.access.AccessRule;
 import io.weirlog.metadata.access.ResourcePattern;
 import io.weirlog.metadata.access.ResourceType;
@@ -94,7 +95,8 @@ public final class AclMapping {
         if (principal.startsWith(ROLE) && principal.length() > ROLE.length()) {
             return AclRule.newBuilder().setRole(principal.substring(ROLE.length()));
         }
-        throw Errors.INVALID_REQUEST.exception("a principal is " + USER + "NAME or " + ROLE + "NAME");
+        throw Errors.INVALID_REQUEST.exception(
+                "a principal is " + USER + "NAME or " + ROLE + "NAME, not " + SafeText.quoted(principal));
     }
 
     private static String name(org.apache.kafka.common.resource.ResourceType type, String name) {

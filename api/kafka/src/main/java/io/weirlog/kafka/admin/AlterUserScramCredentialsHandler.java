@@ -151,7 +151,7 @@ public final class AlterUserScramCredentialsHandler
         for (var deletion : change.deleted()) {
             var mechanism = mechanism(deletion.mechanism());
             if (!kept.remove(mechanism)) {
-                throw Errors.RESOURCE_NOT_FOUND.exception("the user has no password for that mechanism");
+                throw Errors.RESOURCE_NOT_FOUND.exception("the user has no password for that mechanism, " + mechanism);
             }
             deleted.add(mechanism);
         }
@@ -185,7 +185,7 @@ public final class AlterUserScramCredentialsHandler
         for (var upsertion : set) {
             var mechanism = mechanism(upsertion.mechanism());
             if (!named.add(mechanism)) {
-                throw Errors.DUPLICATE_RESOURCE.exception("the request names a mechanism more than once");
+                throw Errors.DUPLICATE_RESOURCE.exception("the request names a mechanism more than once: " + mechanism);
             }
             verifiers.add(verifier(mechanism, upsertion));
         }

@@ -1,6 +1,7 @@
 package io.weirlog.kafka.admin;
 
 import io.weirlog.common.BrokerId;
+import io.weirlog.common.SafeText;
 import io.weirlog.metadata.core.Feature;
 import io.weirlog.metadata.core.TopicConfigKey;
 import io.weirlog.metadata.image.SettingImage;
@@ -114,7 +115,7 @@ final class BrokerConfigChanges {
                         key.replace(ConfigKeys.TOPIC_DEFAULTS_PREFIX, ""),
                         change,
                         list -> stored.getOrDefault(key, defaultOf(list)));
-            case null, default -> throw refusal(change, "the operation is unknown");
+            case null, default -> throw refusal(change, "the operation is unknown: " + change.configOperation());
         };
     }
 
@@ -129,7 +130,7 @@ final class BrokerConfigChanges {
 
     private static BrokerId id(String broker) {
         if (!broker.matches("\\d{1,10}") || Long.parseLong(broker) > Integer.MAX_VALUE) {
-            throw Errors.INVALID_REQUEST.exception("the name of a broker is its id");
+            throw Errors.INVALID_REQUEST.exception("the name of a broker is its id, not " + SafeText.quoted(broker));
         }
         return new BrokerId(Integer.parseInt(broker));
     }

@@ -55,7 +55,8 @@ final class ConfigChanges {
             case BROKER -> brokers.alterConfigs(calls, name, changes, validateOnly);
             case BROKER_LOGGER -> brokers.alterLoggers(calls, name, changes, validateOnly);
             case CLIENT_METRICS, UNKNOWN ->
-                throw Errors.INVALID_REQUEST.exception("only topics, groups and brokers have configs");
+                throw Errors.INVALID_REQUEST.exception(
+                        "only topics, groups and brokers have configs, not resources of type " + type);
         }
     }
 
@@ -109,7 +110,9 @@ final class ConfigChanges {
                 case DELETE -> deleted.add(name);
                 case APPEND, SUBTRACT ->
                     values.put(name, ListConfigs.changed(name, change, key -> effective(topic, key)));
-                case null -> throw Errors.INVALID_REQUEST.exception(name + ": the operation is unknown");
+                case null ->
+                    throw Errors.INVALID_REQUEST.exception(
+                            name + ": the operation is unknown: " + change.configOperation());
             }
         }
         if (values.size() + deleted.size() < changes.size()) {

@@ -1,6 +1,7 @@
 package io.weirlog.kafka.admin;
 
 import io.weirlog.common.BrokerId;
+import io.weirlog.common.SafeText;
 import io.weirlog.log.storage.SmallFiles;
 import io.weirlog.metadata.image.BrokerImage;
 import io.weirlog.metadata.image.Cordon;
@@ -94,7 +95,7 @@ record CordonedLogDirs(ServedBroker broker, TopicLookup topics) {
             case DELETE -> wanted.clear();
             case APPEND -> wanted.addAll(ids(change.value()));
             case SUBTRACT -> wanted.removeAll(ids(change.value()));
-            case null -> throw refusal("the operation is unknown");
+            case null -> throw refusal("the operation is unknown: " + change.configOperation());
         }
         return wanted;
     }
@@ -113,7 +114,8 @@ record CordonedLogDirs(ServedBroker broker, TopicLookup topics) {
                 .disks()
                 .find(name)
                 .flatMap(directory -> directory.id())
-                .orElseThrow(() -> refusal("each entry must be a readable directory of log.dirs"))
+                .orElseThrow(() ->
+                        refusal("each entry must be a readable directory of log.dirs, not " + SafeText.quoted(name)))
                 .toString();
     }
 

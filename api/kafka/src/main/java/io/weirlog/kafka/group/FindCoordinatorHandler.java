@@ -131,7 +131,7 @@ public final class FindCoordinatorHandler
             return TransactionsTopic.in(topics.image()).map(topic -> CoordinatorTopic.partitionOf(key, topic));
         }
         throw Errors.INVALID_REQUEST.exception(
-                "clients can look up only the coordinators of groups and transactional ids");
+                "clients can look up only the coordinators of groups and transactional ids, not of key type " + type);
     }
 
     /// @param unavailable the error message if there is no coordinator

@@ -88,14 +88,17 @@ final class Acknowledgements {
 
     private static void validate(Batch batch, long previousLast) {
         if (batch.first() <= previousLast || batch.last() < batch.first()) {
-            throw Errors.INVALID_REQUEST.exception("acknowledged offsets must ascend");
+            throw Errors.INVALID_REQUEST.exception(
+                    "acknowledged offsets must ascend: " + batch.first() + " to " + batch.last());
         }
         long span = batch.last() - batch.first();
         if (span >= QueueLimits.OPEN_MAX || batch.last() == Long.MAX_VALUE) {
-            throw Errors.INVALID_REQUEST.exception("no member can hold these offsets");
+            throw Errors.INVALID_REQUEST.exception(
+                    "no member can hold these offsets: " + batch.first() + " to " + batch.last());
         }
         if (batch.types().size() != 1 && batch.types().size() != span + 1) {
-            throw Errors.INVALID_REQUEST.exception("a batch has one type, or one for each offset");
+            throw Errors.INVALID_REQUEST.exception("a batch has one type, or one for each offset, not "
+                    + batch.types().size());
         }
     }
 

@@ -117,11 +117,12 @@ public final class ConsumerGroups {
                     + Feature.KAFKA_GROUPS.since() + ": raise it with 'weirlog cluster upgrade'");
         }
         if (set.contains(session) && timeouts(after).sessionMillis() != session.number(after)) {
-            throw Errors.INVALID_CONFIG.exception(
-                    session.key() + ": expected a number from " + sessionMillisMin + " to " + sessionMillisMax);
+            throw Errors.INVALID_CONFIG.exception(session.key() + ": expected a number from " + sessionMillisMin
+                    + " to " + sessionMillisMax + ", not " + session.number(after));
         }
         if (heartbeat.number(after) >= session.number(after)) {
-            throw Errors.INVALID_CONFIG.exception(heartbeat.key() + " must be less than " + session.key());
+            throw Errors.INVALID_CONFIG.exception(
+                    heartbeat.key() + " must be less than " + session.key() + ", not " + heartbeat.number(after));
         }
     }
 }

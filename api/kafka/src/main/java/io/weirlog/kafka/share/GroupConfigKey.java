@@ -1,6 +1,7 @@
 package io.weirlog.kafka.share;
 
 import com.google.common.primitives.Longs;
+import io.weirlog.common.SafeText;
 import io.weirlog.coordinator.queue.message.QueueLimits;
 import io.weirlog.metadata.core.TopicNames;
 import io.weirlog.server.Positions;
@@ -234,7 +235,7 @@ enum GroupConfigKey {
             case DEAD_TOPIC -> {
                 if (!text.isEmpty()
                         && (text.startsWith("__") || TopicNames.problem(text).isPresent())) {
-                    throw invalid("the name of a topic that is not internal");
+                    throw invalid("the name of a topic that is not internal, but got " + SafeText.quoted(text));
                 }
                 yield text;
             }
@@ -257,7 +258,7 @@ enum GroupConfigKey {
 
     private String oneOf(String text, String... choices) {
         if (!List.of(choices).contains(text)) {
-            throw invalid(String.join(" or ", choices));
+            throw invalid(String.join(" or ", choices) + ", not " + SafeText.quoted(text));
         }
         return text;
     }
@@ -265,7 +266,7 @@ enum GroupConfigKey {
     private String between(String text, long min, long max) {
         var number = Longs.tryParse(text);
         if (number == null || number < min || number > max) {
-            throw invalid("a number from " + min + " to " + max);
+            throw invalid("a number from " + min + " to " + max + ", not " + SafeText.quoted(text));
         }
         return number.toString();
     }

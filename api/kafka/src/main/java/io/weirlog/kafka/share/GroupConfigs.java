@@ -81,7 +81,8 @@ public final class GroupConfigs {
     private static void validate(QueueView before, QueueSettings after, RequestContext context) {
         if (GroupConfigKey.HEARTBEAT_INTERVAL.number(after) >= GroupConfigKey.SESSION_TIMEOUT.number(after)) {
             throw Errors.INVALID_CONFIG.exception(GroupConfigKey.HEARTBEAT_INTERVAL.key() + " must be less than "
-                    + GroupConfigKey.SESSION_TIMEOUT.key());
+                    + GroupConfigKey.SESSION_TIMEOUT.key() + ", not "
+                    + GroupConfigKey.HEARTBEAT_INTERVAL.number(after));
         }
         var deadTopic = after.getDeadTopic();
         if (!deadTopic.isEmpty() && !deadTopic.equals(before.settings().getDeadTopic())) {
@@ -107,7 +108,9 @@ public final class GroupConfigs {
                 case DELETE -> key.ifPresent(known -> known.reset(settings));
                 case APPEND, SUBTRACT ->
                     throw Errors.INVALID_CONFIG.exception(name + ": not a list, so it can only be set");
-                case null -> throw Errors.INVALID_REQUEST.exception(name + ": the operation is unknown");
+                case null ->
+                    throw Errors.INVALID_REQUEST.exception(
+                            name + ": the operation is unknown: " + change.configOperation());
             }
         }
         return settings.build();

@@ -4,6 +4,7 @@ import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import com.google.protobuf.Message;
 import io.grpc.Status;
+import io.weirlog.common.SafeText;
 import io.weirlog.coordinator.queue.message.QueueLimits;
 import io.weirlog.kafka.api.RequestContext;
 import io.weirlog.metadata.access.Operation;
@@ -191,8 +192,8 @@ final class ShareQueues {
     boolean create(
             String group, List<QueueTopic> sources, QueueSettings settings, String mark, RequestContext context) {
         if (!isName(group)) {
-            throw Errors.INVALID_REQUEST.exception(
-                    "the id of a share group has 1 to " + QueueLimits.NAME_CHARS_MAX + " characters");
+            throw Errors.INVALID_REQUEST.exception("the id of a share group has 1 to " + QueueLimits.NAME_CHARS_MAX
+                    + " characters: " + SafeText.quoted(group));
         }
         var request = CreateQueueRequest.newBuilder()
                 .setQueue(group)

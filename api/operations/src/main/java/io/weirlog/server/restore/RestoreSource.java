@@ -175,7 +175,8 @@ record RestoreSource(
                     TopicNames.problem(request.getNewName()).map(ServerProblems::invalidRequest));
         }
         if (request.getAt().getSeconds() < 0 || request.getAt().getSeconds() >= YEAR_10000_SECONDS) {
-            throw ProblemException.invalid("the time must lie in the years from 1970 to 9999");
+            throw ProblemException.invalid("the time must lie in the years from 1970 to 9999, not at epoch second "
+                    + request.getAt().getSeconds());
         }
         for (var key :
                 List.of(TopicConfigs.IMPORTING, TopicConfigs.REMOTE_STORAGE_ENABLE, TopicConfigs.CLEANUP_POLICY)) {

@@ -31,7 +31,8 @@ public record LocalArchiveRepairs(Optional<ArchiveVerifier> verifier) {
             throw ProblemException.invalid("offsets count from 0, and a request names at most " + OFFSETS_MAX);
         }
         if (request.hasGiveUp() && (range.getStartOffset() < 0 || range.getEndOffset() <= range.getStartOffset())) {
-            throw ProblemException.invalid("the range to give up is empty or negative");
+            throw ProblemException.invalid("the range to give up is empty or negative: " + range.getStartOffset()
+                    + " to " + range.getEndOffset());
         }
     }
 

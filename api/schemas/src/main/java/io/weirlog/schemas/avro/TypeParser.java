@@ -178,7 +178,8 @@ final class TypeParser {
     private static Schema fixed(JsonNode node, String name, ObjectNode text) throws SchemaException {
         var size = node.path("size");
         if (!size.isInt() || size.intValue() < 0 || size.intValue() > Types.RECORD_BYTES_MAX) {
-            throw new SchemaException(name + " needs a \"size\" from 0 to the limit of " + Types.RECORD_BYTES_MAX);
+            throw new SchemaException(name + " needs a \"size\" from 0 to the limit of " + Types.RECORD_BYTES_MAX
+                    + ", not " + Refusal.quote(size.toString()));
         }
         text.set("size", size);
         var schema = Schema.createFixed(name, null, null, size.intValue());

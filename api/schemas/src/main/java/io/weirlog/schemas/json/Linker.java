@@ -243,8 +243,9 @@ final class Linker {
             return otherwise;
         }
         return Draft.named(uri(json, "$schema", place))
-                .orElseThrow(() ->
-                        place.at("$schema").invalid("only the drafts 4, 6, 7, 2019-09 and 2020-12 are supported"));
+                .orElseThrow(() -> place.at("$schema")
+                        .invalid("only the drafts 4, 6, 7, 2019-09 and 2020-12 are supported, not "
+                                + JsonText.brief(json.path("$schema").asText())));
     }
 
     private static String id(JsonNode json, Draft draft, Place place) throws SchemaException {

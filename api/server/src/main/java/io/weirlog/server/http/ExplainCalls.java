@@ -3,6 +3,7 @@ package io.weirlog.server.http;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import io.grpc.Channel;
+import io.weirlog.common.SafeText;
 import io.weirlog.server.ProtoTimes;
 import io.weirlog.v1.AclOperation;
 import io.weirlog.v1.AclResourceType;
@@ -103,7 +104,7 @@ final class ExplainCalls {
         try {
             return Integer.parseInt(text);
         } catch (NumberFormatException e) {
-            throw HttpRefusal.of("brokers and partitions are named by their numbers");
+            throw HttpRefusal.of("brokers and partitions are named by their numbers, not " + SafeText.quoted(text));
         }
     }
 

@@ -5,6 +5,7 @@ import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import io.grpc.Channel;
 import io.grpc.stub.AbstractBlockingStub;
+import io.weirlog.common.SafeText;
 import io.weirlog.server.text.JsonRecordWriter;
 import io.weirlog.v1.AdminServiceGrpc;
 import io.weirlog.v1.AppendResult;
@@ -142,7 +143,9 @@ final class JsonCalls {
         return switch (encoding.orElse("text")) {
             case "text" -> JsonRecordWriter.ANSWER;
             case "base64" -> JsonRecordWriter.ANSWER_IN_BASE64;
-            default -> throw HttpRefusal.of("'encoding' must be text or base64");
+            default ->
+                throw HttpRefusal.of(
+                        "'encoding' must be text or base64, not " + SafeText.quoted(encoding.orElseThrow()));
         };
     }
 
@@ -150,7 +153,9 @@ final class JsonCalls {
         return switch (query.text("isolation").orElse("read_uncommitted")) {
             case "read_uncommitted" -> Isolation.ISOLATION_READ_UNCOMMITTED;
             case "read_committed" -> Isolation.ISOLATION_READ_COMMITTED;
-            default -> throw HttpRefusal.of("'isolation' must be read_uncommitted or read_committed");
+            default ->
+                throw HttpRefusal.of("'isolation' must be read_uncommitted or read_committed, not "
+                        + SafeText.quoted(query.text("isolation").orElseThrow()));
         };
     }
 
@@ -164,7 +169,7 @@ final class JsonCalls {
                 try {
                     return Long.parseLong(text);
                 } catch (NumberFormatException e) {
-                    throw HttpRefusal.of("'offset' must be a number, earliest or latest");
+                    throw HttpRefusal.of("'offset' must be a number, earliest or latest, not " + SafeText.quoted(text));
                 }
             }
         }

@@ -3,6 +3,7 @@ package io.weirlog.server.http;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
+import io.weirlog.common.SafeText;
 import io.weirlog.server.ServerProblems;
 import io.weirlog.server.config.Units;
 import java.time.Duration;
@@ -61,7 +62,12 @@ public record JsonFields(JsonObject object, String where) {
                 // The value is refused below, like any other invalid one.
             }
         }
-        throw HttpRefusal.of("'" + name + "' of " + where + " must be a whole number between " + min + " and " + max);
+        // An object or an array is not shown, because it may hold a misplaced record.
+        var given = element.get().isJsonPrimitive()
+                ? ", not " + SafeText.quoted(element.get().toString())
+                : "";
+        throw HttpRefusal.of(
+                "'" + name + "' of " + where + " must be a whole number between " + min + " and " + max + given);
     }
 
     Optional<Duration> duration(String name, Duration max) throws HttpRefusal {
@@ -79,6 +85,6 @@ public record JsonFields(JsonObject object, String where) {
             // The value is refused below, like any other invalid one.
         }
         throw HttpRefusal.of("'" + name + "' must be a duration with its unit, such as 500ms or 5s, of "
-                + Units.showDuration(max) + " at most");
+                + Units.showDuration(max) + " at most, not " + SafeText.quoted(text));
     }
 }

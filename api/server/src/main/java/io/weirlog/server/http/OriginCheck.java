@@ -2,6 +2,7 @@ package io.weirlog.server.http;
 
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaders;
+import io.weirlog.common.SafeText;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -48,7 +49,7 @@ final class OriginCheck {
             throw HttpRefusal.of(
                     403,
                     "this node is not known by that name: call it localhost, by its address, or by its"
-                            + " client.advertised.host");
+                            + " client.advertised.host, not " + SafeText.quoted(host.orElseThrow()));
         }
     }
 

@@ -2,6 +2,7 @@ package io.weirlog.server.http;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonPrimitive;
+import io.weirlog.common.SafeText;
 import io.weirlog.server.ServerProblems;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
@@ -33,7 +34,7 @@ public record Query(Map<String, String> parameters) {
             return new Query(parameters);
         }
         if (raw.length() > CHARS_MAX) {
-            throw HttpRefusal.of("the parameters have more than " + CHARS_MAX + " characters");
+            throw HttpRefusal.of("the parameters have more than " + CHARS_MAX + " characters: " + raw.length());
         }
         for (var part : raw.split("&", -1)) {
             var equals = part.indexOf('=');
@@ -91,6 +92,7 @@ public record Query(Map<String, String> parameters) {
         } catch (NumberFormatException e) {
             // The value is refused below, like any other invalid one.
         }
-        throw HttpRefusal.of("parameter '" + name + "' must be a whole number between " + min + " and " + max);
+        throw HttpRefusal.of("parameter '" + name + "' must be a whole number between " + min + " and " + max + ", not "
+                + SafeText.quoted(text.get()));
     }
 }

@@ -8,6 +8,7 @@ import com.google.gson.JsonPrimitive;
 import com.google.protobuf.ByteString;
 import io.grpc.Channel;
 import io.grpc.StatusRuntimeException;
+import io.weirlog.common.SafeText;
 import io.weirlog.server.ProtoTimes;
 import io.weirlog.server.ServerProblems;
 import io.weirlog.server.Uuids;
@@ -221,7 +222,9 @@ final class QueueCalls {
             case "bury" -> JobOutcome.JOB_OUTCOME_BURY;
             case "extend" -> JobOutcome.JOB_OUTCOME_EXTEND;
             case "release" -> JobOutcome.JOB_OUTCOME_RELEASE;
-            default -> throw HttpRefusal.of("'outcome' must be done, retry, bury, extend or release");
+            default ->
+                throw HttpRefusal.of(
+                        "'outcome' must be done, retry, bury, extend or release, not " + SafeText.quoted(text));
         };
     }
 
@@ -229,7 +232,8 @@ final class QueueCalls {
         try {
             return fields.text("request_id").map(text -> Uuids.bytes(UUID.fromString(text)));
         } catch (IllegalArgumentException e) {
-            throw HttpRefusal.of("'request_id' must be a UUID");
+            throw HttpRefusal.of("'request_id' must be a UUID, not "
+                    + SafeText.quoted(fields.text("request_id").orElseThrow()));
         }
     }
 

@@ -1,5 +1,6 @@
 package io.weirlog.server.http;
 
+import io.weirlog.common.SafeText;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -13,7 +14,9 @@ record RecordFilter(
         var loose = switch (query.text("match").orElse("exact")) {
             case "exact" -> false;
             case "loose" -> true;
-            default -> throw HttpRefusal.of("'match' must be exact or loose");
+            default ->
+                throw HttpRefusal.of("'match' must be exact or loose, not "
+                        + SafeText.quoted(query.text("match").orElseThrow()));
         };
         return new RecordFilter(
                 condition(query, "key", loose), condition(query, "value", loose), condition(query, "header", loose));

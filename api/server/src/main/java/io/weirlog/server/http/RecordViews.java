@@ -1,6 +1,7 @@
 package io.weirlog.server.http;
 
 import io.grpc.Channel;
+import io.weirlog.common.SafeText;
 import io.weirlog.server.InternalTopics;
 import io.weirlog.server.schema.SchemaCache;
 
@@ -12,7 +13,9 @@ record RecordViews(Channel services, Masks masks, SchemaCache schemas, HttpMemor
         var view = switch (query.text("decode").orElse("none")) {
             case "none" -> raw();
             case "json" -> decoded();
-            default -> throw HttpRefusal.of("'decode' must be none or json");
+            default ->
+                throw HttpRefusal.of("'decode' must be none or json, not "
+                        + SafeText.quoted(query.text("decode").orElseThrow()));
         };
         // The values of this topic enclose the records of other topics.
         return topic.equals(InternalTopics.DELAYED) && !masks.fields().isEmpty()

@@ -7,6 +7,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Duration;
 import com.google.protobuf.Timestamp;
 import com.google.protobuf.UnsafeByteOperations;
+import io.weirlog.common.SafeText;
 import io.weirlog.record.RecordHeader;
 import io.weirlog.server.ProtoTimes;
 import io.weirlog.server.config.Units;
@@ -76,7 +77,7 @@ final class RecordsJson {
             case "all" -> Acks.ACKS_ALL;
             case "leader" -> Acks.ACKS_LEADER;
             case "none" -> Acks.ACKS_NONE;
-            default -> throw HttpRefusal.of("'acks' must be all, leader or none");
+            default -> throw HttpRefusal.of("'acks' must be all, leader or none, not " + SafeText.quoted(text));
         };
     }
 
@@ -87,7 +88,9 @@ final class RecordsJson {
             case "snappy" -> Compression.COMPRESSION_SNAPPY;
             case "lz4" -> Compression.COMPRESSION_LZ4;
             case "zstd" -> Compression.COMPRESSION_ZSTD;
-            default -> throw HttpRefusal.of("'compression' must be none, gzip, snappy, lz4 or zstd");
+            default ->
+                throw HttpRefusal.of(
+                        "'compression' must be none, gzip, snappy, lz4 or zstd, not " + SafeText.quoted(text));
         };
     }
 
@@ -131,7 +134,7 @@ final class RecordsJson {
         try {
             return ProtoTimes.timestamp(Units.parseTime(text));
         } catch (DateTimeParseException e) {
-            throw HttpRefusal.of(where + " must be like 2026-01-31T12:00:00Z");
+            throw HttpRefusal.of(where + " must be like 2026-01-31T12:00:00Z, not " + SafeText.quoted(text));
         }
     }
 

@@ -1,6 +1,7 @@
 package io.weirlog.server.http;
 
 import com.google.gson.JsonObject;
+import io.weirlog.common.SafeText;
 import io.weirlog.server.Positions;
 import io.weirlog.server.ProtoTimes;
 import io.weirlog.server.config.Units;
@@ -187,7 +188,8 @@ final class SearchCalls {
                 wanted.orElse("0-" + (Math.min(count, PARTITIONS_MAX) - 1)).split(",", -1)) {
             var numbers = NUMBERS.matcher(part.strip());
             if (!numbers.matches()) {
-                throw HttpRefusal.of("'partitions' must be numbers and ranges, such as 0,3-5");
+                throw HttpRefusal.of(
+                        "'partitions' must be numbers and ranges, such as 0,3-5, not " + SafeText.quoted(part));
             }
             int first = Integer.parseInt(numbers.group(1));
             int last = numbers.group(2) == null ? first : Integer.parseInt(numbers.group(2));
@@ -232,7 +234,8 @@ final class SearchCalls {
             return ends;
         } catch (DateTimeParseException e) {
             throw HttpRefusal.of(
-                    "'from' must be newest, earliest, latest, an offset, or a time such as 2026-01-31T12:00:00Z");
+                    "'from' must be newest, earliest, latest, an offset, or a time such as 2026-01-31T12:00:00Z, not "
+                            + SafeText.quoted(from));
         }
     }
 

@@ -83,8 +83,8 @@ public abstract class CoordinatorListing<M, A, T, Q, R> {
     public final CompletableFuture<A> everywhere(M request, CallRights rights) {
         var query = query(request);
         if (query.pageSize() < 0 || query.pageSize() > PAGE_SIZE_MAX) {
-            return ProblemException.failed(
-                    ServerProblems.invalidRequest("`page_size` must be between 0 and " + PAGE_SIZE_MAX));
+            return ProblemException.failed(ServerProblems.invalidRequest(
+                    "`page_size` must be between 0 and " + PAGE_SIZE_MAX + ", not " + query.pageSize()));
         }
         VisiblePages.Source<T> source = (after, size) -> everywhere(withPage(request, after, size));
         var page = rights.seeAll()

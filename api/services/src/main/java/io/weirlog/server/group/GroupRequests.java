@@ -53,7 +53,7 @@ public final class GroupRequests {
         var member = new MemberId(request.getMemberId());
         var instance = text(request.getInstanceId()).map(InstanceId::new);
         if (request.getMemberEpoch() < 0) {
-            return wrong("`member_epoch` is negative");
+            return wrong("`member_epoch` is negative: " + request.getMemberEpoch());
         }
         if (request.getMemberEpoch() == 0) {
             return request.hasSubscription()
@@ -109,7 +109,7 @@ public final class GroupRequests {
     private static Optional<Read<GroupRequest>> wrongRequestId(ByteString bytes) {
         return bytes.isEmpty() || bytes.size() == TopicId.BYTES
                 ? Optional.empty()
-                : Optional.of(wrong("`request_id` must have 16 bytes"));
+                : Optional.of(wrong("`request_id` must have 16 bytes, not " + bytes.size()));
     }
 
     static Read<GroupRequest> commit(CommitOffsetsRequest request, MetadataImage image) {
@@ -121,7 +121,9 @@ public final class GroupRequests {
             long readFrom = commit.getEpochReadFrom();
             if (commit.hasEpochReadFrom()
                     && (!commit.hasLeaderEpoch() || readFrom < 0 || readFrom >= commit.getNextOffset())) {
-                return wrong("`epoch_read_from` needs a leader epoch, and must be an offset before `next_offset`");
+                return wrong(
+                        "`epoch_read_from` needs a leader epoch, and must be an offset before `next_offset`; it is "
+                                + readFrom);
             }
         }
         return read(new GroupRequest.CommitOffsets(

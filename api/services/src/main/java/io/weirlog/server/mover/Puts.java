@@ -76,12 +76,14 @@ public final class Puts {
             throw ProblemException.invalid("`records` is empty");
         }
         if (request.hasRequestId() && Uuids.uuid(request.getRequestId()).isEmpty()) {
-            throw ProblemException.invalid("`request_id` must have 16 bytes");
+            throw ProblemException.invalid("`request_id` must have 16 bytes, not "
+                    + request.getRequestId().size());
         }
         var now = Instant.now();
         var due = due(request, now);
         if (due.isAfter(now.plus(DELAY_MAX))) {
-            throw ProblemException.invalid("records can be delayed by at most " + DELAY_MAX.toDays() + " days");
+            throw ProblemException.invalid(
+                    "records can be delayed by at most " + DELAY_MAX.toDays() + " days, not until " + due);
         }
         // Round the due time up, so that no record is delivered early.
         var call = new Call(
@@ -99,7 +101,8 @@ public final class Puts {
             case DELAY -> {
                 var delay = request.getDelay();
                 if (!Durations.isValid(delay) || Durations.isNegative(delay)) {
-                    throw ProblemException.invalid("`delay` must be between 0 and " + DELAY_MAX.toDays() + " days");
+                    throw ProblemException.invalid("`delay` must be between 0 and " + DELAY_MAX.toDays() + " days, not "
+                            + delay.getSeconds() + " s and " + delay.getNanos() + " ns");
                 }
                 yield now.plusSeconds(delay.getSeconds()).plusNanos(delay.getNanos());
             }

@@ -64,12 +64,13 @@ public final class LeaseMessages {
     }
 
     public static UUID requestId(ByteString id) {
-        return Uuids.uuid(id).orElseThrow(() -> ProblemException.invalid("`request_id` must have 16 bytes"));
+        return Uuids.uuid(id)
+                .orElseThrow(() -> ProblemException.invalid("`request_id` must have 16 bytes, not " + id.size()));
     }
 
     public static Offset offset(long value) {
         if (value < 0) {
-            throw ProblemException.invalid("an offset is negative");
+            throw ProblemException.invalid("an offset is negative: " + value);
         }
         return new Offset(value);
     }

@@ -33,7 +33,8 @@ public final class SchemaMessages {
 
     static Definition definition(SchemaDefinition schema) {
         if (schema.getType() == SchemaType.UNRECOGNIZED || schema.getType() == SchemaType.SCHEMA_TYPE_UNSPECIFIED) {
-            throw SchemaRefusal.invalidSchema("the type of a schema is AVRO, PROTOBUF or JSON");
+            throw SchemaRefusal.invalidSchema(
+                    "the type of a schema is AVRO, PROTOBUF or JSON, not " + schema.getTypeValue());
         }
         return new Definition(
                 Definition.Type.valueOf(schema.getType().name().substring(TYPE.length())),

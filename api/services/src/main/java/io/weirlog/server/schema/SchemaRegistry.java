@@ -246,7 +246,7 @@ public final class SchemaRegistry {
 
     private static ByteString requestId(ByteString given) {
         if (!given.isEmpty() && Uuids.uuid(given).isEmpty()) {
-            throw ProblemException.invalid("`request_id` has 16 bytes, or none");
+            throw ProblemException.invalid("`request_id` has 16 bytes, or none, not " + given.size());
         }
         return given.isEmpty() ? Uuids.bytes(UUID.randomUUID()) : given;
     }

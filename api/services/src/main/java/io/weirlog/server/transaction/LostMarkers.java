@@ -74,7 +74,8 @@ public final class LostMarkers {
         }
         if (request.getPartition() < 0 || request.getProducerId() < 0) {
             return ProblemException.failed(
-                    ServerProblems.invalidRequest("`partition` and `producer_id` must not be negative"));
+                    ServerProblems.invalidRequest("`partition` and `producer_id` must not be negative: "
+                            + request.getPartition() + " and " + request.getProducerId()));
         }
         var named = new TopicLookup.Named(request.getTopic(), ByteString.EMPTY, OptionalInt.of(request.getPartition()));
         return topics.onceKnown(List.of(named)).thenCompose(_ -> switch (topics.find(

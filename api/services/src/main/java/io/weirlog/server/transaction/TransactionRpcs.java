@@ -185,7 +185,8 @@ public final class TransactionRpcs {
     private static Read<TransactionRequest> init(InitTransactionsRequest request) {
         var id = Uuids.uuid(request.getRequestId());
         return !request.getRequestId().isEmpty() && id.isEmpty()
-                ? wrong("`request_id` must have 16 bytes")
+                ? wrong("`request_id` must have 16 bytes, not "
+                        + request.getRequestId().size())
                 : new Read.Request<>(new TransactionRequest.Init(
                         new TransactionalId(request.getTransactionalId()),
                         request.hasTimeout() ? millis(request.getTimeout()) : TransactionConfig.TIMEOUT_MILLIS_DEFAULT,

@@ -97,7 +97,8 @@ public final class WritePlans {
         int receipts = request.getReceipts().getDoneCount();
         String message = null;
         if (Uuids.uuid(request.getRequestId()).isEmpty()) {
-            message = "`request_id` must have 16 bytes, unique to each request: a random UUID, for instance";
+            message = "`request_id` must have 16 bytes, unique to each request: a random UUID, for instance; it has "
+                    + request.getRequestId().size();
         } else if (request.getRecordsCount() == 0) {
             message = "`records` is empty: offsets alone are stored by GroupsService.CommitOffsets, and jobs alone are"
                     + " settled by QueueService.Settle";
@@ -109,9 +110,9 @@ public final class WritePlans {
         } else if (request.hasOffsets() && request.getOffsets().getOffsetsCount() == 0) {
             message = "`offsets` names a group, and no offsets";
         } else if (request.hasReceipts() && (receipts < 1 || receipts > RECEIPTS_MAX)) {
-            message = "`receipts` must have 1 to " + RECEIPTS_MAX + " receipts";
+            message = "`receipts` must have 1 to " + RECEIPTS_MAX + " receipts, not " + receipts;
         } else if (request.hasTimeout() && (timeoutMillis < 1 || timeoutMillis > TIMEOUT_MILLIS_MAX)) {
-            message = "`timeout` must be between 1 and " + TIMEOUT_MILLIS_MAX + " ms";
+            message = "`timeout` must be between 1 and " + TIMEOUT_MILLIS_MAX + " ms, not " + timeoutMillis + " ms";
         }
         return Optional.ofNullable(message);
     }

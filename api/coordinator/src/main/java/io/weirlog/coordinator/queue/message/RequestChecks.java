@@ -155,8 +155,10 @@ public final class RequestChecks {
 
     private void start(Start start) {
         switch (start) {
-            case Start.Time(var wallMillis) -> require(wallMillis >= 0, "a start must not be before 1970");
-            case Start.Ago(var millis) -> require(millis >= 0, "the duration of a start must not be negative");
+            case Start.Time(var wallMillis) ->
+                require(wallMillis >= 0, "a start must not be before 1970: " + wallMillis + " ms");
+            case Start.Ago(var millis) ->
+                require(millis >= 0, "the duration of a start must not be negative: " + millis + " ms");
             case Start.Earliest _, Start.Latest _, Start.At _ -> {}
         }
     }

@@ -271,7 +271,8 @@ public final class AdminApi {
 
     private DescribeTopicResponse describeTopic(DescribeTopicRequest request) {
         if (request.getSkipPartitions() < 0 || request.getMaxPartitions() < 0) {
-            throw ProblemException.invalid("`skip_partitions` and `max_partitions` must be at least 0");
+            throw ProblemException.invalid("`skip_partitions` and `max_partitions` must be at least 0, not "
+                    + request.getSkipPartitions() + " and " + request.getMaxPartitions());
         }
         int max = request.hasMaxPartitions() ? request.getMaxPartitions() : Integer.MAX_VALUE;
         var index = topics.image().index();

@@ -113,7 +113,8 @@ public final class BalanceApi {
             case REBALANCE_ACTION_RESUME -> State.RUNNING;
             case REBALANCE_ACTION_CANCEL -> State.CANCELLED;
             case REBALANCE_ACTION_UNSPECIFIED, UNRECOGNIZED ->
-                throw ProblemException.invalid("`action` must be pause, resume or cancel");
+                throw ProblemException.invalid(
+                        "`action` must be pause, resume or cancel, not " + request.getActionValue());
         };
         var command = new MetadataCommand.AlterRebalance(
                 MetadataRequests.id(request.getRequestId()), new RebalanceRequest.ChangeState(state));

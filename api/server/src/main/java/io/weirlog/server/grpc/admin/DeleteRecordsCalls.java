@@ -198,8 +198,8 @@ public final class DeleteRecordsCalls {
             case OFFSET ->
                 wanted.getOffset() >= 0
                         ? Optional.empty()
-                        : Optional.of(ServerProblems.invalidRequest(
-                                "`offset` is negative: to delete all that readers" + " can see, set `high_watermark`"));
+                        : Optional.of(ServerProblems.invalidRequest("`offset` is negative (" + wanted.getOffset()
+                                + "): to delete all that readers" + " can see, set `high_watermark`"));
             case BEFORE_NOT_SET ->
                 Optional.of(ServerProblems.invalidRequest("neither `offset` nor `high_watermark` is set"));
         };

@@ -61,7 +61,8 @@ final class DirectoryCalls {
             case CORDON_ACTION_UNSPECIFIED, UNRECOGNIZED -> throw ProblemException.invalid("name an `action`");
         };
         if (request.getDirectoriesCount() > MetadataLimits.DIRECTORIES_PER_BROKER_MAX) {
-            throw ProblemException.invalid("at most " + MetadataLimits.DIRECTORIES_PER_BROKER_MAX + " `directories`");
+            throw ProblemException.invalid("at most " + MetadataLimits.DIRECTORIES_PER_BROKER_MAX
+                    + " `directories`, not " + request.getDirectoriesCount());
         }
         LongFunction<AlterCordonResponse> answer = index ->
                 AlterCordonResponse.newBuilder().setMetadataIndex(index).build();
@@ -83,7 +84,8 @@ final class DirectoryCalls {
         var image = topics.image();
         var broker = require(image, request.getBrokerId());
         if (request.getPartitionsCount() > PARTITIONS_MAX) {
-            throw ProblemException.invalid("at most " + PARTITIONS_MAX + " `partitions` at once");
+            throw ProblemException.invalid(
+                    "at most " + PARTITIONS_MAX + " `partitions` at once, not " + request.getPartitionsCount());
         }
         var logs = request.getPartitionsList().stream()
                 .filter(named -> problem(image, broker, named).isEmpty())

@@ -107,7 +107,8 @@ final class HistoryCalls {
 
     CompletableFuture<ListGroupLagsResponse> listGroupLags(ListGroupLagsRequest request) {
         if (request.getMaxGroups() < 0 || request.getMaxGroups() > GROUPS_MAX) {
-            throw ProblemException.invalid("`max_groups` must be between 0 and " + GROUPS_MAX);
+            throw ProblemException.invalid(
+                    "`max_groups` must be between 0 and " + GROUPS_MAX + ", not " + request.getMaxGroups());
         }
         var rights = CallRights.current();
         return brokers.askAll(topics.image(), Observed.OBSERVED_GROUP_LAGS).thenApply(answers -> {

@@ -86,7 +86,8 @@ final class MetadataRequests {
         if (bytes.isEmpty()) {
             return Uuids.newRequestId();
         }
-        var id = Uuids.uuid(bytes).orElseThrow(() -> ProblemException.invalid("`request_id` must have 16 bytes"));
+        var id = Uuids.uuid(bytes)
+                .orElseThrow(() -> ProblemException.invalid("`request_id` must have 16 bytes, not " + bytes.size()));
         var client = RequestOrigin.current().client();
         if (client.principal() instanceof ClientIdentity.Principal.Anonymous) {
             return new RequestId(id);

@@ -15,7 +15,7 @@ record Page<T>(List<T> items, String nextToken) {
     /// @throws ProblemException if the size is out of range
     static void checkSize(int size) {
         if (size < 0 || size > SIZE_MAX) {
-            throw ProblemException.invalid("`page_size` must be between 0 and " + SIZE_MAX);
+            throw ProblemException.invalid("`page_size` must be between 0 and " + SIZE_MAX + ", not " + size);
         }
     }
 

@@ -7,6 +7,7 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
 import io.weirlog.common.BrokerId;
+import io.weirlog.common.SafeText;
 import io.weirlog.metadata.MembershipResult;
 import io.weirlog.metadata.MetadataClient;
 import io.weirlog.metadata.MetadataImage;
@@ -157,7 +158,9 @@ public final class QuorumApi {
     private CompletableFuture<AddControllerResponse> addController(AddControllerRequest request) {
         var endpoint = endpoint(request.getAddress());
         if (request.getNodeId() < 0 || endpoint.isEmpty()) {
-            throw ProblemException.invalid("a controller is added by its node_id and an address such as node-4:7173");
+            throw ProblemException.invalid(
+                    "a controller is added by its node_id and an address such as node-4:7173, not "
+                            + request.getNodeId() + " and " + SafeText.quoted(request.getAddress()));
         }
         var other = elsewhere();
         if (other.isPresent()) {
@@ -184,10 +187,10 @@ public final class QuorumApi {
 
     private CompletableFuture<RemoveControllerResponse> removeController(RemoveControllerRequest request) {
         if (request.getNodeId() < 0) {
-            throw ProblemException.invalid("a controller is removed by its node_id");
+            throw ProblemException.invalid("a controller is removed by its node_id, not " + request.getNodeId());
         }
         if (request.getSeenCommitEnd() < 0) {
-            throw ProblemException.invalid("seen_commit_end must not be negative");
+            throw ProblemException.invalid("seen_commit_end must not be negative: " + request.getSeenCommitEnd());
         }
         var other = elsewhere();
         if (other.isPresent()) {

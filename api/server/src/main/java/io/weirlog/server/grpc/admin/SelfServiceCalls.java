@@ -106,7 +106,8 @@ final class SelfServiceCalls {
     CompletableFuture<RevokeOwnTokenResponse> revokeOwnToken(RevokeOwnTokenRequest request) {
         var user = tokenOwner();
         if (request.getId().length() != AccessToken.ID_CHARS) {
-            throw ProblemException.invalid("the `id` of a token has " + AccessToken.ID_CHARS + " hexadecimal digits");
+            throw ProblemException.invalid("the `id` of a token has " + AccessToken.ID_CHARS
+                    + " hexadecimal digits, not " + request.getId().length());
         }
         return oneAtATime(
                 user,

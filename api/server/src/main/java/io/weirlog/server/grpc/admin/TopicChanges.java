@@ -148,7 +148,8 @@ final class TopicChanges {
             case ELECTION_KIND_UNSPECIFIED, ELECTION_KIND_PREFERRED ->
                 elect(new MetadataCommand.ElectLeaders(requestId, ElectionKind.PREFERRED, partitions));
             case ELECTION_KIND_UNCLEAN -> electUnclean(requestId, partitions);
-            case UNRECOGNIZED -> throw ProblemException.invalid("`kind` is unknown to this version");
+            case UNRECOGNIZED ->
+                throw ProblemException.invalid("`kind` is unknown to this version: " + request.getKindValue());
         };
     }
 

@@ -59,8 +59,8 @@ final class TopicMeasures {
 
     CompletableFuture<MeasureTopicsResponse> measure(MeasureTopicsRequest request) {
         if (request.getPageSize() < 0 || request.getPageSize() > PAGE_SIZE_MAX || request.getSkip() < 0) {
-            throw ProblemException.invalid(
-                    "`page_size` must be between 0 and " + PAGE_SIZE_MAX + ", and `skip` at least 0");
+            throw ProblemException.invalid("`page_size` must be between 0 and " + PAGE_SIZE_MAX
+                    + ", and `skip` at least 0, not " + request.getPageSize() + " and " + request.getSkip());
         }
         if (request.getOrder() == TopicOrder.UNRECOGNIZED) {
             throw ProblemException.invalid("there is no `order` " + request.getOrderValue());

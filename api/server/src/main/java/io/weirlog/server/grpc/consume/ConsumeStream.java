@@ -165,7 +165,8 @@ final class ConsumeStream implements StreamObserver<ConsumeRequest>, OpenStreams
 
     private void forEach(List<Integer> assignments, IntConsumer action) {
         if (assignments.size() > NAMED_MAX) {
-            fail(ServerProblems.invalidRequest("a request of a stream names at most " + NAMED_MAX + " assignments"));
+            fail(ServerProblems.invalidRequest(
+                    "a request of a stream names at most " + NAMED_MAX + " assignments, not " + assignments.size()));
         } else {
             assignments.forEach(action::accept);
         }

@@ -36,7 +36,8 @@ final class Credits {
     /// Adds the client's grant. Returns a problem and adds nothing if the grant is negative or too large.
     Optional<Problem> grant(Credit credit) {
         if (credit.getRecords() < 0 || credit.getBytes() < 0) {
-            return Optional.of(problem("a credit is negative"));
+            return Optional.of(problem(
+                    "a credit is negative: " + credit.getRecords() + " records, " + credit.getBytes() + " bytes"));
         }
         if (credit.getRecords() > MAX
                 || credit.getBytes() > MAX

@@ -129,11 +129,13 @@ record FetchTask(
         if (request.getPartitionsCount() == 0) {
             message = "the request names no partitions";
         } else if (request.getPartitionsCount() > 10_000) {
-            message = "a request takes at most 10000 partitions";
+            message = "a request takes at most 10000 partitions, not " + request.getPartitionsCount();
         } else if (request.getMinBytes() < 0 || request.getMaxBytes() < 0) {
-            message = "`min_bytes` and `max_bytes` must not be negative";
+            message = "`min_bytes` and `max_bytes` must not be negative: " + request.getMinBytes() + " and "
+                    + request.getMaxBytes();
         } else if (request.getMaxWait().getSeconds() < 0 || request.getMaxWait().getNanos() < 0) {
-            message = "`max_wait` must not be negative";
+            message = "`max_wait` must not be negative: " + request.getMaxWait().getSeconds() + " s and "
+                    + request.getMaxWait().getNanos() + " ns";
         }
         return Optional.ofNullable(message);
     }

@@ -53,7 +53,8 @@ final class GroupCommits {
     /// @param lastAssignment the highest number that the client has heard of
     void commit(Commit commit, CommitOffsetsRequest member, Map<Integer, TopicPartition> owned, int lastAssignment) {
         if (commit.getPositionsCount() > ConsumeStream.NAMED_MAX) {
-            var tooMany = "a commit has at most " + ConsumeStream.NAMED_MAX + " positions";
+            var tooMany =
+                    "a commit has at most " + ConsumeStream.NAMED_MAX + " positions, not " + commit.getPositionsCount();
             tell(commit, List.of(), ServerProblems.invalidRequest(tooMany));
             return;
         }

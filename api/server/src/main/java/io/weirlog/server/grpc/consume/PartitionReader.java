@@ -89,8 +89,8 @@ public final class PartitionReader {
     /// @return an already completed future if the read succeeds; a problem may arrive later, on any thread
     CompletableFuture<Outcome> read(Wanted wanted, int maxBytes) {
         if (wanted.lastEpoch().orElse(0) < 0) {
-            return CompletableFuture.completedFuture(
-                    new Outcome.Failed(ServerProblems.invalidRequest("`last_leader_epoch` is negative")));
+            return CompletableFuture.completedFuture(new Outcome.Failed(ServerProblems.invalidRequest(
+                    "`last_leader_epoch` is negative: " + wanted.lastEpoch().orElseThrow())));
         }
         var lastEpoch = wanted.lastEpoch().isPresent()
                 ? Optional.of(new LeaderEpoch(wanted.lastEpoch().getAsInt()))

@@ -57,6 +57,7 @@ final class ReadProblems {
         return hasEpoch && readFrom >= 0 && readFrom < position.getOffset()
                 ? Optional.empty()
                 : Optional.of(ServerProblems.invalidRequest(
-                        "`epoch_read_from` needs `last_leader_epoch`, and must be an offset before the position"));
+                        "`epoch_read_from` needs `last_leader_epoch`, and must be an offset before the position; it is "
+                                + readFrom));
     }
 }

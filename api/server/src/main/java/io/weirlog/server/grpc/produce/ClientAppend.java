@@ -110,13 +110,14 @@ record ClientAppend(
         } else if (expectedBaseOffset.isPresent() && partition.isEmpty()) {
             message = "`expected_base_offset` needs a `partition`";
         } else if (expectedBaseOffset.isPresent() && expectedBaseOffset.getAsLong() < 0) {
-            message = "`expected_base_offset` is negative";
+            message = "`expected_base_offset` is negative: " + expectedBaseOffset.getAsLong();
         } else if (imported && (batch.isEmpty() || expectedBaseOffset.isEmpty())) {
             message = "an `imported` append needs a `batch`, and its first offset as `expected_base_offset`";
         } else if (imported && isTransactional()) {
             message = "an `imported` append is in no transaction: leave `transactional_id` out";
         } else if (timeout.getSeconds() < 0 || timeout.getSeconds() > TIMEOUT_SECONDS_MAX) {
-            message = "`timeout` must be between 0 and " + TIMEOUT_SECONDS_MAX + " s";
+            message =
+                    "`timeout` must be between 0 and " + TIMEOUT_SECONDS_MAX + " s, not " + timeout.getSeconds() + " s";
         } else if (isTransactional() && (acks == Acks.ACKS_NONE || acks == Acks.ACKS_LEADER)) {
             message = "a transaction needs `acks` ALL: else it could be committed without these records";
         } else if (isTransactional() && records.isPresent() && !hasProducerId()) {

@@ -47,7 +47,8 @@ final class ProducerInits {
         } else if (id < 0 || id >= MetadataLimits.PRODUCER_IDS_END) {
             throw ProblemException.invalid("`producer_id` " + id + " was not issued by InitProducer");
         } else if (epoch < 0 || epoch > Short.MAX_VALUE) {
-            throw ProblemException.invalid("`producer_epoch` must be between 0 and " + Short.MAX_VALUE);
+            throw ProblemException.invalid(
+                    "`producer_epoch` must be between 0 and " + Short.MAX_VALUE + ", not " + epoch);
         }
     }
 

@@ -17,15 +17,17 @@ record Sequence(long producerId, short epoch, int base) {
         var named = !given.getClientId().isEmpty();
         String message = null;
         if (given.getClientId().length() > CLIENT_ID_CHARS_MAX) {
-            message = "`producer.client_id` has more than " + CLIENT_ID_CHARS_MAX + " characters";
+            message = "`producer.client_id` has more than " + CLIENT_ID_CHARS_MAX + " characters: "
+                    + given.getClientId().length();
         } else if (named && (given.getProducerId() != 0 || given.getProducerEpoch() != 0)) {
             message = "`producer` has a `client_id` as well as a `producer_id` or `producer_epoch`: choose one";
         } else if (given.getProducerId() < 0) {
-            message = "`producer.producer_id` is negative";
+            message = "`producer.producer_id` is negative: " + given.getProducerId();
         } else if (given.getProducerEpoch() < 0 || given.getProducerEpoch() > Short.MAX_VALUE) {
-            message = "`producer.producer_epoch` must be between 0 and " + Short.MAX_VALUE;
+            message = "`producer.producer_epoch` must be between 0 and " + Short.MAX_VALUE + ", not "
+                    + given.getProducerEpoch();
         } else if (given.getBaseSequence() < 0) {
-            message = "`producer.base_sequence` is negative: after 2^31 - 1 comes 0";
+            message = "`producer.base_sequence` is negative: after 2^31 - 1 comes 0, not " + given.getBaseSequence();
         }
         return Optional.ofNullable(message);
     }

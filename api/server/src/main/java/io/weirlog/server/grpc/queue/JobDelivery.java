@@ -54,7 +54,7 @@ final class JobDelivery {
     /// Returns the limit that a request's `max_bytes` stands for.
     int bytesMax(int requested) {
         if (requested < 0) {
-            throw ProblemException.invalid("`max_bytes` must not be negative");
+            throw ProblemException.invalid("`max_bytes` must not be negative: " + requested);
         }
         return Math.min(requested == 0 ? DEFAULT_BYTES : requested, responseBytesMax);
     }

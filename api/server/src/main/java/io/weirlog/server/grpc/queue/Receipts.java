@@ -75,7 +75,7 @@ final class Receipts {
         long count = (long) update.getDoneCount() + update.getSettlementsCount();
         for (var range : update.getDoneRangesList()) {
             if (range.getCount() < 1) {
-                throw ProblemException.invalid("the `count` of a range must be positive");
+                throw ProblemException.invalid("the `count` of a range must be positive, not " + range.getCount());
             }
             count += range.getCount();
         }
@@ -124,7 +124,8 @@ final class Receipts {
     static OptionalLong millis(String field, boolean present, Duration value, long min, long max) {
         long millis = ProtoTimes.millis(value);
         if (present && (millis < min || millis > max)) {
-            throw ProblemException.invalid("`%s` must be between %d ms and %d s".formatted(field, min, max / 1000));
+            throw ProblemException.invalid(
+                    "`%s` must be between %d ms and %d s, not %d ms".formatted(field, min, max / 1000, millis));
         }
         return present ? OptionalLong.of(millis) : OptionalLong.empty();
     }

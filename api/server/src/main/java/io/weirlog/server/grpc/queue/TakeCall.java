@@ -71,7 +71,8 @@ final class TakeCall implements OpenStreams.OpenStream {
     /// @throws ProblemException if the request is invalid or not allowed
     TakeCall(WorkerCalls shared, TakeRequest request) {
         if (request.getMaxJobs() < 0 || request.getMaxJobs() > QueueLimits.JOBS_MAX) {
-            throw ProblemException.invalid("`max_jobs` must be between 0 and " + QueueLimits.JOBS_MAX);
+            throw ProblemException.invalid(
+                    "`max_jobs` must be between 0 and " + QueueLimits.JOBS_MAX + ", not " + request.getMaxJobs());
         }
         this.shared = shared;
         this.unread = shared.newUnread();

@@ -35,7 +35,7 @@ final class WorkReads {
     /// @throws ProblemException if a limit is invalid
     WorkReads(WorkerCalls shared, WorkStream stream, WorkInitial initial) {
         if (initial.getMaxRangeBytes() < 0) {
-            throw ProblemException.invalid("`max_range_bytes` must not be negative");
+            throw ProblemException.invalid("`max_range_bytes` must not be negative: " + initial.getMaxRangeBytes());
         }
         this.shared = shared;
         this.stream = stream;

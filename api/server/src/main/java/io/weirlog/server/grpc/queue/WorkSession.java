@@ -55,7 +55,7 @@ final class WorkSession implements AutoCloseable {
 
     void update(WorkUpdate update) {
         if (update.getCredit() < 0) {
-            throw ProblemException.invalid("`credit` must not be negative");
+            throw ProblemException.invalid("`credit` must not be negative: " + update.getCredit());
         }
         if (update.getCancelCredit()) {
             cancelCredit();

@@ -2,6 +2,7 @@ package io.weirlog.server.http.registry;
 
 import com.google.gson.stream.JsonWriter;
 import com.google.protobuf.ByteString;
+import io.weirlog.common.SafeText;
 import io.weirlog.server.ServerProblems;
 import io.weirlog.server.http.HttpRefusal;
 import io.weirlog.server.http.JsonFields;
@@ -88,7 +89,9 @@ record RegistryCall(RestCall rest, Query query) {
         return switch (text(name).toLowerCase(Locale.ROOT)) {
             case "true" -> true;
             case "false", "" -> false;
-            default -> throw HttpRefusal.of("parameter '" + name + "' must be true or false");
+            default ->
+                throw HttpRefusal.of(
+                        "parameter '" + name + "' must be true or false, not " + SafeText.quoted(text(name)));
         };
     }
 

@@ -63,7 +63,9 @@ public final class QueueCalls implements AutoCloseable {
         }
         return queue.isEmpty() || queue.length() > QueueLimits.NAME_CHARS_MAX
                 ? Optional.of(QueueProblems.invalidName(
-                        queue, "the name of a queue has 1 to " + QueueLimits.NAME_CHARS_MAX + " characters"))
+                        queue,
+                        "the name of a queue has 1 to " + QueueLimits.NAME_CHARS_MAX + " characters, not "
+                                + queue.length()))
                 : Optional.empty();
     }
 

@@ -99,7 +99,7 @@ public final class QueuePositions {
     /// Fails unless all offsets are found.
     CompletableFuture<List<Found>> seek(DescribeQueueResponse queue, List<QueueSeek> seeks, Consumer<String> check) {
         if (seeks.isEmpty() || seeks.size() > SEEKS_MAX) {
-            throw ProblemException.invalid("a request has 1 to " + SEEKS_MAX + " seeks");
+            throw ProblemException.invalid("a request has 1 to " + SEEKS_MAX + " seeks, not " + seeks.size());
         }
         var own = SettingsMessages.decode(queue).topics().keySet();
         var queries = new HashMap<TopicPartition, ListOffsetsPartition>();

@@ -33,7 +33,7 @@ public final class SettingsMessages {
             throw ProblemException.invalid("`start` and `start_ago` exclude each other");
         }
         if (settings.getIsolation() == Isolation.UNRECOGNIZED) {
-            throw ProblemException.invalid("`isolation` is unknown");
+            throw ProblemException.invalid("`isolation` is unknown: " + settings.getIsolationValue());
         }
         if (Math.max(change.getSetTopicsCount(), change.getRemoveTopicsCount()) > QueueLimits.TOPICS_MAX) {
             throw ProblemException.invalid("a queue has at most " + QueueLimits.TOPICS_MAX + " topics");
