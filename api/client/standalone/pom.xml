@@ -93,7 +93,7 @@
               <resources>
                 <resource>
                   <directory>${checkout}/proto/src/main/java</directory>
-                  <excludes><exclude>io/weirlog/scheduler/**</exclude></excludes>
+                  <excludes><exclude>io/weirlog/scheduler/**</exclude><exclude>io/weirlog/memory/**</exclude></excludes>
                 </resource>
                 <resource><directory>${checkout}/api/client/src/main/java</directory></resource>
               </resources>

@@ -2,6 +2,7 @@ package io.weirlog.log;
 
 import io.weirlog.common.Offset;
 import io.weirlog.log.ProducerTable.Appended;
+import io.weirlog.memory.FixedPool;
 import io.weirlog.record.DecompressedTooLargeException;
 import io.weirlog.record.MalformedBatchException;
 import io.weirlog.record.RecordBatch;
@@ -23,7 +24,7 @@ public final class RepeatedBatches {
     private static final int SMALL_BYTES_MAX = 4 << 20;
     /// The size limit of a comparison, which holds up to three copies of the records on the heap.
     private static final int LARGE_BYTES_MAX =
-            Math.clamp(Runtime.getRuntime().maxMemory() / 8, SMALL_BYTES_MAX, 64 << 20);
+            (int) Math.max(SMALL_BYTES_MAX, FixedPool.REPEATED_BATCHES.bytesMax() / 3);
     /// All logs share the heap, so only one compares a large batch at a time.
     private static final Semaphore LARGE = new Semaphore(1);
     /// A different timestamp makes a record longer by at most this many bytes.

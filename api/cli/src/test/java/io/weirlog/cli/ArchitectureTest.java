@@ -4,6 +4,7 @@ import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.equivalentTo;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.constructors;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
@@ -17,6 +18,9 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import io.weirlog.cli.bench.BenchEndToEndCommand;
+import io.weirlog.memory.FixedPool;
+import io.weirlog.server.memory.MemoryPlan;
+import io.weirlog.server.request.RequestMemory;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.List;
@@ -395,13 +399,34 @@ class ArchitectureTest {
     }
 
     @Test
-    void theClientDoesNotUseTheScheduler() {
+    void theClientUsesNeitherTheSchedulerNorThePools() {
         noClasses()
                 .that()
                 .resideInAPackage("io.weirlog.client..")
                 .should()
                 .dependOnClassesThat()
-                .resideInAPackage("io.weirlog.scheduler")
+                .resideInAnyPackage("io.weirlog.scheduler", "io.weirlog.memory")
+                .check(WEIRLOG);
+    }
+
+    /// A pool that sizes or creates itself is missing from the node's ceiling.
+    @Test
+    void onlyThePlanDividesTheMemoryOfANode() {
+        noClasses()
+                .that()
+                .resideOutsideOfPackage("io.weirlog.cli.migrate")
+                .and()
+                .doNotBelongToAnyOf(FixedPool.class)
+                .should()
+                .callMethod(Runtime.class, "maxMemory")
+                .check(WEIRLOG);
+        constructors()
+                .that()
+                .areDeclaredIn(RequestMemory.class)
+                .should()
+                .onlyBeCalled()
+                .byClassesThat()
+                .belongToAnyOf(MemoryPlan.class, RequestMemory.class)
                 .check(WEIRLOG);
     }
 

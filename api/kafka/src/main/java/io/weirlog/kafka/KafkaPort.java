@@ -1,6 +1,7 @@
 package io.weirlog.kafka;
 
 import com.google.common.collect.MapMaker;
+import io.weirlog.kafka.group.ConsumerMembers;
 import io.weirlog.kafka.network.KafkaListener;
 import io.weirlog.kafka.records.FetchSessions;
 import io.weirlog.kafka.share.ShareGroups;
@@ -8,6 +9,7 @@ import io.weirlog.server.ListenerNames;
 import io.weirlog.server.listener.ClientListener;
 import io.weirlog.server.listener.ClientPort;
 import io.weirlog.server.listener.ServedBroker;
+import io.weirlog.server.memory.Pool;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.Map;
@@ -21,6 +23,9 @@ public final class KafkaPort implements ClientPort {
     private final Map<ServedBroker.Entries, FetchSessions> fetchSessions =
             new MapMaker().weakKeys().weakValues().makeMap();
 
+    private final Map<ServedBroker.Entries, ConsumerMembers> consumerMembers =
+            new MapMaker().weakKeys().weakValues().makeMap();
+
     @Override
     public String name() {
         return ListenerNames.KAFKA;
@@ -31,7 +36,9 @@ public final class KafkaPort implements ClientPort {
         var shares = shareGroups.computeIfAbsent(broker.entries(), _ -> new ShareGroups(broker));
         var sessions =
                 fetchSessions.computeIfAbsent(broker.entries(), entries -> new FetchSessions(entries.partitions()));
-        var handlers = ServedApis.of(broker, broker.authorizer(), shares, sessions);
+        var members = consumerMembers.computeIfAbsent(
+                broker.entries(), _ -> new ConsumerMembers(Pool.CONSUMER_MEMBERS.bytesMax(broker.config())));
+        var handlers = ServedApis.of(broker, broker.authorizer(), shares, sessions, members);
         return new KafkaListener(
                 broker.dependencies().network().bootstrap(),
                 address,

@@ -73,9 +73,13 @@ import java.util.List;
 final class ServedApis {
     private ServedApis() {}
 
-    static HandlerRegistry of(ServedBroker broker, Authorizer authorizer, ShareGroups shares, FetchSessions sessions) {
+    static HandlerRegistry of(
+            ServedBroker broker,
+            Authorizer authorizer,
+            ShareGroups shares,
+            FetchSessions sessions,
+            ConsumerMembers consumers) {
         var groupConfigs = new GroupConfigs(shares);
-        var consumers = new ConsumerMembers(broker.config().coordination().memoryBytes());
         List<ApiHandler<?, ?>> handlers = List.of(
                 new SaslHandshakeHandler(),
                 new SaslAuthenticateHandler(),

@@ -3,6 +3,7 @@ package io.weirlog.kafka;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.weirlog.kafka.api.ApiHandler;
 import io.weirlog.kafka.api.ClusterView;
+import io.weirlog.kafka.group.ConsumerMembers;
 import io.weirlog.kafka.network.HandlerRegistry;
 import io.weirlog.kafka.network.KafkaListener;
 import io.weirlog.kafka.records.FetchSessions;
@@ -12,6 +13,7 @@ import io.weirlog.server.fixture.TestNode;
 import io.weirlog.server.listener.ClientListener;
 import io.weirlog.server.listener.ClientPort;
 import io.weirlog.server.listener.ServedBroker;
+import io.weirlog.server.memory.Pool;
 import io.weirlog.server.security.Authorizer;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -59,7 +61,8 @@ public final class KafkaSide implements ClientPort {
                                         served,
                                         guard.get(),
                                         new ShareGroups(served),
-                                        new FetchSessions(served.entries().partitions())),
+                                        new FetchSessions(served.entries().partitions()),
+                                        new ConsumerMembers(Pool.CONSUMER_MEMBERS.bytesMax(served.config()))),
                                 AuthMode.ON),
                         KafkaListener.Limits.of(served),
                         served.tls())

@@ -27,8 +27,8 @@ import io.weirlog.server.config.NodeConfig;
 import io.weirlog.server.group.GroupPort;
 import io.weirlog.server.grpc.OpenStreams;
 import io.weirlog.server.grpc.consume.ConsumerApi;
+import io.weirlog.server.memory.MemoryPlan;
 import io.weirlog.server.partition.TopicLookup;
-import io.weirlog.server.request.RequestMemory;
 import io.weirlog.v1.AssignedPartition;
 import io.weirlog.v1.CommitOffsetsRequest;
 import io.weirlog.v1.CommitOffsetsResponse;
@@ -166,7 +166,7 @@ class LateTopicTest {
                         partitions,
                         executor,
                         Optional.empty(),
-                        new RequestMemory(facts.limits()),
+                        new MemoryPlan(NodeConfig.embedded(folder)),
                         new DataPlane(BufferSource.HEAP))) {
             var server = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
                     .addService(consumer.definition(Optional.of(new Coordinator())))

@@ -21,11 +21,12 @@ import io.weirlog.server.fixture.LedPartition;
 import io.weirlog.server.grpc.OpenStreams;
 import io.weirlog.server.grpc.consume.ConsumerApi;
 import io.weirlog.server.grpc.produce.ProducerApi;
+import io.weirlog.server.memory.MemoryPlan;
+import io.weirlog.server.memory.Pool;
 import io.weirlog.server.metrics.RequestMonitor;
 import io.weirlog.server.partition.OpenTransactions;
 import io.weirlog.server.partition.OpenTransactions.Confirmation;
 import io.weirlog.server.partition.ProducerIds;
-import io.weirlog.server.request.RequestMemory;
 import io.weirlog.v1.AbortedTransaction;
 import io.weirlog.v1.Acks;
 import io.weirlog.v1.AppendRequest;
@@ -99,11 +100,12 @@ class TransactionalClientsTest {
         };
         var facts = new NodeFacts(
                 "c", LedPartition.SELF, "0", NodeConfig.embedded(folder).limits());
-        var memory = new RequestMemory(facts.limits());
+        var plan = new MemoryPlan(NodeConfig.embedded(folder));
+        var memory = plan.of(Pool.APPEND);
         var methods = new DataPlane(BufferSource.HEAP);
         MetadataClient nobody = _ -> new CompletableFuture<>();
-        consumers = new ConsumerApi(
-                facts, streams, led.topics, led.partitions, executor, Optional.empty(), memory, methods);
+        consumers =
+                new ConsumerApi(facts, streams, led.topics, led.partitions, executor, Optional.empty(), plan, methods);
         var producers = new ProducerApi(
                 facts,
                 streams,

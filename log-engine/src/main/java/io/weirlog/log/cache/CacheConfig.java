@@ -1,5 +1,7 @@
 package io.weirlog.log.cache;
 
+import io.weirlog.memory.FixedPool;
+
 /// The limits of an [ArchiveCache].
 ///
 /// @param bytesMax the maximum size of the blocks on disk; a larger block is cached alone
@@ -16,6 +18,6 @@ public record CacheConfig(
         long retryMillis,
         long deadlineMillis) {
     public static CacheConfig of(long bytesMax) {
-        return new CacheConfig(bytesMax, 16 << 20, 4, 2_000, 1_000, 20_000);
+        return new CacheConfig(bytesMax, FixedPool.ARCHIVE_INDEXES.bytesMax(), 4, 2_000, 1_000, 20_000);
     }
 }

@@ -2,6 +2,7 @@ package io.weirlog.replication.execution;
 
 import io.weirlog.log.CleanerConfig;
 import io.weirlog.log.LogCleaner;
+import io.weirlog.memory.FixedPool;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
@@ -75,7 +76,7 @@ public final class ThreadedExecution implements Execution {
 
     @Override
     public long heapBytes() {
-        return Runtime.getRuntime().maxMemory();
+        return FixedPool.HEAP_BYTES;
     }
 
     private record ThreadPool(ExecutorService threads, boolean handsOver) implements Pool {

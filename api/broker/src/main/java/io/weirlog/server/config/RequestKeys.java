@@ -3,6 +3,7 @@ package io.weirlog.server.config;
 import static io.weirlog.server.config.KeyList.GIB;
 import static io.weirlog.server.config.KeyList.MIB;
 
+import io.weirlog.memory.FixedPool;
 import io.weirlog.common.Durability;
 import java.time.Duration;
 
@@ -27,7 +28,7 @@ public final class RequestKeys {
     public static final ConfigKey<Long> REQUEST_MEMORY_BYTES = KEYS.key(
             "request.memory.bytes",
             ConfigTypes.bytesLong(MIB, 64 * GIB),
-            Units.showBytes(requestMemoryBytesDefault(Runtime.getRuntime().maxMemory())),
+            Units.showBytes(requestMemoryBytesDefault(FixedPool.HEAP_BYTES)),
             "The memory for all appends in flight; by default an eighth of the heap.");
     public static final ConfigKey<Integer> REQUEST_MEMORY_PERCENT_PER_ADDRESS = KEYS.key(
             "request.memory.percent.per.address",
@@ -38,14 +39,14 @@ public final class RequestKeys {
     public static final ConfigKey<Long> COORDINATOR_MEMORY_BYTES = KEYS.key(
             "coordinator.memory.bytes",
             ConfigTypes.bytesLong(MIB, 1024 * GIB),
-            Units.showBytes(Math.max(MIB, Runtime.getRuntime().maxMemory() / 4 / MIB * MIB)),
+            Units.showBytes(Math.max(MIB, FixedPool.HEAP_BYTES / 4 / MIB * MIB)),
             "The heap for the state of coordinators, half for groups and half for transactions; by default a quarter"
                     + " of the heap. Queues may take another half. Each user gets a share.");
     /// The registry's copy must fit into one object of the archive, or uploads would wait for ever.
     public static final ConfigKey<Long> SCHEMAS_MAX_BYTES = KEYS.key(
             "schemas.max.bytes",
             ConfigTypes.bytesLong(MIB, 512 * MIB),
-            Units.showBytes(Math.clamp(Runtime.getRuntime().maxMemory() / 8 / MIB * MIB, MIB, 512 * MIB)),
+            Units.showBytes(Math.clamp(FixedPool.HEAP_BYTES / 8 / MIB * MIB, MIB, 512 * MIB)),
             "The heap for all schemas and versions; by default an eighth of the heap, up to 512MiB. The value of the"
                     + " broker that coordinates the registry counts, even if its schemas.port is off.");
     public static final ConfigKey<Durability> QUEUE_DURABILITY = KEYS.key(

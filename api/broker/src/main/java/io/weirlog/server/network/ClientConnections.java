@@ -9,6 +9,7 @@ import io.grpc.ServerInterceptor;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.netty.channel.Channel;
+import io.weirlog.memory.FixedPool;
 import io.weirlog.server.LogRateLimiter;
 import io.weirlog.server.MeterSet;
 import io.weirlog.server.ServerProblems;
@@ -42,7 +43,7 @@ public final class ClientConnections implements ServerInterceptor, AutoCloseable
     private static final int TOLD_MAX = 64;
 
     /// This memory suffices for about 2,000 calls, or 500 of the largest messages of a Kafka login.
-    private static final long LOGIN_MEMORY_BYTES = 32L << 20;
+    private static final long LOGIN_MEMORY_BYTES = FixedPool.LOGINS.bytesMax();
 
     /// This time is enough for a handshake, a call and its refusal.
     private static final long TURN_AWAY_MILLIS = 1_000;

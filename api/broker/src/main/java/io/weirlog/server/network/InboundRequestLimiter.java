@@ -12,7 +12,6 @@ import io.netty.handler.codec.http2.Http2ConnectionHandler;
 import io.netty.handler.codec.http2.Http2Settings;
 import io.netty.handler.ssl.SslHandler;
 import io.weirlog.server.ListenerNames;
-import io.weirlog.server.config.NodeConfig;
 import io.weirlog.server.request.ClientIdentity;
 import io.weirlog.server.request.RequestMemory;
 import java.time.Duration;
@@ -54,12 +53,8 @@ public final class InboundRequestLimiter extends ServerStreamTracer.Factory {
     /// @param isOpen whether a method, given by its full name, needs no login
     public record Logins(ClientConnections connections, Predicate<String> isOpen) {}
 
-    public InboundRequestLimiter(NodeConfig.Limits limits) {
-        this(limits, Optional.empty());
-    }
-
-    public InboundRequestLimiter(NodeConfig.Limits limits, Optional<Logins> logins) {
-        this(RequestMemory.ofTheTransport(limits), REQUEST_TIME_MAX, logins);
+    public InboundRequestLimiter(RequestMemory memory, Optional<Logins> logins) {
+        this(memory, REQUEST_TIME_MAX, logins);
     }
 
     /// @param memory the limit for requests that no service has received yet
@@ -130,11 +125,6 @@ public final class InboundRequestLimiter extends ServerStreamTracer.Factory {
         } else {
             pipeline.addAfter(tls.name(), null, frames);
         }
-    }
-
-    /// Returns the bytes currently reserved.
-    public long bytesInUse() {
-        return memory.bytesInUse();
     }
 
     @Override

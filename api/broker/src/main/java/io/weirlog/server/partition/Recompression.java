@@ -1,6 +1,7 @@
 package io.weirlog.server.partition;
 
 import io.weirlog.common.TopicPartition;
+import io.weirlog.memory.FixedPool;
 import io.weirlog.record.Codec;
 import io.weirlog.record.DecompressedTooLargeException;
 import io.weirlog.record.MalformedBatchException;
@@ -34,11 +35,11 @@ import org.slf4j.LoggerFactory;
 final class Recompression {
     private static final Logger LOG = LoggerFactory.getLogger(Recompression.class);
 
-    private static final long HEAP_BYTES = Runtime.getRuntime().maxMemory();
-    /// A conversion holds up to four times its unpacked records, so all threads together take an eighth of the heap.
-    private static final int UNPACKED_BYTES_MAX = (int) Math.min(16 << 20, HEAP_BYTES / 32);
+    private static final long POOL_BYTES = FixedPool.RECOMPRESSION.bytesMax();
+    /// A conversion holds up to four times its unpacked records.
+    private static final int UNPACKED_BYTES_MAX = (int) Math.min(16 << 20, POOL_BYTES / 4);
 
-    private static final long HEAP_BYTES_PER_THREAD = 32L * UNPACKED_BYTES_MAX;
+    private static final long HEAP_BYTES_PER_THREAD = 4L * UNPACKED_BYTES_MAX;
     private static final long IDLE_SECONDS_MAX = 5;
     static final long WAIT_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
 
@@ -80,7 +81,7 @@ final class Recompression {
     /// The threads exist only while there is work, so nothing has to stop them.
     private static Executor threads() {
         var count = Math.clamp(
-                HEAP_BYTES / HEAP_BYTES_PER_THREAD,
+                POOL_BYTES / HEAP_BYTES_PER_THREAD,
                 1,
                 Math.max(1, Runtime.getRuntime().availableProcessors() / 2));
         var pool = new ThreadPoolExecutor(

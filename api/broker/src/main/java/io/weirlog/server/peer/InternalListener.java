@@ -13,6 +13,7 @@ import io.grpc.netty.NettyServerBuilder;
 import io.netty.channel.Channel;
 import io.weirlog.internal.v1.ControllerServiceGrpc;
 import io.weirlog.internal.v1.ReplicationServiceGrpc;
+import io.weirlog.memory.FixedPool;
 import io.weirlog.server.network.InboundRequestLimiter;
 import io.weirlog.server.network.RequestDecoder;
 import io.weirlog.server.tls.RawStreams;
@@ -42,8 +43,7 @@ public final class InternalListener implements AutoCloseable {
     private final Server server;
     private final RawStreams streams;
     private final LaterServices later = new LaterServices();
-    private final RequestDecoder readable =
-            new RequestDecoder(Runtime.getRuntime().maxMemory());
+    private final RequestDecoder readable = new RequestDecoder(FixedPool.HEAP_BYTES);
 
     /// The services that are added after the port has opened.
     private static final class LaterServices extends HandlerRegistry {

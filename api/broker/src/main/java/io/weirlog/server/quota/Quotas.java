@@ -10,6 +10,7 @@ import io.weirlog.metadata.access.QuotaEntity;
 import io.weirlog.metadata.access.QuotaKey;
 import io.weirlog.server.metrics.UserMeters;
 import io.weirlog.server.request.ClientIdentity;
+import io.weirlog.server.request.RequestMemory;
 import io.weirlog.server.request.Throttle;
 import io.weirlog.server.request.Turn;
 import java.time.Duration;
@@ -44,8 +45,8 @@ public final class Quotas implements Throttle, MetadataListener, AutoCloseable {
     /// The resources for requests that wait for a quota.
     ///
     /// @param executor resumes the requests
-    /// @param memoryBytes the memory that all waiting requests may hold together
-    public record Waiting(ScheduledExecutorService timer, Executor executor, long memoryBytes) {}
+    /// @param memory the memory that all waiting requests may hold together
+    public record Waiting(ScheduledExecutorService timer, Executor executor, RequestMemory memory) {}
 
     /// @param nanoTime a monotonic clock
     public Quotas(LongSupplier nanoTime, MeterRegistry registry, UserMeters users, Waiting waiting) {

@@ -87,7 +87,7 @@ final class TurnQueues {
         this.nanoTime = nanoTime;
         this.meters = meters;
         this.waiting = waiting;
-        this.memory = new WaitingMemory(waiting.memoryBytes());
+        this.memory = new WaitingMemory(waiting.memory());
     }
 
     Turn take(ClientIdentity client, List<Use> uses) {

@@ -1,33 +1,32 @@
 package io.weirlog.server.quota;
 
+import io.weirlog.coordinator.MemoryShares;
 import io.weirlog.server.request.ClientIdentity;
 import io.weirlog.server.request.MemoryBudget;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
+import io.weirlog.server.request.RequestMemory;
+import java.util.Optional;
 
-/// Bounds the memory of requests that wait for a quota, apart from the memory of all other requests. A user gets at
-/// most three quarters of what the others leave. Thread-safe.
+/// Bounds the memory of requests that wait for a quota, apart from the memory of all other requests. Users share it
+/// by the rule of [MemoryShares]. Thread-safe.
 final class WaitingMemory {
-    private static final int HELD_PER_FREE_BYTE_MAX = 3;
+    private final MemoryBudget pool;
+    private final MemoryShares shares;
 
-    private final Map<List<String>, Long> held = new HashMap<>();
-    private long freeBytes;
-
-    WaitingMemory(long bytesMax) {
-        this.freeBytes = bytesMax;
+    WaitingMemory(RequestMemory memory) {
+        this.pool = memory.of(Optional.empty());
+        this.shares = new MemoryShares(memory::bytesMax);
     }
 
     /// The memory of one waiting request.
     final class Place implements MemoryBudget {
-        private final List<String> owner;
+        private final String owner;
         private long bytes;
         private boolean closed;
 
         /// Clients without a login differ only by their ids.
         Place(ClientIdentity client) {
             boolean isUser = client.principal() instanceof ClientIdentity.Principal.User;
-            this.owner = List.of(client.principalName(), isUser ? "" : client.clientId());
+            this.owner = client.principalName() + (isUser ? "" : "\0" + client.clientId());
         }
 
         @Override
@@ -36,17 +35,11 @@ final class WaitingMemory {
                 if (closed) {
                     return true;
                 }
-                long owned = held.getOrDefault(owner, 0L) + more;
-                if (more > 0 && owned > HELD_PER_FREE_BYTE_MAX * (freeBytes - more)) {
+                if (!shares.admits(owner, more) || !pool.add(more)) {
                     return false;
                 }
-                if (owned == 0) {
-                    held.remove(owner);
-                } else {
-                    held.put(owner, owned);
-                }
+                shares.add(owner, more);
                 bytes += more;
-                freeBytes -= more;
                 return true;
             }
         }

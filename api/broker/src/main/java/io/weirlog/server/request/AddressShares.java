@@ -51,12 +51,8 @@ public final class AddressShares {
         }
     }
 
-    /// Whether nothing is left of the address's share.
-    public boolean isUsedUp(Optional<ClientIdentity> client) {
-        return address(client)
-                .map(held::get)
-                .filter(amount -> amount >= shareMax)
-                .isPresent();
+    long heldBy(Optional<ClientIdentity> client) {
+        return address(client).map(held::get).orElse(0L);
     }
 
     /// Releases an amount from the address's share.

@@ -1,6 +1,5 @@
 package io.weirlog.server.request;
 
-import io.weirlog.server.config.NodeConfig;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -9,6 +8,8 @@ import java.util.concurrent.atomic.AtomicLong;
 public final class RequestMemory {
     private final long bytesMax;
     private final long bytesPerAddressMax;
+    private final long reserveBytes;
+    private final CommonMemory common;
     /// The memory of each address; empty if one address may use all of it.
     private final Optional<AddressShares> shares;
     private final AtomicLong bytesInUse = new AtomicLong();
@@ -32,19 +33,17 @@ public final class RequestMemory {
         }
     }
 
-    public RequestMemory(NodeConfig.Limits limits) {
-        this(limits.requestMemoryBytes(), limits.requestMemoryBytesPerAddress());
-    }
-
-    /// Creates the limit for inbound or outbound transport buffers: twice that of pending appends. Under load the
-    /// append limit is therefore reached first, and each rejected append gets its own response.
-    public static RequestMemory ofTheTransport(NodeConfig.Limits limits) {
-        return new RequestMemory(2 * limits.requestMemoryBytes(), 2 * limits.requestMemoryBytesPerAddress());
+    /// Creates a pool that borrows nothing.
+    public RequestMemory(long bytesMax, long bytesPerAddressMax) {
+        this(bytesMax, bytesPerAddressMax, bytesMax, new CommonMemory(0));
     }
 
     /// @param bytesPerAddressMax the part of `bytesMax` that the clients at one address may hold
-    public RequestMemory(long bytesMax, long bytesPerAddressMax) {
+    /// @param reserveBytes the part of `bytesMax` that needs no room in `common`
+    public RequestMemory(long bytesMax, long bytesPerAddressMax, long reserveBytes, CommonMemory common) {
         this.bytesMax = bytesMax;
+        this.reserveBytes = reserveBytes;
+        this.common = common;
         this.bytesPerAddressMax = Math.min(bytesPerAddressMax, bytesMax);
         this.shares =
                 bytesPerAddressMax < bytesMax ? Optional.of(new AddressShares(bytesPerAddressMax)) : Optional.empty();
@@ -57,12 +56,6 @@ public final class RequestMemory {
         return new RequestMemory(bytesMax / 4, bytesPerAddressMax / 4);
     }
 
-    /// Returns a separate limit for records from other brokers that wait for their consumers. It has room for all
-    /// growth of their windows, and as much again.
-    public RequestMemory forRelayedRecords() {
-        return new RequestMemory(bytesMax / 2, bytesPerAddressMax / 2);
-    }
-
     /// Reserves all of `bytes`, or nothing if a limit would be exceeded.
     ///
     /// @param client the client whose address is charged; if empty, only the node's limit applies
@@ -70,11 +63,26 @@ public final class RequestMemory {
         if (shares.isPresent() && !shares.get().tryTake(client, bytes)) {
             return Room.ADDRESS_FULL;
         }
-        if (bytesInUse.addAndGet(bytes) > bytesMax) {
+        long used = count(bytes);
+        if (used > bytesMax || (used > reserveBytes && bytes > 0 && lendableBytes(client) < 0)) {
             release(client, bytes);
             return Room.NODE_FULL;
         }
         return Room.TAKEN;
+    }
+
+    /// Returns the new use. A pool within its reserve touches no counter that it shares with others.
+    private long count(long bytes) {
+        long used = bytesInUse.addAndGet(bytes);
+        long borrowed = Math.max(used, reserveBytes) - Math.max(used - bytes, reserveBytes);
+        if (borrowed != 0) {
+            common.add(borrowed);
+        }
+        return used;
+    }
+
+    private long lendableBytes(Optional<ClientIdentity> client) {
+        return common.freeBytes(shares.isPresent() && shares.get().heldBy(client) <= reserveBytes);
     }
 
     /// Returns a view for one client.
@@ -90,19 +98,25 @@ public final class RequestMemory {
     /// Reserves `bytes` even if that exceeds a limit.
     public void take(Optional<ClientIdentity> client, long bytes) {
         shares.ifPresent(all -> all.take(client, bytes));
-        bytesInUse.addAndGet(bytes);
+        var _ = count(bytes);
     }
 
-    /// Whether the node's limit or the share of the client's address is used up.
+    /// Whether the pool, the memory that it may borrow, or the share of the client's address is used up.
     public boolean isFull(Optional<ClientIdentity> client) {
-        return bytesInUse.get() >= bytesMax
-                || shares.filter(known -> known.isUsedUp(client)).isPresent();
+        long used = bytesInUse.get();
+        return used >= bytesMax
+                || (used >= reserveBytes && lendableBytes(client) <= 0)
+                || (shares.isPresent() && shares.get().heldBy(client) >= bytesPerAddressMax);
     }
 
     /// Releases bytes that were reserved for the same client.
     public void release(Optional<ClientIdentity> client, long bytes) {
-        bytesInUse.addAndGet(-bytes);
+        var _ = count(-bytes);
         shares.ifPresent(all -> all.giveBack(client, bytes));
+    }
+
+    public long bytesMax() {
+        return bytesMax;
     }
 
     public long bytesPerAddressMax() {

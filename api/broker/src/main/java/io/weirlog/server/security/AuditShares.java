@@ -1,5 +1,6 @@
 package io.weirlog.server.security;
 
+import io.weirlog.memory.FixedPool;
 import io.weirlog.server.request.AddressBlock;
 import io.weirlog.server.request.ClientIdentity;
 import io.weirlog.server.request.ClientIdentity.Principal;
@@ -14,7 +15,7 @@ import java.util.function.BiConsumer;
 /// Finds the [AuditShare] of a client, and bounds the memory of all shares together. Methods return the lines to write.
 /// Thread-safe.
 final class AuditShares {
-    static final long HEAP_BYTES_MAX = 16L << 20;
+    static final long HEAP_BYTES_MAX = FixedPool.AUDIT.bytesMax();
 
     /// Anonymous clients may use any number of addresses, so they share one user's budgets, split into this many parts.
     private static final int ANONYMOUS_PARTS = 16;

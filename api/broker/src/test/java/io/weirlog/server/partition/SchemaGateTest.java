@@ -15,6 +15,8 @@ import io.weirlog.record.RecordReader;
 import io.weirlog.replication.append.Acks;
 import io.weirlog.replication.append.AppendRefusal;
 import io.weirlog.server.config.NodeConfig;
+import io.weirlog.server.memory.MemoryPlan;
+import io.weirlog.server.memory.Pool;
 import io.weirlog.server.request.RequestMemory;
 import io.weirlog.v1.Record;
 import io.weirlog.wire.Payload;
@@ -37,8 +39,7 @@ class SchemaGateTest {
     private static final TopicPartition ID = new TopicPartition(new TopicId(new UUID(1, 1)), 0);
 
     private final SchemaGate gate = new SchemaGate();
-    private final RequestMemory memory =
-            new RequestMemory(NodeConfig.embedded(Path.of("unused")).limits());
+    private final RequestMemory memory = new MemoryPlan(NodeConfig.embedded(Path.of("unused"))).of(Pool.APPEND);
     private final List<String> passed = new ArrayList<>();
 
     private static boolean isEven(int id) {

@@ -11,26 +11,25 @@ import io.grpc.stub.StreamObserver;
 import io.weirlog.internal.v1.ControllerServiceGrpc;
 import io.weirlog.internal.v1.HeartbeatRequest;
 import io.weirlog.internal.v1.HeartbeatResponse;
-import io.weirlog.server.config.NodeConfig;
 import io.weirlog.server.network.InboundRequestLimiter;
+import io.weirlog.server.request.RequestMemory;
 import io.weirlog.server.tls.RawStreams;
 import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 class InternalListenerTest {
     private static final int WAIT_MILLIS_MAX = 60_000;
 
     @Test
-    void heartbeatsDoNotNeedTheSharedExecutor(@TempDir Path folder) throws Exception {
+    void heartbeatsDoNotNeedTheSharedExecutor() throws Exception {
         var controller = new ControllerServiceGrpc.ControllerServiceImplBase() {
             @Override
             public StreamObserver<HeartbeatRequest> heartbeat(StreamObserver<HeartbeatResponse> answers) {
@@ -53,7 +52,7 @@ class InternalListenerTest {
         try (var listener = new InternalListener(
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                 InsecureServerCredentials.create(),
-                new InboundRequestLimiter(NodeConfig.embedded(folder).limits()),
+                new InboundRequestLimiter(new RequestMemory(64 << 20, 64 << 20), Optional.empty()),
                 new RawStreams((byte) 0, (connection, read) -> {}),
                 List.of(controller),
                 neverRun -> {},
@@ -80,12 +79,12 @@ class InternalListenerTest {
     /// Its kernel goes on taking bytes, so that only an answer of its own shows that it lives.
     @Test
     @Tag("long")
-    void aNodeThatAnswersNothingIsLetGo(@TempDir Path folder) throws Exception {
+    void aNodeThatAnswersNothingIsLetGo() throws Exception {
         var loopback = InetAddress.getLoopbackAddress();
         try (var listener = new InternalListener(
                         new InetSocketAddress(loopback, 0),
                         InsecureServerCredentials.create(),
-                        new InboundRequestLimiter(NodeConfig.embedded(folder).limits()),
+                        new InboundRequestLimiter(new RequestMemory(64 << 20, 64 << 20), Optional.empty()),
                         new RawStreams((byte) 0, (connection, read) -> {}),
                         List.of(),
                         Runnable::run,

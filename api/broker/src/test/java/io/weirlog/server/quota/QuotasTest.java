@@ -16,6 +16,7 @@ import io.weirlog.metadata.core.MetadataState;
 import io.weirlog.server.Timers;
 import io.weirlog.server.metrics.UserMeters;
 import io.weirlog.server.request.ClientIdentity;
+import io.weirlog.server.request.RequestMemory;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,7 +37,7 @@ class QuotasTest {
             () -> nowNanos,
             registry,
             new UserMeters(new SimpleMeterRegistry()),
-            new Quotas.Waiting(Timers.named("unused"), Runnable::run, 0));
+            new Quotas.Waiting(Timers.named("unused"), Runnable::run, new RequestMemory(0, 0)));
     private MetadataState state = MetadataState.EMPTY;
 
     @AfterEach

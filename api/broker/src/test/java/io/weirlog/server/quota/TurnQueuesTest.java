@@ -7,6 +7,7 @@ import io.weirlog.metadata.access.QuotaKey;
 import io.weirlog.server.Timers;
 import io.weirlog.server.metrics.UserMeters;
 import io.weirlog.server.request.ClientIdentity;
+import io.weirlog.server.request.RequestMemory;
 import io.weirlog.server.request.Throttle.Use;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -38,7 +39,7 @@ class TurnQueuesTest {
                     (_, _) -> Optional.of(rate),
                     nowNanos::get,
                     new QuotaMeters(registry, new UserMeters(registry)),
-                    new Quotas.Waiting(timer, failsOnce, 0));
+                    new Quotas.Waiting(timer, failsOnce, new RequestMemory(0, 0)));
             var client = ClientIdentity.at("client", Optional.empty());
             var uses = List.of(new Use(QuotaKey.REQUESTS_PER_SECOND, 1));
             var turns = List.of(queues.take(client, uses), queues.take(client, uses));
@@ -65,7 +66,7 @@ class TurnQueuesTest {
                     (_, _) -> Optional.ofNullable(accounts.poll()),
                     () -> 0,
                     new QuotaMeters(registry, new UserMeters(registry)),
-                    new Quotas.Waiting(timer, Runnable::run, 0));
+                    new Quotas.Waiting(timer, Runnable::run, new RequestMemory(0, 0)));
             var client = ClientIdentity.at("client", Optional.empty());
             assertTrue(queues.take(client, List.of(new Use(QuotaKey.REQUESTS_PER_SECOND, 1)))
                     .isGranted());

@@ -17,13 +17,15 @@ class RequestMemoryTest {
             Optional.of(ClientIdentity.at("client", Optional.of(new InetSocketAddress("10.0.0.2", 1))));
     private static final Optional<ClientIdentity> NOBODY = Optional.empty();
 
-    private static NodeConfig.Limits limits(int percent) {
-        return new NodeConfig.Limits(1, LARGEST, MEMORY, 1, 1, 1, 0, new NodeConfig.ClientLimits(1, 1, 1, percent));
+    private static RequestMemory memory(int percent) {
+        var limits =
+                new NodeConfig.Limits(1, LARGEST, MEMORY, 1, 1, 1, 0, new NodeConfig.ClientLimits(1, 1, 1, percent));
+        return new RequestMemory(MEMORY, limits.requestMemoryBytesPerAddress());
     }
 
     @Test
     void oneAddressLeavesSomeToTheOthers() {
-        var memory = new RequestMemory(limits(75));
+        var memory = memory(75);
         assertEquals(Room.TAKEN, memory.tryAcquire(HOG, 75));
         assertEquals(Room.ADDRESS_FULL, memory.tryAcquire(HOG, 1));
         assertEquals(Room.TAKEN, memory.tryAcquire(OTHER, 25));
@@ -39,7 +41,7 @@ class RequestMemoryTest {
 
     @Test
     void theShareHasRoomForTheLargestRequest() {
-        var memory = new RequestMemory(limits(1));
+        var memory = memory(1);
         assertEquals(Room.TAKEN, memory.tryAcquire(HOG, LARGEST));
         assertEquals(Room.ADDRESS_FULL, memory.tryAcquire(HOG, 1));
         assertEquals(Room.TAKEN, memory.tryAcquire(OTHER, LARGEST));
@@ -47,7 +49,7 @@ class RequestMemoryTest {
 
     @Test
     void withTheWholeForEachThereIsNoShare() {
-        var memory = new RequestMemory(limits(100));
+        var memory = memory(100);
         assertEquals(Room.TAKEN, memory.tryAcquire(HOG, MEMORY));
         assertEquals(Room.NODE_FULL, memory.tryAcquire(HOG, 1));
         assertEquals(Room.NODE_FULL, memory.tryAcquire(OTHER, 1));
@@ -57,7 +59,7 @@ class RequestMemoryTest {
 
     @Test
     void whatCountsForNobodyIsBoundByTheNodeOnly() {
-        var memory = new RequestMemory(limits(75));
+        var memory = memory(75);
         assertEquals(Room.TAKEN, memory.tryAcquire(NOBODY, MEMORY));
         assertEquals(Room.NODE_FULL, memory.tryAcquire(NOBODY, 1));
         assertEquals(Room.NODE_FULL, memory.tryAcquire(OTHER, 1));

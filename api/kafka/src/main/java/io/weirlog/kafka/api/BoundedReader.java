@@ -1,5 +1,6 @@
 package io.weirlog.kafka.api;
 
+import io.weirlog.memory.FixedPool;
 import java.nio.ByteBuffer;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
@@ -12,8 +13,7 @@ public final class BoundedReader extends ByteBufferAccessor {
     private static final int HEAP_BYTES_PER_VALUE = 1024;
 
     private static final long VALUES_MIN = 1_000_000;
-    private static final long VALUES_MAX =
-            Math.max(VALUES_MIN, Runtime.getRuntime().maxMemory() / HEAP_BYTES_PER_VALUE);
+    private static final long VALUES_MAX = Math.max(VALUES_MIN, FixedPool.HEAP_BYTES / HEAP_BYTES_PER_VALUE);
 
     private final long valuesMax;
     private long values;

@@ -45,7 +45,6 @@ public final class ConsumerGroupHeartbeatHandler
     private static final int PAUSES = -2;
 
     private final ConsumerMembers members;
-    private final VisibleMatches visibleMatches = new VisibleMatches();
     private final ConsumerGroups consumerGroups;
 
     public ConsumerGroupHeartbeatHandler(ServedBroker broker, ConsumerMembers members, ConsumerGroups consumerGroups) {
@@ -153,7 +152,7 @@ public final class ConsumerGroupHeartbeatHandler
                 .timeouts(group.value(), metadata.sessionMillis())
                 .thenComposeAsync(
                         timeouts -> {
-                            var narrowed = metadata.with(visibleMatches.narrow(
+                            var narrowed = metadata.with(members.visibleMatches.narrow(
                                     metadata.subscription(), topics.image(), context.authorizer()));
                             return timeouts.isEmpty()
                                     ? call.apply(narrowed)

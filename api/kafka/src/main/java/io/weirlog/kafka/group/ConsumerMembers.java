@@ -17,6 +17,7 @@ public final class ConsumerMembers {
     private static final long ENTRY_BYTES = 1_000;
     private static final long PARTITION_BYTES = 64;
 
+    final VisibleMatches visibleMatches = new VisibleMatches();
     private final Cache<Key, ConsumerMember> members;
 
     private record Key(GroupId group, MemberId member) {}

@@ -6,6 +6,7 @@ import com.google.common.primitives.Ints;
 import io.weirlog.coordinator.group.Subscription;
 import io.weirlog.coordinator.pattern.TopicPattern;
 import io.weirlog.kafka.auth.RequestAuthorizer;
+import io.weirlog.memory.FixedPool;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.access.ResourceType;
 import io.weirlog.metadata.core.Feature;
@@ -18,14 +19,13 @@ import org.apache.kafka.common.protocol.Errors;
 /// Narrows a member's pattern to the topics that its user may describe, as Kafka does. Each heartbeat repeats this with
 /// its own login, so no identity is stored. Thread-safe.
 final class VisibleMatches {
-    private static final long CACHE_BYTES_MAX = 8 << 20;
     private static final long ENTRY_BYTES = 300;
     /// The heap of a name beside its characters.
     private static final long NAME_BYTES = 56;
 
     private final Cache<Query, List<String>> matches = CacheBuilder.newBuilder()
             .concurrencyLevel(1)
-            .maximumWeight(CACHE_BYTES_MAX)
+            .maximumWeight(FixedPool.VISIBLE_MATCHES.bytesMax())
             .<Query, List<String>>weigher((query, _) -> query.bytes())
             .build();
 

@@ -1,6 +1,7 @@
 package io.weirlog.kafka.records;
 
 import io.weirlog.common.SafeText;
+import io.weirlog.memory.FixedPool;
 import io.weirlog.replication.ReplicaManager;
 import io.weirlog.server.LogRateLimiter;
 import java.time.Duration;
@@ -43,9 +44,6 @@ public final class FetchSessions {
 
     private static final Logger LOG = LoggerFactory.getLogger(FetchSessions.class);
     private static final int TOPIC_IDS_SINCE = 13;
-
-    /// The sessions may take the heap divided by this number.
-    private static final int HEAP_DIVISOR = 16;
 
     private final long bytesMax;
     private final BiFunction<FetchedPartition.More, Runnable, ReplicaManager.Watch> watches;
@@ -94,10 +92,7 @@ public final class FetchSessions {
     }
 
     public FetchSessions(ReplicaManager partitions) {
-        this(
-                Runtime.getRuntime().maxMemory() / HEAP_DIVISOR,
-                (more, wake) -> more.watch(partitions, wake),
-                System::nanoTime);
+        this(FixedPool.FETCH_SESSIONS.bytesMax(), (more, wake) -> more.watch(partitions, wake), System::nanoTime);
     }
 
     FetchSessions(

@@ -8,6 +8,7 @@ import io.weirlog.metadata.image.PartitionImage;
 import io.weirlog.scheduler.Scheduler;
 import io.weirlog.server.group.OffsetsTopic;
 import io.weirlog.server.listener.ServedBroker;
+import io.weirlog.server.memory.Pool;
 import io.weirlog.v1.AlterQueueRequest;
 import io.weirlog.v1.QueueSettings;
 import java.time.Duration;
@@ -23,9 +24,6 @@ import org.apache.kafka.common.protocol.Errors;
 public final class ShareGroups {
     private static final long LEADER_CHECK_MILLIS = 500;
 
-    /// Members and sessions each get `coordinator.memory.bytes` divided by this number, on top of that budget.
-    private static final int MEMORY_DIVISOR = 8;
-
     private final ServedBroker broker;
     private final ShareQueues queues;
     private final ShareMembers members;
@@ -34,7 +32,8 @@ public final class ShareGroups {
 
     public ShareGroups(ServedBroker broker) {
         this.broker = broker;
-        long bytesMax = broker.config().coordination().memoryBytes() / MEMORY_DIVISOR;
+        // Members and sessions each get half.
+        long bytesMax = Pool.SHARE_GROUPS.bytesMax(broker.config()) / 2;
         var clock = broker.dependencies().clock();
         this.queues = new ShareQueues(broker.entries().queues(), broker.topics());
         this.consumers = new ConsumerGroups(queues, broker.config(), clock::nanoTime);

@@ -16,6 +16,7 @@ import io.grpc.netty.NettyServerBuilder;
 import io.grpc.protobuf.services.HealthStatusManager;
 import io.grpc.protobuf.services.ProtoReflectionService;
 import io.grpc.protobuf.services.ProtoReflectionServiceV1;
+import io.weirlog.memory.FixedPool;
 import io.weirlog.replication.execution.CallerRunsExecutor;
 import io.weirlog.server.ListenerNames;
 import io.weirlog.server.ServerProblems;
@@ -95,7 +96,7 @@ public final class GrpcListener implements ClientListener {
                 .permitKeepAliveWithoutCalls(true)
                 .keepAliveTime(CLIENT_ASKED_AFTER_SECONDS, TimeUnit.SECONDS)
                 .keepAliveTimeout(CLIENT_ANSWER_SECONDS_MAX, TimeUnit.SECONDS);
-        var readable = new RequestDecoder(Runtime.getRuntime().maxMemory());
+        var readable = new RequestDecoder(FixedPool.HEAP_BYTES);
         for (var service :
                 List.of(health.getHealthService(), ProtoReflectionServiceV1.newInstance(), olderReflection())) {
             var ending = ServerInterceptors.intercept(readable.guarded(service.bindService()), endless);

@@ -53,9 +53,9 @@ final class HttpMemory {
     }
 
     /// @param waitMax how long one request may wait in all
-    HttpMemory(long bytesMax, long bytesPerAddressMax, Duration waitMax) {
-        this.working = new RequestMemory(bytesMax, bytesPerAddressMax);
-        this.waiting = new RequestMemory(bytesMax, bytesPerAddressMax);
+    HttpMemory(RequestMemory working, RequestMemory waiting, Duration waitMax) {
+        this.working = working;
+        this.waiting = waiting;
         this.waitMax = waitMax;
     }
 

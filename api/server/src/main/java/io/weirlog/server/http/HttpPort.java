@@ -1,5 +1,7 @@
 package io.weirlog.server.http;
 
+import io.weirlog.server.memory.MemoryPlan;
+import io.weirlog.server.memory.Pool;
 import io.weirlog.server.metrics.NodeMeters;
 import io.weirlog.server.security.Admission;
 import io.weirlog.server.tls.HttpTls;
@@ -18,9 +20,8 @@ public final class HttpPort implements AutoCloseable {
     /// The header by which the console learns whether to offer a login by password, before it sends one.
     private static final String PASSWORDS = "Weirlog-Passwords";
 
-    private static final long SCRAPES_BYTES_MAX = 32 << 20;
     /// A scrape counts as this much at least, also while it waits. So scrapes cannot take all connections from probes.
-    private static final long SCRAPE_BYTES_MIN = SCRAPES_BYTES_MAX / 32;
+    private static final long SCRAPE_BYTES_MIN = 1 << 20;
     /// A scrape holds snapshots of all meters, and its text several times.
     private static final int SCRAPE_FACTOR = 8;
 
@@ -31,7 +32,7 @@ public final class HttpPort implements AutoCloseable {
     private final Optional<HttpsGate> https;
     private final RequestPermits permits = new RequestPermits(HttpAnswer::of, Duration.ZERO);
     /// Scrapes have memory of their own, so that an overloaded node can be watched.
-    private final HttpMemory scrapes = new HttpMemory(SCRAPES_BYTES_MAX, SCRAPES_BYTES_MAX / 2, HttpMemory.WAIT_MAX);
+    private final HttpMemory scrapes;
 
     /// The size of the last scrape, or a guess, predicts that of the next.
     private volatile long scrapeBytes = 1 << 20;
@@ -40,11 +41,17 @@ public final class HttpPort implements AutoCloseable {
     private volatile Optional<ConsolePages> console = Optional.empty();
 
     private HttpPort(
-            InetSocketAddress address, NodeMeters meters, Readiness readiness, HttpLogins logins, Optional<HttpTls> tls)
+            InetSocketAddress address,
+            NodeMeters meters,
+            Readiness readiness,
+            HttpLogins logins,
+            Optional<HttpTls> tls,
+            MemoryPlan plan)
             throws IOException {
         this.logins = logins;
         this.https = tls.map(own -> new HttpsGate(own, HttpAnswer::of));
         this.meters = meters;
+        this.scrapes = new HttpMemory(plan.of(Pool.SCRAPES), plan.of(Pool.SCRAPES_WAITING), HttpMemory.WAIT_MAX);
         this.readiness = readiness;
         listener.bind(address, https, new Routes());
     }
@@ -52,9 +59,14 @@ public final class HttpPort implements AutoCloseable {
     /// @param tls empty: the port speaks plain HTTP
     /// @throws IOException if the address cannot be listened on
     public static HttpPort open(
-            InetSocketAddress address, NodeMeters meters, Readiness readiness, HttpLogins logins, Optional<HttpTls> tls)
+            InetSocketAddress address,
+            NodeMeters meters,
+            Readiness readiness,
+            HttpLogins logins,
+            Optional<HttpTls> tls,
+            MemoryPlan plan)
             throws IOException {
-        return new HttpPort(address, meters, readiness, logins, tls);
+        return new HttpPort(address, meters, readiness, logins, tls, plan);
     }
 
     /// Starts serving the JSON API.

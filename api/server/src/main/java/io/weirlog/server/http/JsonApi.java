@@ -5,7 +5,8 @@ import io.grpc.Channel;
 import io.grpc.StatusRuntimeException;
 import io.weirlog.server.ServerProblems;
 import io.weirlog.server.config.HttpConfig;
-import io.weirlog.server.config.NodeConfig;
+import io.weirlog.server.memory.MemoryPlan;
+import io.weirlog.server.memory.Pool;
 import io.weirlog.server.schema.SchemaCache;
 import io.weirlog.wire.Problems;
 import java.util.List;
@@ -35,16 +36,14 @@ public final class JsonApi {
 
     /// @param channel a channel to the services of this node
     /// @param ownNames this node's host names, in lower case
-    public JsonApi(
-            Channel channel, SchemaCache schemas, Set<String> ownNames, HttpConfig config, NodeConfig.Limits limits) {
+    public JsonApi(Channel channel, SchemaCache schemas, Set<String> ownNames, HttpConfig config, MemoryPlan plan) {
         this.channel = channel;
         this.schemas = schemas;
         this.records = config.records();
         this.rpcs = new RpcCalls(!acceptsChanges());
         this.masks = new Masks(config.maskedFields());
         this.originCheck = new OriginCheck(ownNames);
-        this.allMemory =
-                new HttpMemory(limits.requestMemoryBytes(), limits.requestMemoryBytesPerAddress(), HttpMemory.WAIT_MAX);
+        this.allMemory = new HttpMemory(plan.of(Pool.HTTP), plan.of(Pool.HTTP_WAITING), HttpMemory.WAIT_MAX);
     }
 
     /// Returns the memory that requests and their unread answers hold.

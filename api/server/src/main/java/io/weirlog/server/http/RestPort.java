@@ -3,7 +3,8 @@ package io.weirlog.server.http;
 import io.grpc.Channel;
 import io.grpc.StatusRuntimeException;
 import io.weirlog.server.ServerProblems;
-import io.weirlog.server.config.NodeConfig;
+import io.weirlog.server.memory.MemoryPlan;
+import io.weirlog.server.memory.Pool;
 import io.weirlog.server.tls.HttpTls;
 import io.weirlog.wire.Problems;
 import java.io.IOException;
@@ -58,9 +59,8 @@ public final class RestPort implements AutoCloseable {
 
     /// @param ownNames this node's host names, in lower case
     /// @return the bytes that requests and their unread answers hold
-    public LongSupplier serve(Channel services, Set<String> ownNames, NodeConfig.Limits limits) {
-        var memory =
-                new HttpMemory(limits.requestMemoryBytes(), limits.requestMemoryBytesPerAddress(), HttpMemory.WAIT_MAX);
+    public LongSupplier serve(Channel services, Set<String> ownNames, MemoryPlan plan) {
+        var memory = new HttpMemory(plan.of(Pool.SCHEMAS), plan.of(Pool.SCHEMAS_WAITING), HttpMemory.WAIT_MAX);
         served = Optional.of(new Served(services, new OriginCheck(ownNames), memory));
         return memory::bytesInUse;
     }

@@ -9,6 +9,7 @@ import io.weirlog.server.config.NodeConfig;
 import io.weirlog.server.grpc.OpenStreams;
 import io.weirlog.server.grpc.auth.AccessControl;
 import io.weirlog.server.history.BrokerHistory;
+import io.weirlog.server.memory.MemoryPlan;
 import io.weirlog.server.metrics.RequestMonitor;
 import io.weirlog.server.partition.BrokerMetadataPublisher;
 import io.weirlog.server.partition.TopicLookup;
@@ -32,6 +33,7 @@ final class BrokerContext {
     final ExecutorService executor;
     final MeterRegistry registry;
     final AccessControl access;
+    final MemoryPlan memory;
     /// Closes everything that the parts open, in the reverse order.
     final ResourceStack resources;
     final NodeFacts facts;
@@ -60,6 +62,7 @@ final class BrokerContext {
         executor = dependencies.executor();
         registry = dependencies.registry();
         access = dependencies.access();
+        memory = dependencies.memory();
         storage = resources.opened(new BrokerStorage(config, identity, metadata, devices, registry));
         partitions = storage.partitions();
         settings = new TopicSettings(config.logs().producerExpiration());

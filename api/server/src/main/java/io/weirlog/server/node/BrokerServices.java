@@ -8,6 +8,7 @@ import io.weirlog.common.BrokerEpoch;
 import io.weirlog.server.NodeStartException;
 import io.weirlog.server.grpc.auth.AccessControl;
 import io.weirlog.server.listener.ServedBroker;
+import io.weirlog.server.memory.MemoryPlan;
 import io.weirlog.server.partition.PartitionReads;
 import io.weirlog.server.peer.NodeIdentity;
 import io.weirlog.server.recovery.BrokerRecovery;
@@ -32,7 +33,8 @@ final class BrokerServices implements AutoCloseable {
     private final ResourceStack resources = new ResourceStack();
 
     /// @param executor runs blocking tasks
-    record Dependencies(ExecutorService executor, MeterRegistry registry, AccessControl access, NodeApi node) {}
+    record Dependencies(
+            ExecutorService executor, MeterRegistry registry, AccessControl access, NodeApi node, MemoryPlan memory) {}
 
     BrokerServices(NodeIdentity identity, BrokerMetadata metadata, BrokerDevices devices, Dependencies dependencies)
             throws NodeStartException {

@@ -23,6 +23,8 @@ import io.weirlog.server.grpc.auth.AccessControl;
 import io.weirlog.server.listener.ClientListener;
 import io.weirlog.server.listener.ClientPort;
 import io.weirlog.server.listener.ServedBroker;
+import io.weirlog.server.memory.MemoryPlan;
+import io.weirlog.server.memory.Pool;
 import io.weirlog.server.metrics.RequestMonitor;
 import io.weirlog.server.network.ClientConnections;
 import io.weirlog.server.network.ClientThreads;
@@ -30,7 +32,6 @@ import io.weirlog.server.network.InboundRequestLimiter;
 import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.server.quota.ConnectionQuotas;
 import io.weirlog.server.quota.Quotas;
-import io.weirlog.server.request.RequestMemory;
 import io.weirlog.server.tls.NodeTls;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -71,14 +72,12 @@ final class ClientPorts implements AutoCloseable {
             Function<Channel, ServedBroker.Entries> entries) {}
 
     /// The limits that all ports share.
-    ///
-    /// @param appends the memory budget for batches that await their response
     record Limits(
             AccessControl access,
             ClientConnections connections,
             ConnectionQuotas users,
             Quotas quotas,
-            RequestMemory appends) {}
+            MemoryPlan memory) {}
 
     /// @param executor runs blocking tasks
     /// @param timers runs short tasks
@@ -120,12 +119,13 @@ final class ClientPorts implements AutoCloseable {
         var access = limits.access();
         var connections = limits.connections();
         var monitor = dependencies.monitor();
+        var arriving = limits.memory().of(Pool.ARRIVING);
         var limiter = new InboundRequestLimiter(
-                config.limits(),
+                arriving,
                 access.authorizer().enforces()
                         ? Optional.of(new InboundRequestLimiter.Logins(connections, RpcTable::isOpen))
                         : Optional.empty());
-        monitor.measure("arriving", limiter::bytesInUse);
+        monitor.measure("arriving", arriving::bytesInUse);
         // Interceptors run in reverse list order.
         List<ServerInterceptor> guards = List.of(
                 new QuotaInterceptor(limits.quotas(), chargedElsewhere, offer.streams()),
@@ -161,8 +161,8 @@ final class ClientPorts implements AutoCloseable {
                 offer.entries().apply(services),
                 new ServedBroker.Bounds(
                         limits.connections(),
-                        RequestMemory.ofTheTransport(config.limits()),
-                        limits.appends(),
+                        limits.memory().of(Pool.KAFKA),
+                        limits.memory().of(Pool.APPEND),
                         limits.quotas(),
                         limits.users()),
                 limits.access().authenticator(),

@@ -7,6 +7,7 @@ import io.weirlog.server.grpc.admin.DeleteRecordsCalls;
 import io.weirlog.server.grpc.consume.ConsumerApi;
 import io.weirlog.server.grpc.produce.ProducerApi;
 import io.weirlog.server.grpc.transaction.TransactionServices;
+import io.weirlog.server.memory.Pool;
 import io.weirlog.server.partition.BatchAppends;
 import io.weirlog.server.partition.ProducerIds;
 import io.weirlog.server.partition.RefusedAppends;
@@ -40,8 +41,8 @@ final class DataServices implements BrokerPart {
         this.broker = broker;
         var config = broker.config;
         var authorizer = broker.access.authorizer();
-        memory = new RequestMemory(config.limits());
-        unread = RequestMemory.ofTheTransport(config.limits());
+        memory = broker.memory.of(Pool.APPEND);
+        unread = broker.memory.of(Pool.UNREAD);
         broker.monitor.measure("unread", unread::bytesInUse);
         broker.monitor.measure("append", memory::bytesInUse);
         producerIds = new ProducerIds(
@@ -95,7 +96,14 @@ final class DataServices implements BrokerPart {
 
     private ConsumerApi consumer(TopicLookup topics, Optional<Relay> relay) {
         return broker.resources.opened(new ConsumerApi(
-                broker.facts, broker.streams, topics, broker.partitions, broker.executor, relay, unread, methods()));
+                broker.facts,
+                broker.streams,
+                topics,
+                broker.partitions,
+                broker.executor,
+                relay,
+                broker.memory,
+                methods()));
     }
 
     private DataPlane methods() {

@@ -16,6 +16,8 @@ import io.weirlog.server.controller.Controllers;
 import io.weirlog.server.grpc.auth.AccessControl;
 import io.weirlog.server.http.Readiness;
 import io.weirlog.server.listener.ClientPort;
+import io.weirlog.server.memory.MemoryPlan;
+import io.weirlog.server.memory.Pool;
 import io.weirlog.server.metrics.NodeMeters;
 import io.weirlog.server.network.InboundRequestLimiter;
 import io.weirlog.server.node.directory.NodeDirectory;
@@ -83,11 +85,13 @@ public final class Node implements AutoCloseable {
                     .description("1, labelled with the running version")
                     .tag("version", BuildInfo.VERSION)
                     .register(meters.registry());
+            var memory = new MemoryPlan(config);
+            memory.measure(meters.registry());
             var ownHost = reachable(config.cluster().internalHost());
             var tls = resources.opened(
                     NodeTls.open(config.network().tls(), new NodeTls.Own(ownHost, internalName()), meters.registry()));
-            http = resources.opened(
-                    new NodeHttp(config, meters, tls, () -> readiness.get().state(), access::get));
+            http = resources.opened(new NodeHttp(
+                    config, memory, meters, tls, () -> readiness.get().state(), access::get));
             metadata = resources.opened(
                     new NodeMetadata(live, identity, tls, directory.metadata(), executor, meters.registry()));
             image.set(metadata.feed()::image);
@@ -96,7 +100,7 @@ public final class Node implements AutoCloseable {
             offered.add(metadata.settings()::definition);
             var api = new NodeApi(identity, tls, config, consoleAddress().orElse(""));
             offered.add(api::definition);
-            internal = resources.opened(listen(config, tls, offered, executor));
+            internal = resources.opened(listen(config, memory, tls, offered, executor));
             metadata.listening(new Endpoint(ownHost, internal.port()));
             var tokens = resources.opened(TokenFiles.open(
                     config.network().auth().adminTokenFile(),
@@ -110,10 +114,8 @@ public final class Node implements AutoCloseable {
                             identity,
                             directory.cleanStop(),
                             metadata,
-                            executor,
                             meters,
-                            control,
-                            api,
+                            new BrokerServices.Dependencies(executor, meters.registry(), control, api, memory),
                             protocols)))
                     : Optional.empty();
             broker.ifPresent(part -> {
@@ -186,11 +188,12 @@ public final class Node implements AutoCloseable {
     }
 
     /// Opens the port for other nodes.
-    static InternalListener listen(NodeConfig config, NodeTls tls, List<BindableService> services, Executor executor)
+    static InternalListener listen(
+            NodeConfig config, MemoryPlan memory, NodeTls tls, List<BindableService> services, Executor executor)
             throws NodeStartException {
         var host = config.cluster().internalHost();
         int port = config.network().internalPort();
-        var limiter = new InboundRequestLimiter(config.limits());
+        var limiter = new InboundRequestLimiter(memory.of(Pool.INTERNAL), Optional.empty());
         var streams = ReplicationApi.streams();
         try {
             return new InternalListener(

@@ -13,7 +13,6 @@ import io.weirlog.server.config.NodeConfig;
 import io.weirlog.server.config.RequestKeys;
 import io.weirlog.server.controller.BrokerLifecycleManager;
 import io.weirlog.server.controller.LateDisks;
-import io.weirlog.server.grpc.auth.AccessControl;
 import io.weirlog.server.http.Readiness;
 import io.weirlog.server.metrics.BrokerMeters;
 import io.weirlog.server.metrics.NodeMeters;
@@ -24,7 +23,6 @@ import io.weirlog.server.partition.BrokerMetadataPublisher;
 import io.weirlog.server.peer.NodeIdentity;
 import io.weirlog.server.replication.ReplicationApi;
 import io.weirlog.server.schema.SchemaCache;
-import io.weirlog.server.status.NodeApi;
 import io.weirlog.server.status.OpenFileLimit;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -37,7 +35,6 @@ import java.util.UUID;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -82,17 +79,14 @@ final class NodeBroker implements AutoCloseable {
 
     /// Listens for clients and turns them away until [#start].
     ///
-    /// @param access authenticates and authorizes clients
     /// @param protocols served besides gRPC
     NodeBroker(
             NodeConfig config,
             NodeIdentity identity,
             Path cleanStop,
             NodeMetadata metadata,
-            ExecutorService executor,
             NodeMeters meters,
-            AccessControl access,
-            NodeApi node,
+            BrokerServices.Dependencies dependencies,
             List<ClientProtocols.Protocol> protocols)
             throws NodeStartException {
         this.config = config;
@@ -102,8 +96,7 @@ final class NodeBroker implements AutoCloseable {
         var registry = meters.registry();
         this.devices = resources.opened(new SystemDevices(config, identity, metadata));
         try {
-            this.services = resources.opened(new BrokerServices(
-                    identity, metadata, devices, new BrokerServices.Dependencies(executor, registry, access, node)));
+            this.services = resources.opened(new BrokerServices(identity, metadata, devices, dependencies));
             var context = services.context;
             this.partitions = context.partitions;
             this.broker = context.publisher;
@@ -124,7 +117,7 @@ final class NodeBroker implements AutoCloseable {
                     services.forClients(),
                     services.limits(),
                     new ClientPorts.Dependencies(
-                            executor, context.relay.timers(), registry, context.monitor, metadata.tls())));
+                            context.executor, context.relay.timers(), registry, context.monitor, metadata.tls())));
         } catch (NodeStartException | RuntimeException | Error e) {
             resources.close();
             throw e;

@@ -15,6 +15,7 @@ import io.weirlog.server.http.JsonApi;
 import io.weirlog.server.http.Readiness;
 import io.weirlog.server.http.RestPort;
 import io.weirlog.server.http.registry.RegistryApi;
+import io.weirlog.server.memory.MemoryPlan;
 import io.weirlog.server.metrics.NodeMeters;
 import io.weirlog.server.tls.NodeTls;
 import java.io.IOException;
@@ -33,6 +34,7 @@ final class NodeHttp implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(NodeHttp.class);
 
     private final NodeConfig config;
+    private final MemoryPlan plan;
     private final Readiness readiness;
     private final HttpLogins logins;
     private final ResourceStack resources = new ResourceStack();
@@ -42,12 +44,14 @@ final class NodeHttp implements AutoCloseable {
     /// @param access supplies nothing while the node starts
     NodeHttp(
             NodeConfig config,
+            MemoryPlan plan,
             NodeMeters meters,
             NodeTls tls,
             Readiness readiness,
             Supplier<Optional<AccessControl>> access)
             throws NodeStartException {
         this.config = config;
+        this.plan = plan;
         this.readiness = readiness;
         var network = config.network();
         logins = new HttpLogins(network.auth().mode(), network.http().plaintextMetrics(), access);
@@ -68,14 +72,14 @@ final class NodeHttp implements AutoCloseable {
                 .map(name -> name.toLowerCase(Locale.ROOT))
                 .collect(Collectors.toSet());
         schemas.ifPresent(port -> {
-            var memory = port.serve(served.localClients(), names, config.limits());
+            var memory = port.serve(served.localClients(), names, plan);
             served.monitor().measure("schemas", memory::getAsLong);
             LOG.info("the schema registry is at {}", schemasAddress().orElseThrow());
         });
         http.ifPresent(port -> {
             boolean records = network.http().records() != HttpConfig.Records.NONE;
             if (records || console) {
-                var api = new JsonApi(served.localClients(), served.schemas(), names, network.http(), config.limits());
+                var api = new JsonApi(served.localClients(), served.schemas(), names, network.http(), plan);
                 served.monitor().measure("http", api::bytesInUse);
                 port.serve(api);
             }
@@ -114,7 +118,8 @@ final class NodeHttp implements AutoCloseable {
                     meters,
                     readiness,
                     logins,
-                    config.network().http().tls() ? tls.httpPort() : Optional.empty()));
+                    config.network().http().tls() ? tls.httpPort() : Optional.empty(),
+                    plan));
             LOG.info("metrics and probes are at {}", httpAddress(host, opened));
             return Optional.of(opened);
         } catch (IOException e) {

@@ -7,6 +7,7 @@ import io.weirlog.metadata.image.Endpoint;
 import io.weirlog.server.NodeStartException;
 import io.weirlog.server.config.NodeConfig;
 import io.weirlog.server.controller.BootstrapDecision;
+import io.weirlog.server.memory.MemoryPlan;
 import io.weirlog.server.peer.NodeConnections;
 import io.weirlog.server.tls.NodeTls;
 import io.weirlog.v1.DescribeQuorumRequest;
@@ -56,7 +57,8 @@ final class QuorumBootstrap {
                 others.keySet(),
                 QuorumIdentityCheck.anyPartition(config).map(Path::toString));
         others.remove(config.nodeId());
-        try (var _ = Node.listen(config, tls, List.of(new NothingYet(config.nodeId())), executor);
+        try (var _ = Node.listen(
+                        config, new MemoryPlan(config), tls, List.of(new NothingYet(config.nodeId())), executor);
                 var connections = new NodeConnections(tls, executor)) {
             long reportedNanos = System.nanoTime();
             while (true) {

@@ -16,6 +16,7 @@ import io.weirlog.server.grpc.group.GroupServices;
 import io.weirlog.server.grpc.queue.QueueApi;
 import io.weirlog.server.health.ClusterStateCollector;
 import io.weirlog.server.health.FlappingReplicas;
+import io.weirlog.server.memory.Pool;
 import io.weirlog.server.metrics.TopicRates;
 import io.weirlog.server.network.ClientConnections;
 import io.weirlog.server.queue.QueueMeters;
@@ -58,7 +59,7 @@ final class StatusServices implements BrokerPart {
     StatusServices(BrokerContext broker, DataServices data, CoordinatorServices coordinators, NodeApi node) {
         var metadata = broker.metadata;
         startMeters(broker, coordinators);
-        limits = limits(broker, data);
+        limits = limits(broker);
         downloads = new ReplicaDownloads(broker.identity, broker.topics, broker.fanOut, broker.partitions);
         var reporter = reporter(broker, data, coordinators.groups, limits.quotas());
         var own = observe(broker, limits, coordinators.delayed);
@@ -124,9 +125,9 @@ final class StatusServices implements BrokerPart {
         broker.monitor.users().forgetIdleOn(timers);
     }
 
-    private static ClientPorts.Limits limits(BrokerContext broker, DataServices data) {
+    private static ClientPorts.Limits limits(BrokerContext broker) {
         var configured = broker.config.limits();
-        var waiting = new Quotas.Waiting(broker.relay.timers(), broker.executor, configured.requestMemoryBytes());
+        var waiting = new Quotas.Waiting(broker.relay.timers(), broker.executor, broker.memory.of(Pool.THROTTLED));
         var quotas =
                 broker.resources.opened(new Quotas(System::nanoTime, broker.registry, broker.monitor.users(), waiting));
         var connections = broker.resources.opened(new ClientConnections(configured.clients(), broker.registry));
@@ -135,7 +136,7 @@ final class StatusServices implements BrokerPart {
             connections.reconfigure(now.limits().clients());
         });
         var users = new ConnectionQuotas(() -> broker.topics.image().access().capacity(), broker.monitor.users());
-        return new ClientPorts.Limits(broker.access, connections, users, quotas, data.memory);
+        return new ClientPorts.Limits(broker.access, connections, users, quotas, broker.memory);
     }
 
     private BrokerReporter reporter(BrokerContext broker, DataServices data, GroupServices groups, Quotas quotas) {

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.google.protobuf.ByteString;
 import io.weirlog.server.request.ClientIdentity;
+import io.weirlog.server.request.RequestMemory;
 import io.weirlog.testing.Await;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -34,9 +35,13 @@ class HttpMemoryTest {
         });
     }
 
+    private static HttpMemory memory(long bytesMax, long share, Duration waitMax) {
+        return new HttpMemory(new RequestMemory(bytesMax, share), new RequestMemory(bytesMax, share), waitMax);
+    }
+
     @Test
     void unreadAnswersCountAndOnlyTwoRequestsExceedTheLimit() throws Exception {
-        var memory = new HttpMemory(3 * MIB, 2 * MIB, Duration.ZERO);
+        var memory = memory(3 * MIB, 2 * MIB, Duration.ZERO);
         var first = ask(memory, 1, 100 * MIB, 2 * MIB);
         assertEquals(2 * MIB, memory.bytesInUse());
         var overdrawn = ask(memory, 1, MIB, MIB);
@@ -56,7 +61,7 @@ class HttpMemoryTest {
 
     @Test
     void aUserWhoReadsNoAnswersStarvesNobodyElse() throws Exception {
-        var memory = new HttpMemory(3 * MIB, 2 * MIB, Duration.ZERO);
+        var memory = memory(3 * MIB, 2 * MIB, Duration.ZERO);
         for (int i = 0; i < 10; i++) {
             ask(memory, 1 + i % 3, Optional.of("ann"), MIB, MIB);
         }
@@ -66,7 +71,7 @@ class HttpMemoryTest {
 
     @Test
     void aRequestWaitsUnlessItHoldsTooMuch() throws Exception {
-        var memory = new HttpMemory(MIB, MIB, Duration.ofHours(1));
+        var memory = memory(MIB, MIB, Duration.ofHours(1));
         var unread = ask(memory, 1, 2 * MIB, 2 * MIB);
         var waiting = new FutureTask<>(() -> ask(memory, 1, 4 * MIB, 0));
         var thread = Thread.ofPlatform().start(waiting);

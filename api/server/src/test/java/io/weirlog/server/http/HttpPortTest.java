@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.common.BrokerId;
 import io.weirlog.server.config.AuthMode;
+import io.weirlog.server.config.NodeConfig;
+import io.weirlog.server.memory.MemoryPlan;
 import io.weirlog.server.metrics.NodeMeters;
 import io.weirlog.testing.Await;
 import java.io.BufferedReader;
@@ -19,6 +21,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,6 +43,7 @@ class HttpPortTest {
     private final NodeMeters meters = new NodeMeters(new BrokerId(7));
     private final HttpClient client =
             HttpClient.newBuilder().connectTimeout(Duration.ofSeconds(5)).build();
+    private final MemoryPlan plan = new MemoryPlan(NodeConfig.embedded(Path.of("unused")));
     private HttpPort port;
 
     @BeforeEach
@@ -49,7 +53,8 @@ class HttpPortTest {
                 meters,
                 state::get,
                 NO_LOGINS,
-                Optional.empty());
+                Optional.empty(),
+                plan);
     }
 
     @AfterEach
@@ -238,6 +243,7 @@ class HttpPortTest {
     @Test
     void aTakenPortIsAnError() {
         var taken = new InetSocketAddress(InetAddress.getLoopbackAddress(), port.port());
-        assertThrows(IOException.class, () -> HttpPort.open(taken, meters, state::get, NO_LOGINS, Optional.empty()));
+        assertThrows(
+                IOException.class, () -> HttpPort.open(taken, meters, state::get, NO_LOGINS, Optional.empty(), plan));
     }
 }

@@ -17,6 +17,7 @@ import io.weirlog.server.config.TlsMode;
 import io.weirlog.server.fixture.TestAuthority;
 import io.weirlog.server.network.InboundRequestLimiter;
 import io.weirlog.server.peer.NodeIdentity;
+import io.weirlog.server.request.RequestMemory;
 import io.weirlog.server.tls.DevelopmentCa;
 import io.weirlog.server.tls.NodeTls;
 import io.weirlog.server.tls.RawStreams;
@@ -143,8 +144,7 @@ class SecuredFramesTest {
     }
 
     private Server leader(TlsFiles files) throws Exception {
-        var limiter = new InboundRequestLimiter(
-                NodeConfig.embedded(authority.folder()).limits());
+        var limiter = new InboundRequestLimiter(new RequestMemory(64 << 20, 64 << 20), Optional.empty());
         var port = tls(mode, files, NODES).internalPort(limiter, streams);
         var server = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), port)
                 .addStreamTracerFactory(limiter)

@@ -144,7 +144,11 @@ class RequestOriginTest {
         open.add(connections);
         var server = started(
                 NettyServerBuilder.forAddress(
-                                loopback(), tls.clientPort(connections, new InboundRequestLimiter(limits)))
+                                loopback(),
+                                tls.clientPort(
+                                        connections,
+                                        new InboundRequestLimiter(
+                                                new RequestMemory(64 << 20, 64 << 20), Optional.empty())))
                         .addTransportFilter(RequestOrigin.recognizing("client", new ConnectedClients())),
                 new Noting(),
                 interceptor);

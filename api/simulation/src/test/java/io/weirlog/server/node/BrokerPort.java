@@ -9,6 +9,7 @@ import io.weirlog.server.NodeStartException;
 import io.weirlog.server.archive.ArchiveLag;
 import io.weirlog.server.group.CoordinatorPort;
 import io.weirlog.server.grpc.auth.AccessControl;
+import io.weirlog.server.memory.MemoryPlan;
 import io.weirlog.server.partition.BrokerMetadataPublisher;
 import io.weirlog.server.peer.NodeIdentity;
 import io.weirlog.server.recovery.BrokerRecovery;
@@ -42,8 +43,9 @@ public final class BrokerPort {
                 registry,
                 executor);
         var node = new NodeApi(identity, metadata.tls(), metadata.liveConfig().started(), "");
+        var memory = new MemoryPlan(metadata.liveConfig().started());
         services = new BrokerServices(
-                identity, metadata, devices, new BrokerServices.Dependencies(executor, registry, access, node));
+                identity, metadata, devices, new BrokerServices.Dependencies(executor, registry, access, node, memory));
         forClients = services.forClients().services().stream()
                 .map(service -> ServerInterceptors.intercept(service, RequestOrigin.reading()))
                 .toList();

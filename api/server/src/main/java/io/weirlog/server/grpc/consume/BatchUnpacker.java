@@ -1,5 +1,6 @@
 package io.weirlog.server.grpc.consume;
 
+import io.weirlog.memory.FixedPool;
 import io.weirlog.record.DecompressedTooLargeException;
 import io.weirlog.record.MalformedBatchException;
 import java.util.Optional;
@@ -25,7 +26,7 @@ final class BatchUnpacker {
     BatchUnpacker(int bytesMax) {
         this.bytesMax = bytesMax;
         // A batch needs twice its memory while its buffer grows.
-        var parts = Runtime.getRuntime().maxMemory() / 4 / (2L * bytesMax);
+        var parts = FixedPool.DECODING.bytesMax() / (2L * bytesMax);
         this.large = new Semaphore(Math.clamp(parts, 1, 64), true);
     }
 

@@ -12,6 +12,8 @@ import io.weirlog.server.ServerProblems;
 import io.weirlog.server.Timers;
 import io.weirlog.server.group.GroupPort;
 import io.weirlog.server.grpc.OpenStreams;
+import io.weirlog.server.memory.MemoryPlan;
+import io.weirlog.server.memory.Pool;
 import io.weirlog.server.partition.ArchiveWait;
 import io.weirlog.server.partition.PartitionReads;
 import io.weirlog.server.partition.TopicLookup;
@@ -63,7 +65,6 @@ public final class ConsumerApi implements AutoCloseable {
 
     /// @param executor where reads happen: they may wait for a disk
     /// @param relay forwards to other leaders; empty in the service that other brokers call, which never forwards
-    /// @param unreadMemory limits the unread responses of all clients
     public ConsumerApi(
             NodeFacts facts,
             OpenStreams openStreams,
@@ -71,7 +72,7 @@ public final class ConsumerApi implements AutoCloseable {
             ReplicaManager partitions,
             Executor executor,
             Optional<Relay> relay,
-            RequestMemory unreadMemory,
+            MemoryPlan memory,
             DataPlane methods) {
         this.facts = facts;
         this.openStreams = openStreams;
@@ -84,9 +85,9 @@ public final class ConsumerApi implements AutoCloseable {
         this.subscriptions = new Subscriptions(topics, partitions, new StartPositions(offsetReader, offsets));
         this.executor = executor;
         this.relay = relay;
-        this.unreadMemory = unreadMemory;
+        this.unreadMemory = memory.of(Pool.UNREAD);
         this.relayWindows = unreadMemory.forWindows();
-        this.relayedRecords = unreadMemory.forRelayedRecords();
+        this.relayedRecords = memory.of(Pool.RELAYED);
         this.methods = methods;
     }
 

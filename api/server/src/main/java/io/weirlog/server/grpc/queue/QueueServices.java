@@ -7,6 +7,7 @@ import io.weirlog.coordinator.queue.message.QueueRequest;
 import io.weirlog.internal.v1.LeaseRangesRequest;
 import io.weirlog.internal.v1.LeaseRangesResponse;
 import io.weirlog.internal.v1.QueueCoordinatorServiceGrpc;
+import io.weirlog.memory.FixedPool;
 import io.weirlog.metadata.MetadataClient;
 import io.weirlog.metadata.MetadataListener;
 import io.weirlog.replication.ReplicaManager;
@@ -51,9 +52,6 @@ import java.util.concurrent.ScheduledExecutorService;
 /// Wires queues: this broker's coordinators, the routes to all others, and the services in front of them. It starts no
 /// thread and creates no topic before the cluster has a queue.
 public final class QueueServices implements AutoCloseable {
-    private static final long CACHE_BYTES =
-            Math.min(64 << 20, Runtime.getRuntime().maxMemory() / 32);
-
     private final ScheduledExecutorService timers = Timers.named("weirlog-queues-timer");
     private final LeaderWatch leaders = new LeaderWatch();
     private final CompletableFuture<QueueKind.Mover> mover = new CompletableFuture<>();
@@ -118,7 +116,9 @@ public final class QueueServices implements AutoCloseable {
                 groups::describeGroup,
                 () -> live.get(RequestKeys.QUEUE_LONG_RETRIES_ENABLE));
         this.records = new LeasedRecords(
-                new ReplicaRecords(topics, partitions, consumer, relay, leaders), CACHE_BYTES, System::nanoTime);
+                new ReplicaRecords(topics, partitions, consumer, relay, leaders),
+                FixedPool.LEASED_RECORDS.bytesMax(),
+                System::nanoTime);
         this.retention = new QueueRetention(topics, queues, partitions, timers);
         var delivery = new JobDelivery(topics, queues, records, config.limits().maxFetchBytes());
         var storedRanges = new StoredRanges(topics, new PartitionReads(partitions), broker.buffers());

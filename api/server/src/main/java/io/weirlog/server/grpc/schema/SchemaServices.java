@@ -6,6 +6,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.weirlog.internal.v1.AskRegistryRequest;
 import io.weirlog.internal.v1.AskRegistryResponse;
 import io.weirlog.internal.v1.SchemaCoordinatorServiceGrpc;
+import io.weirlog.memory.FixedPool;
 import io.weirlog.metadata.MetadataClient;
 import io.weirlog.metadata.MetadataListener;
 import io.weirlog.replication.ReplicaManager;
@@ -36,9 +37,6 @@ import java.util.function.Supplier;
 /// Wires the schema registry. Every broker can coordinate it, but only one with `schemas.port` serves clients. It
 /// starts no thread, and creates no topic before the first call.
 public final class SchemaServices implements AutoCloseable {
-    private static final long CACHE_BYTES =
-            Math.min(256 << 20, Runtime.getRuntime().maxMemory() / 16);
-
     private final LeaderWatch leaders = new LeaderWatch();
     private final Coordinators<AskRegistryRequest, AskRegistryResponse> coordinators;
     private final CoordinatorCalls<AskRegistryRequest, AskRegistryResponse> routes;
@@ -76,7 +74,7 @@ public final class SchemaServices implements AutoCloseable {
         archiver = new SchemaArchiver(
                 new SchemaArchiver.Ports(topics, calls, routes, broker.relay(), executor), broker.archive(), config);
         var work = new SchemaWork(config.port().isPresent(), executor);
-        cache = new SchemaCache(calls, work, CACHE_BYTES);
+        cache = new SchemaCache(calls, work, FixedPool.SCHEMA_CACHE.bytesMax());
         api = new SchemaApi(work.isOn(), calls, new SchemaRegistry(calls, work, cache));
         gauge("weirlog.schemas.stored", "The schemas in the registry", kind::schemas, meters);
         gauge("weirlog.schemas.used.bytes", "The size of the registry's state", kind::bytes, meters);

@@ -3,6 +3,7 @@ package io.weirlog.server.http.registry;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import com.google.protobuf.ByteString;
+import io.weirlog.memory.FixedPool;
 import io.weirlog.server.ServerProblems;
 import io.weirlog.server.http.HttpRefusal;
 import io.weirlog.server.http.registry.RegistryCall.Page;
@@ -17,14 +18,12 @@ import java.util.function.Function;
 
 /// The routes below `/schemas`.
 final class SchemaRoutes {
-    private static final long ANSWERS_BYTES_MAX =
-            Math.min(32 << 20, Runtime.getRuntime().maxMemory() / 64);
     private static final int ENTRY_BYTES = 256;
 
     /// Spares a lookup only the writing of its JSON. The service still finds the schema, and checks the rights.
     private final Cache<Shown, ByteString> answers = CacheBuilder.newBuilder()
             .concurrencyLevel(1)
-            .maximumWeight(ANSWERS_BYTES_MAX)
+            .maximumWeight(FixedPool.SCHEMA_ANSWERS.bytesMax())
             .weigher((Shown _, ByteString answer) -> ENTRY_BYTES + answer.size())
             .build();
 
