@@ -1,11 +1,10 @@
 package io.weirlog.coordinator;
 
 import io.weirlog.common.Invariant;
+import io.weirlog.memory.Shares;
 import java.util.Comparator;
-import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.TreeSet;
 
 /// The bytes of one machine's state by user, and the rule that says who may take more. Not thread-safe.
@@ -23,7 +22,7 @@ public final class MemoryShares {
     private static final int HELD_PER_FREE_BYTE = 3;
 
     private final MemoryBudget budget;
-    private final NavigableMap<String, Holding> byUser = new TreeMap<>();
+    private final Shares<String> byUser = new Shares<>();
     private final NavigableSet<Holding> bySize =
             new TreeSet<>(Comparator.comparingLong(Holding::bytes).thenComparing(Holding::user));
     private long bytes;
@@ -43,22 +42,17 @@ public final class MemoryShares {
         }
         long held = heldBy(user) + changeBytes;
         Invariant.check(held >= 0, "user '%s' would hold %d bytes", user, held);
-        var former = byUser.remove(user);
-        if (former != null) {
-            bySize.remove(former);
-        }
+        byUser.add(user, changeBytes);
+        bySize.remove(new Holding(user, held - changeBytes));
         if (held > 0) {
-            var holding = new Holding(user, held);
-            byUser.put(user, holding);
-            bySize.add(holding);
+            bySize.add(new Holding(user, held));
         }
         bytes += changeBytes;
         budget.holds(bytes);
     }
 
     public long heldBy(String user) {
-        var holding = byUser.get(user);
-        return holding == null ? 0 : holding.bytes();
+        return byUser.heldBy(user);
     }
 
     /// The bytes of all users together.

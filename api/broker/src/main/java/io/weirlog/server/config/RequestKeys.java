@@ -3,8 +3,8 @@ package io.weirlog.server.config;
 import static io.weirlog.server.config.KeyList.GIB;
 import static io.weirlog.server.config.KeyList.MIB;
 
-import io.weirlog.memory.FixedPool;
 import io.weirlog.common.Durability;
+import io.weirlog.memory.FixedPool;
 import java.time.Duration;
 
 /// The keys for serving requests: their limits, their coordinators, and logging.

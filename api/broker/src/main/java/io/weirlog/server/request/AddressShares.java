@@ -1,17 +1,15 @@
 package io.weirlog.server.request;
 
+import io.weirlog.memory.Shares;
 import java.net.InetAddress;
-import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
 
 /// Limits each address's share of a common resource, such as calls, connections or memory, so that one client cannot
 /// starve the others. IPv6 addresses count by [AddressBlock]. Callers without an address, such as those within the
 /// process, are not counted. Thread-safe.
 public final class AddressShares {
     private volatile long shareMax;
-    /// The amount held by each address block. Blocks that hold nothing have no entry.
-    private final Map<InetAddress, Long> held = new ConcurrentHashMap<>();
+    private final Shares<InetAddress> held = new Shares<>();
 
     /// @param shareMax the most that one address may hold at a time
     public AddressShares(long shareMax) {
@@ -26,40 +24,22 @@ public final class AddressShares {
     /// Takes `amount` if it fits into the address's remaining share. Otherwise takes nothing and returns false.
     public boolean tryTake(Optional<ClientIdentity> client, long amount) {
         var address = address(client);
-        return address.isEmpty() || amount == 0 || tryTake(address.get(), amount);
-    }
-
-    private boolean tryTake(InetAddress address, long amount) {
-        while (true) {
-            var before = held.get(address);
-            if (amount > shareMax - (before == null ? 0 : before)) {
-                return false;
-            }
-            var taken = before == null
-                    ? held.putIfAbsent(address, amount) == null
-                    : held.replace(address, before, before + amount);
-            if (taken) {
-                return true;
-            }
-        }
+        return address.isEmpty() || held.tryTake(address.get(), amount, shareMax);
     }
 
     /// Takes `amount`, also beyond the address's share.
     public void take(Optional<ClientIdentity> client, long amount) {
-        if (amount > 0) {
-            address(client).ifPresent(address -> held.merge(address, amount, Long::sum));
-        }
+        address(client).ifPresent(address -> held.add(address, amount));
     }
 
     long heldBy(Optional<ClientIdentity> client) {
-        return address(client).map(held::get).orElse(0L);
+        var address = address(client);
+        return address.isEmpty() ? 0 : held.heldBy(address.get());
     }
 
     /// Releases an amount from the address's share.
     public void giveBack(Optional<ClientIdentity> client, long amount) {
-        address(client)
-                .ifPresent(address -> held.computeIfPresent(
-                        address, (_, before) -> before == amount ? null : Long.valueOf(before - amount)));
+        take(client, -amount);
     }
 
     private static Optional<InetAddress> address(Optional<ClientIdentity> client) {
@@ -68,6 +48,6 @@ public final class AddressShares {
 
     /// Returns the number of address blocks that hold a part of the resource.
     int addresses() {
-        return held.size();
+        return held.owners();
     }
 }

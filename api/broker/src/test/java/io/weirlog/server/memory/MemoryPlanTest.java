@@ -4,12 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.weirlog.server.config.RequestKeys;
-import io.weirlog.server.config.NodeKeys;
-import io.weirlog.server.config.ConfigKeys;
 import io.weirlog.server.config.ConfigResult;
 import io.weirlog.server.config.ConfigSources;
 import io.weirlog.server.config.NodeConfigLoader;
+import io.weirlog.server.config.NodeKeys;
+import io.weirlog.server.config.RequestKeys;
 import io.weirlog.server.request.ClientIdentity;
 import java.io.IOException;
 import java.net.InetSocketAddress;

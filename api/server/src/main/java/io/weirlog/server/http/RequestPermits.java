@@ -1,5 +1,6 @@
 package io.weirlog.server.http;
 
+import io.weirlog.memory.Shares;
 import io.weirlog.server.ServerProblems;
 import io.weirlog.server.security.Admission;
 import java.time.Duration;
@@ -26,7 +27,7 @@ final class RequestPermits {
     /// A waiting request holds only its head.
     static final int WAITING_MAX = 512;
 
-    private final Map<String, Integer> held = new HashMap<>();
+    private final Shares<String> held = new Shares<>();
     /// The requests without a permit, oldest first.
     private final Set<Waiter> waiting = new LinkedHashSet<>();
 
@@ -89,7 +90,7 @@ final class RequestPermits {
         if (taken == REQUESTS_MAX) {
             return Optional.of(REQUESTS_MAX + " requests over HTTP at a time");
         }
-        return user(admission).map(held::get).orElse(0) >= REQUESTS_MAX - taken
+        return user(admission).map(held::heldBy).orElse(0L) >= REQUESTS_MAX - taken
                 ? Optional.of("one user's share of " + REQUESTS_MAX + " requests over HTTP at a time")
                 : Optional.empty();
     }
@@ -104,9 +105,7 @@ final class RequestPermits {
             return;
         }
         taken += change;
-        if (admission instanceof Admission.User(var name) && held.merge(name, change, Integer::sum) == 0) {
-            held.remove(name);
-        }
+        user(admission).ifPresent(name -> held.add(name, change));
     }
 
     private HttpService.Entry room(Admission admission) {
