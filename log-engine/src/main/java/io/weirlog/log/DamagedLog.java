@@ -8,20 +8,27 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /// The directory of a log that damage keeps from being opened (L3). It can be repaired, and it supplies its sound
 /// batches to the repairs of other replicas. It serves no reader: its producers and transactions are unknown.
 ///
 /// Its view ends at the synced offset, or at a later end that its opener knows. The sound batches that follow are
 /// supplied too, and the repair of the last segment keeps them.
+///
+/// A *remnant* has lost its first segment or its epochs. It cannot be repaired, but it still supplies its batches.
 public final class DamagedLog implements AutoCloseable {
     private final LogContext context;
     private final LogState state;
     private final LogRepair repair;
     private final boolean wasClosedCleanly;
     private final long syncedEnd;
+    private final boolean isRemnant;
+    /// The last result of [#runFrom], which reads a whole segment.
+    private volatile @Nullable RepairRequest lastRun;
 
-    private DamagedLog(LogContext context, LogView view, long syncedEnd) throws IOException {
+    private DamagedLog(LogContext context, LogView view, long syncedEnd, boolean isRemnant) throws IOException {
+        this.isRemnant = isRemnant;
         this.context = context;
         this.syncedEnd = syncedEnd;
         this.state = new LogState(context.identity(), view);
@@ -30,10 +37,14 @@ public final class DamagedLog implements AutoCloseable {
         var firstDirty = OffsetFile.FIRST_DIRTY
                 .read(context.storage(), context.directory())
                 .orElse(0);
-        this.repair = new LogRepair(context, state, new Target(new DroppedDeletes(context, state, firstDirty)));
+        var deletes = new DroppedDeletes(context, state, firstDirty);
+        if (!isRemnant) { // A remnant may only look empty, until an operator puts its front back.
+            deletes.forgetIfEmpty();
+        }
+        this.repair = new LogRepair(context, state, new Target(deletes));
     }
 
-    /// Returns empty if the epochs or the first segment are missing, because the log's batches are then unknown.
+    /// Returns empty if no segment is left.
     ///
     /// @param writtenEnd the log had all batches before it; see [LogOpenFailure.CorruptMiddle#syncedEnd]
     public static Optional<DamagedLog> open(
@@ -43,20 +54,21 @@ public final class DamagedLog implements AutoCloseable {
         var names = storage.list(context.directory());
         JournalMember.requireLeft(context.directory(), names);
         var all = bases(names);
-        var epochs = EpochFile.read(storage, context.directory());
-        if (all.isEmpty() || epochs.isEmpty()) {
+        var storedEpochs = EpochFile.read(storage, context.directory());
+        if (all.isEmpty()) {
             return Optional.empty();
         }
-        var epochsStart = epochs.get().start().map(Offset::value).orElse(Long.MAX_VALUE);
+        var epochs = storedEpochs.orElse(EpochHistory.EMPTY);
+        var epochsStart = epochs.start().map(Offset::value).orElse(Long.MAX_VALUE);
         var start =
                 OffsetFile.LOG_START.read(storage, context.directory()).orElse(Math.min(all.getFirst(), epochsStart));
         var syncedEnd = LogRecovery.syncedEnd(context, all, CleanShutdownMarker.read(storage, context.directory()));
-        var end = Math.max(start, Math.max(syncedEnd, writtenEnd.value()));
-        if (all.getFirst() > start) {
-            return Optional.empty();
-        }
+        var isRemnant = storedEpochs.isEmpty() || all.getFirst() > start;
+        var knownEnd = Math.max(start, Math.max(syncedEnd, writtenEnd.value()));
+        var end = isRemnant ? Math.max(knownEnd, all.getLast()) : knownEnd;
         var bases = all.stream().filter(base -> base <= end).toList();
-        return Optional.of(new DamagedLog(context, viewOf(context, bases, start, end, epochs.get()), syncedEnd));
+        var view = viewOf(context, bases, Math.max(start, all.getFirst()), end, epochs);
+        return Optional.of(new DamagedLog(context, view, syncedEnd, isRemnant));
     }
 
     private static LogView viewOf(LogContext context, List<Long> bases, long start, long end, EpochHistory epochs)
@@ -77,6 +89,10 @@ public final class DamagedLog implements AutoCloseable {
 
     public LogRepair repair() {
         return repair;
+    }
+
+    public boolean isRemnant() {
+        return isRemnant;
     }
 
     public Offset end() {
@@ -137,6 +153,16 @@ public final class DamagedLog implements AutoCloseable {
     public Optional<RepairRequest> requestFrom(Offset offset) throws IOException {
         var view = state.view();
         var from = new Offset(Math.max(offset.value(), view.logStartOffset()));
+        if (isRemnant && latestEpoch().isEmpty()) {
+            if (lastRun == null || !lastRun.range().contains(from)) {
+                lastRun = runFrom(view, from.value());
+            }
+            return Optional.ofNullable(lastRun)
+                    .map(run -> run.range().contains(from)
+                            ? new RepairRequest(
+                                    new OffsetRange(from, run.range().to()), run.epoch(), false)
+                            : run);
+        }
         var epoch = view.epochs().epochAt(from).orElse(new LeaderEpoch(0));
         var to = view.epochs().endOf(epoch, new Offset(Long.MAX_VALUE)).endOffset();
         if (!from.isBefore(to)) {
@@ -145,6 +171,35 @@ public final class DamagedLog implements AutoCloseable {
         var request = new RepairRequest(new OffsetRange(from, to), epoch, false);
         var hasEnded = from.value() >= view.logEndOffset() && repair.read(request, 1) instanceof RepairAnswer.Absent;
         return hasEnded ? Optional.empty() : Optional.of(request);
+    }
+
+    /// Returns the next sound batches that are in one segment, and have the same epoch in their headers.
+    private @Nullable RepairRequest runFrom(LogView view, long from) throws IOException {
+        RepairRequest run = null;
+        for (var i = view.segmentIndexOf(from); i < view.segmentCount() && run == null; i++) {
+            if (!view.segment(i).retain()) {
+                throw new IOException("the log is closed");
+            }
+            try {
+                var cursor = new SalvageCursor(context, view, i, !wasClosedCleanly && i == view.segmentCount() - 1);
+                while (cursor.next()) {
+                    if (cursor.hole().isEmpty()
+                            && cursor.nextOffset() > from
+                            && cursor.batch().leaderEpoch() >= 0) {
+                        var epoch = new LeaderEpoch(cursor.batch().leaderEpoch());
+                        if (run != null && !run.epoch().equals(epoch)) {
+                            break;
+                        }
+                        var batch = OffsetRange.of(cursor.batch().baseOffset(), cursor.nextOffset());
+                        run = new RepairRequest(
+                                run == null ? batch : run.range().span(batch), epoch, false);
+                    }
+                }
+            } finally {
+                view.segment(i).release();
+            }
+        }
+        return run;
     }
 
     /// Moves the start past damaged records that another replica has deleted, so that nobody has to supply them.
@@ -219,6 +274,11 @@ public final class DamagedLog implements AutoCloseable {
         @Override
         public boolean hasTail(LogView view, int index) {
             return !wasClosedCleanly && index == view.segmentCount() - 1;
+        }
+
+        @Override
+        public boolean isRemnant() {
+            return isRemnant;
         }
 
         @Override

@@ -27,7 +27,6 @@ public final class DroppedDeletes {
         var found = OffsetFile.DROPPED_DELETES.read(context.storage(), context.directory());
         this.noted = found.isPresent();
         this.end = found.orElse(compactedEnd);
-        forgetIfEmpty();
     }
 
     /// Returns the offset after the last dropped delete.

@@ -53,6 +53,7 @@ public final class LogCompaction {
             firstDirtyOffset = 0;
         }
         this.deletes = new DroppedDeletes(context, state, firstDirtyOffset);
+        deletes.forgetIfEmpty();
         if (!deletes.isNoted() && context.offsetsMayHaveGaps()) {
             LateEpochs.mend(context, state);
         }

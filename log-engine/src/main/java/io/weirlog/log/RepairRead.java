@@ -16,6 +16,10 @@ final class RepairRead {
     private final RepairTarget target;
     private final RepairRequest request;
     private final long from;
+    /// If true, each batch's header has to name the requested epoch.
+    private final boolean lacksEpochs;
+
+    private final EpochHistory epochs;
     private final BatchRewriter rewriter = new BatchRewriter();
 
     RepairRead(LogContext context, LogView view, RepairTarget target, RepairRequest request) {
@@ -24,19 +28,23 @@ final class RepairRead {
         this.target = target;
         this.request = request;
         this.from = request.range().from().value();
+        this.lacksEpochs = target.isRemnant() && view.epochs().latest().isEmpty();
+        this.epochs = lacksEpochs ? EpochHistory.EMPTY.begin(request.epoch(), Offset.ZERO) : view.epochs();
     }
 
     /// See [LogRepair#read].
     RepairAnswer answer(int bytesMax) throws IOException {
         if (from < view.logStartOffset()) {
-            return new RepairAnswer.Deleted(new Offset(view.logStartOffset()));
+            // A lost front must not look deleted, or the other replica would delete its copy too.
+            var start = new Offset(view.logStartOffset());
+            return target.isRemnant() ? new RepairAnswer.Damaged(start) : new RepairAnswer.Deleted(start);
         }
         if (from >= view.logEndOffset() && target.hasTail(view, view.segmentCount() - 1)) {
             return answerFromTail(bytesMax);
         }
-        var epochEnd = view.endOfEpoch(request.epoch());
+        var epochEnd = epochs.endOf(request.epoch(), new Offset(view.logEndOffset()));
         var to = Math.min(epochEnd.endOffset().value(), request.range().to().value());
-        if (view.epochs().startOf(request.epoch()).isEmpty() || from >= Math.min(to, view.logEndOffset())) {
+        if (epochs.startOf(request.epoch()).isEmpty() || from >= Math.min(to, view.logEndOffset())) {
             return new RepairAnswer.Absent();
         }
         var index = view.segmentIndexOf(from);
@@ -53,10 +61,10 @@ final class RepairRead {
     /// Reads the batches that a [DamagedLog] has beyond its view, which may be in later segments.
     private RepairAnswer answerFromTail(int bytesMax) throws IOException {
         var wanted = request.range();
-        if (!view.epochs().epochAt(wanted.from()).equals(Optional.of(request.epoch()))) {
+        if (!epochs.epochAt(wanted.from()).equals(Optional.of(request.epoch()))) {
             return new RepairAnswer.Absent();
         }
-        var epochEnd = view.epochs().endOf(request.epoch(), wanted.to()).endOffset();
+        var epochEnd = epochs.endOf(request.epoch(), wanted.to()).endOffset();
         var to = Math.min(epochEnd.value(), wanted.to().value());
         var base = context.storage().list(context.directory()).stream()
                 .flatMapToLong(name -> LogFileNames.baseOffset(name, LogFileNames.LOG).stream())
@@ -118,6 +126,11 @@ final class RepairRead {
             if (batch.baseOffset() >= to) {
                 next = to;
             } else if (batch.nextOffset() > from) {
+                if (lacksEpochs && batch.leaderEpoch() != request.epoch().value()) {
+                    return next == from
+                            ? new RepairAnswer.Damaged(new Offset(batch.nextOffset()))
+                            : batches(found, next);
+                }
                 if (request.mayBeCleaned() && batch.isTransactional() && !target.isRecovered()) {
                     break;
                 }

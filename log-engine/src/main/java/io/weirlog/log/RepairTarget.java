@@ -11,6 +11,11 @@ interface RepairTarget {
     /// Whether the indexes and the open transactions of the view are known.
     boolean isRecovered();
 
+    /// See [DamagedLog].
+    default boolean isRemnant() {
+        return false;
+    }
+
     DroppedDeletes deletes();
 
     /// Returns the offset from which compaction has not changed the log.

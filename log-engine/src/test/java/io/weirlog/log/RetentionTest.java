@@ -15,7 +15,6 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -199,10 +198,13 @@ class RetentionTest {
 
         var e = assertThrows(LogOpenException.class, () -> TestLogs.open(directory, CONFIG));
         var damage = assertInstanceOf(LogOpenFailure.CorruptMiddle.class, e.failure());
-        // It would answer a repair that the lost offsets are deleted.
-        assertEquals(
-                Optional.empty(),
-                DamagedLog.open(new FileStorage(), directory, TestLogs.IDENTITY, CONFIG, Offset.ZERO));
+        try (var remnant = DamagedLog.open(new FileStorage(), directory, TestLogs.IDENTITY, CONFIG, Offset.ZERO)
+                .orElseThrow()) {
+            var front = new RepairRequest(OffsetRange.at(Offset.ZERO), new LeaderEpoch(0), false);
+            assertEquals(
+                    new RepairAnswer.Damaged(damage.syncedEnd()),
+                    remnant.repair().read(front, 1));
+        }
 
         var start = damage.syncedEnd();
         Files.writeString(directory.resolve(LogFileNames.LOG_START), "0\n" + start + "\n");

@@ -345,7 +345,7 @@ final class PartitionLogs implements PartitionHost.Disk {
         try {
             damaged = DamagedLog.open(
                             storage, directory, identity, assignment.logConfig(), writtenEnd.orElse(Offset.ZERO))
-                    .map(log -> new RepairManager.Closed(log, reopen, replace));
+                    .map(log -> new RepairManager.Closed(log, writtenEnd.isEmpty(), reopen, replace));
         } catch (IOException e) {
             retryAfterError(host, e, retries, () -> repair(directory, host, suspect, writtenEnd, retries + 1));
             return;

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.common.BrokerId;
+import io.weirlog.common.Offset;
 import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.log.CleanerConfig;
@@ -105,7 +106,10 @@ class FailingDirectoriesTest {
 
     private void start(BrokerId id, Storage storage) throws Exception {
         var transport = new LoopTransport(id, reachable);
-        transport.repairs = (_, _) -> new RepairAnswer.Declined();
+        transport.repairs = (replica, request) -> request.range().contains(new Offset(10))
+                        && request.range().from().isAfter(Offset.ZERO)
+                ? new RepairAnswer.Declined()
+                : broker(replica).repairs().readForRepair(FIRST, request);
         var broker = new ReplicaManager(
                 id,
                 storage,
@@ -295,8 +299,7 @@ class FailingDirectoriesTest {
         assertEquals(List.of(TWO), controller(FIRST).current().metadata().inSync());
     }
 
-    /// L3: the leader is of a version without repairs. The replica leaves, keeps the damaged copy aside and fetches
-    /// everything.
+    /// L3: the leader declines the repair. The replica leaves, keeps the damaged copy aside and fetches everything.
     @Test
     void aDamagedLogIsFetchedAgain() throws Exception {
         for (var i = 0; i < 20; i++) {

@@ -19,6 +19,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// The repair of broker 3 makes no progress (L3).
 @Tag("long")
@@ -37,13 +39,23 @@ class StalledRepairTest extends DamagedReplicas {
         });
     }
 
-    /// Broker 3 cannot open its log, and cannot store the batches that it fetches for the repair.
-    private void restartBeyondRepair() throws IOException {
+    /// Broker 3 cannot open its log. A stalled repair cannot store the batches that it fetches.
+    private void restartBeyondRepair(String cause) throws IOException {
         stop(THREE);
         Files.delete(file(THREE, ACTIVE).resolveSibling("clean-shutdown"));
         flip(THREE, ACTIVE, 0, batchBytes - 5);
-        disk.fail(file(THREE, ACTIVE).resolveSibling("partition.metadata.cleaned"));
         start(THREE);
+        var answering = transport(THREE).repairs;
+        switch (cause) {
+            case "first segment" -> Files.delete(file(THREE, OLD));
+            case "epochs" -> Files.delete(file(THREE, OLD).resolveSibling("leader-epoch-checkpoint"));
+            case "declined" ->
+                transport(THREE).repairs = (replica, request) ->
+                        request.range().to().value() <= END
+                                ? new RepairAnswer.Declined()
+                                : answering.apply(replica, request);
+            default -> disk.fail(file(THREE, ACTIVE).resolveSibling("partition.metadata.cleaned"));
+        }
         controller().restartWith(List.of(ONE, TWO));
     }
 
@@ -117,27 +129,28 @@ class StalledRepairTest extends DamagedReplicas {
         return Files.exists(folder.resolve(THREE + "/orders-0.stray"));
     }
 
-    @Test
-    void aClosedLogIsReplacedOnceItsLeaderHasItsLastGoodCopy() throws Exception {
+    /// Only broker 3 has the offsets 8 and 9, and the others have not noticed their damage.
+    @ParameterizedTest
+    @ValueSource(strings = {"stalled", "declined", "first segment", "epochs"})
+    void aClosedLogIsReplacedOnceItsLeaderHasItsLastGoodCopy(String cause) throws Exception {
         write();
-        var old = segment(ONE);
-        flip(ONE, OLD, 1, batchBytes - 5);
-        flip(TWO, OLD, 1, batchBytes - 5);
-        restartBeyondRepair();
+        var middle = Files.readAllBytes(file(ONE, 6));
+        flip(ONE, 6, 1, batchBytes - 5);
+        flip(TWO, 6, 1, batchBytes - 5);
+        restartBeyondRepair(cause);
 
-        awaitWithoutPauses(() -> broker(ONE).replicationStats().repairedSegments() == 1);
-        assertFalse(isReplaced());
         awaitWithoutPauses(this::isReplaced);
 
+        assertArrayEquals(middle, Files.readAllBytes(file(ONE, 6)));
         awaitRepaired(TWO, 1);
         awaitSameLogs(ALL, END);
-        assertArrayEquals(old, segment(THREE));
+        assertArrayEquals(middle, Files.readAllBytes(file(THREE, 6)));
     }
 
     @Test
     void frequentChangesDoNotReplaceALogSooner() throws Exception {
         write();
-        restartBeyondRepair();
+        restartBeyondRepair("stalled");
         var answering = transport(THREE).repairs;
         var rounds = new AtomicInteger();
         var hasChecked = new AtomicBoolean();

@@ -1,6 +1,7 @@
 package io.weirlog.replication.core;
 
 import io.weirlog.common.Offset;
+import io.weirlog.log.OffsetRange;
 import io.weirlog.log.RepairAnswer;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -23,9 +24,13 @@ import java.util.function.Predicate;
 ///          another replica has deleted it                     deleted here too, if this is the last complete one
 ///          it is archived, and the store has it               deleted here, once it has left or is the last complete
 ///          the leader declines                                replaced by an empty log, once it has left
-///          eight rounds failed although nothing is lost       the same, after a LeaderCopyCheck
+///          eight rounds failed although nothing is lost       the same, if the disk has room for both logs
 ///          other damage is left                               another round after a pause
+/// remnant  (it has no rounds)                                 replaced by an empty log, once it has left
 /// ```
+///
+/// The leader may have damage that nobody has noticed. A log with segments is therefore replaced only after the leader
+/// has supplied all its offsets, and until then it supplies the leader's repair.
 ///
 /// "It has left" means that the replica has left the in-sync and eligible sets. Each event is a method. A round runs on
 /// disk threads, so it collects its evidence apart, in [RepairFindings].
@@ -48,11 +53,14 @@ public final class RepairMachine {
     private int closedRounds;
     private int stalledRounds;
     private long fruitlessMillis = Long.MIN_VALUE / 2;
+    /// The offset at which the last check of the leader has failed.
+    private Offset unproven = Offset.ZERO;
 
     /// The condition on which a replica without an open log returns to service.
     public enum Outage {
         NONE,
         UNTIL_REPAIRED,
+        /// No segment is left, so the replacement needs no check.
         UNTIL_REPLACED,
         /// The failure may be transient, so the last complete replica, which cannot leave, opens its log again.
         UNTIL_REPLACED_OR_RETRIED,
@@ -83,11 +91,11 @@ public final class RepairMachine {
         record Cut(Offset from) implements Effect {}
 
         /// Reads the log's offsets from the leader, and leads to [RepairMachine#leaderChecked].
-        record CheckLeader() implements Effect {}
+        record CheckLeader(Offset from) implements Effect {}
     }
 
     /// @param mayServeShort whether the replica may serve although it lacks committed records
-    public record ClosedLog(Offset end, Predicate<Offset> mayBeTornAt, boolean mayServeShort) {}
+    public record ClosedLog(Offset end, Predicate<Offset> mayBeTornAt, boolean mayServeShort, boolean hasRoomForCopy) {}
 
     /// After a failed sync the contents of the disk are unknown (L6), even if the cause is a full disk.
     public static Remedy storageFailed(boolean isFull, boolean isDamaged, boolean hasSyncFailed) {
@@ -110,14 +118,27 @@ public final class RepairMachine {
     ///
     /// @param isHarmless whether serving the log as it is cannot make others lose records
     public Effect whileStopped(Standing self, boolean isHarmless, long nowMillis) {
-        var retries = self.isLast() && nowMillis - outageMillis >= LAST_REPLICA_RETRY_MILLIS;
         return switch (outage) {
             case NONE, UNTIL_REPAIRED -> new Effect.Wait();
             case UNTIL_REPLACED -> onlyIf(self.hasLeft(), new Effect.Replace());
             case UNTIL_REPLACED_OR_RETRIED ->
-                self.hasLeft() ? new Effect.Replace() : onlyIf(retries, new Effect.Reopen());
+                self.hasLeft() ? new Effect.Replace() : onlyIf(retries(self, nowMillis), new Effect.Reopen());
             case UNTIL_HARMLESS -> onlyIf(isHarmless, new Effect.Reopen());
         };
+    }
+
+    private boolean retries(Standing self, long nowMillis) {
+        return self.isLast() && nowMillis - outageMillis >= LAST_REPLICA_RETRY_MILLIS;
+    }
+
+    /// Decides for a log that has lost its first segment or its epochs. Its checks are paced like failed rounds.
+    public Effect whileRemnant(Standing self, boolean mayBeTransient, long nowMillis) {
+        if (self.hasLeft() && isRoundDue(nowMillis)) {
+            roundBegun(nowMillis);
+            roundEnded(new RepairPace.Round(false, false, 0, 0), nowMillis);
+            return checkLeader(self);
+        }
+        return onlyIf(mayBeTransient && !isRunning && retries(self, nowMillis), new Effect.Reopen());
     }
 
     public boolean isLeaving(Standing self, long nowMillis) {
@@ -210,22 +231,21 @@ public final class RepairMachine {
             fruitlessMillis = closedIsRepaired ? fruitlessMillis : nowMillis;
             return new Effect.Reopen();
         } else if (self.hasLeft() && round.isSound()) {
-            return new Effect.Replace();
+            return checkLeader(self);
         } else if (found.deletedEnd().filter(self::isArchived).isPresent()) {
             return deletion.orElseThrow();
         } else if (self.hasLeft() && refusal.isPresent()) {
             return switch (refusal.get().answer()) {
                 case RepairAnswer.Absent() -> new Effect.KeepAside(refusal.get().at());
                 case RepairAnswer.Deleted _ -> deletion.orElseGet(Effect.Wait::new);
-                case RepairAnswer.Declined() -> new Effect.Replace();
+                case RepairAnswer.Declined() -> checkLeader(self);
                 case RepairAnswer.Batches _, RepairAnswer.Damaged _, RepairAnswer.Unavailable() -> new Effect.Wait();
             };
         } else if (self.isLast() && found.unanswered().isEmpty()) {
             return deletion.or(() -> tornTail(found, self, log)).orElseGet(Effect.Wait::new);
         }
-        // The check may read the whole log, so the distance between two checks doubles.
-        var isDue = !wasEarly && stalledRounds >= STALLED_ROUNDS_MIN && Integer.bitCount(stalledRounds) == 1;
-        return onlyIf(isDue, new Effect.CheckLeader());
+        var isStalled = !wasEarly && stalledRounds >= STALLED_ROUNDS_MIN;
+        return onlyIf(isStalled && log.hasRoomForCopy(), checkLeader(self));
     }
 
     /// A leader of another history knows nothing about this log's records. A torn end is cut all the same, as by a
@@ -258,10 +278,33 @@ public final class RepairMachine {
         return onlyIf(mayCut && isCurrent, new Effect.Cut(from));
     }
 
+    private Effect checkLeader(Standing self) {
+        return onlyIf(self.hasLeft() && self.hasLeader(), new Effect.CheckLeader(unproven));
+    }
+
+    /// Returns the offset up to which the leader's answer makes this log's copy dispensable.
+    ///
+    /// @param committedEnd the leader must have every offset before it, unless it has deleted that offset
+    public static Offset provenEnd(OffsetRange asked, RepairAnswer answer, Offset committedEnd) {
+        return switch (answer) {
+            case RepairAnswer.Batches batches -> batches.next();
+            case RepairAnswer.Deleted(var start) -> start;
+            // The leader may lack the uncommitted rest of this epoch, which a follower would truncate anyway.
+            case RepairAnswer.Absent() -> asked.from().isBefore(committedEnd) ? asked.from() : asked.to();
+            case RepairAnswer.Damaged _, RepairAnswer.Declined(), RepairAnswer.Unavailable() -> asked.from();
+        };
+    }
+
+    /// The next check begins where this one has failed, so that waiting reads little. Only a check of the whole log
+    /// allows the replacement, because the leader or its disk may have changed meanwhile.
+    ///
     /// @param isCurrent whether the closed log and the leader epoch are the same as when the check began
-    public Effect leaderChecked(Standing self, boolean hasCopy, boolean isCurrent) {
+    public Effect leaderChecked(Standing self, Optional<Offset> failedAt, boolean isCurrent) {
         isRunning = false;
-        return onlyIf(hasCopy && isCurrent && self.hasLeft(), new Effect.Replace());
+        var wasWhole = unproven.equals(Offset.ZERO);
+        unproven = failedAt.orElse(Offset.ZERO);
+        return onlyIf(
+                failedAt.isEmpty() && isCurrent && self.hasLeft(), wasWhole ? new Effect.Replace() : checkLeader(self));
     }
 
     private static Effect onlyIf(boolean condition, Effect effect) {

@@ -6,7 +6,8 @@ import io.weirlog.common.Offset;
 ///
 /// @param isLast whether no other replica is complete
 /// @param hasLeft whether the controller has removed it from the complete replicas at its request
-public record Standing(boolean isComplete, boolean isLast, boolean hasLeft, Offset archivedEnd) {
+/// @param hasLeader whether a replica of its metadata history leads. Others may have other records in the same epochs
+public record Standing(boolean isComplete, boolean isLast, boolean hasLeft, boolean hasLeader, Offset archivedEnd) {
     public boolean isArchived(Offset end) {
         return !end.isAfter(archivedEnd);
     }

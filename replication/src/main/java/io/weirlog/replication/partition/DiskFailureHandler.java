@@ -28,8 +28,7 @@ import org.slf4j.LoggerFactory;
 /// its disk is full                    there is room: it goes on as what it is by then
 /// damage prevents an opening or a     RepairManager has mended or replaced the log (L3)
 ///   write
-/// its first segment or its epochs     nobody counts on this replica: an empty log takes its place (L3)
-///   are lost beside such damage
+/// all its segments are lost           nobody counts on this replica: an empty log takes its place (L3)
 /// its log is missing or short (L3)    ShortLog allows it: the log is opened as it is
 /// its log may be elsewhere (L10)      another replica leads, and nobody counts on this one
 /// ```
@@ -43,6 +42,9 @@ public final class DiskFailureHandler {
 
     /// The pause before a log that hit a full disk is reopened while it is still full. Each reopening reads its tail.
     private static final long REOPEN_MILLIS = 30_000;
+
+    private static final String AWAITS_LEADER =
+            "its log is damaged and offline until its records can come from its leader";
 
     private final PartitionContext host;
     private final HostServices services;
@@ -87,7 +89,7 @@ public final class DiskFailureHandler {
         host.stop(reason);
     }
 
-    /// Stops a replica with a damaged log. `replaced` runs once the replica is neither in sync nor eligible, and must
+    /// Stops a replica without any segment. `replaced` runs once the replica is neither in sync nor eligible, and must
     /// lead to [PartitionHost#open] or to another call of this method (L3).
     ///
     /// @param reopen present if the failure may be transient. The last complete replica cannot leave those sets,
@@ -96,15 +98,15 @@ public final class DiskFailureHandler {
         stop(
                 reopen.isPresent() ? Outage.UNTIL_REPLACED_OR_RETRIED : Outage.UNTIL_REPLACED,
                 new Repair(_ -> false, () -> reopen.orElseThrow().run(), replaced),
-                "its log is damaged and offline until its records can come from its leader");
+                AWAITS_LEADER);
     }
 
     /// Takes a replica whose damaged log is closed out of service, until [#resume] is called (L3).
-    void stopUntilRepaired() {
+    void stopUntilRepaired(boolean isRemnant) {
         stop(
                 Outage.UNTIL_REPAIRED,
                 new Repair(_ -> false, () -> {}, () -> {}),
-                "its log is damaged and offline until it is repaired from other replicas");
+                isRemnant ? AWAITS_LEADER : "its log is damaged and offline until it is repaired from other replicas");
     }
 
     /// Closes a log in service that cannot be repaired while it is open, unless a disk thread is changing it.
@@ -115,7 +117,7 @@ public final class DiskFailureHandler {
     }
 
     private void closeForRepair(OffsetRange suspect) {
-        stopUntilRepaired();
+        stopUntilRepaired(false);
         log.letGo().ifPresent(damaged -> host.closeForRepair(damaged, suspect));
     }
 
@@ -125,6 +127,10 @@ public final class DiskFailureHandler {
                 assignment.isComplete(services.self()),
                 !assignment.hasCompleteBesides(services.self()),
                 selfRemoval.isThrough(assignment),
+                assignment
+                        .leader()
+                        .filter(leader -> !assignment.areOfDifferentHistories(leader, services.self()))
+                        .isPresent(),
                 assignment.archivedEnd());
     }
 

@@ -49,9 +49,10 @@ public final class RepairManager {
 
     /// A log that damage keeps from being opened or written.
     ///
+    /// @param mayBeTransient whether a read error can explain the failure
     /// @param reopen opens the log unchanged
     /// @param replace sets the log aside and opens an empty one
-    public record Closed(DamagedLog log, Runnable reopen, Runnable replace) {}
+    public record Closed(DamagedLog log, boolean mayBeTransient, Runnable reopen, Runnable replace) {}
 
     RepairManager(
             PartitionContext host,
@@ -159,7 +160,7 @@ public final class RepairManager {
         }
         machine.closed(log != null);
         closed = damaged;
-        diskFailures.stopUntilRepaired();
+        diskFailures.stopUntilRepaired(damaged.log().isRemnant());
         suspect(suspect);
         watch(damaged.log().repair());
         tick();
@@ -194,6 +195,10 @@ public final class RepairManager {
     }
 
     void tick() {
+        if (closed != null && closed.log().isRemnant()) {
+            run(closed, machine.whileRemnant(diskFailures.standing(), closed.mayBeTransient(), services.nowMillis()));
+            return;
+        }
         var current = log;
         if (current == null || !machine.isRoundDue(services.nowMillis())) {
             return;
@@ -258,7 +263,10 @@ public final class RepairManager {
     private RepairMachine.ClosedLog outline(DamagedLog files) {
         var shortened = new ShortLog(files.repair().directory(), Optional.empty(), Optional.of(files.end()));
         return new RepairMachine.ClosedLog(
-                files.end(), files::mayBeTornAt, shortened.mayServe(host.assignment(), services.self()));
+                files.end(),
+                files::mayBeTornAt,
+                shortened.mayServe(host.assignment(), services.self()),
+                services.room().mayWrite(files.repair().directory(), files.sizeBytes()));
     }
 
     private void run(Closed damaged, Effect effect) {
@@ -269,7 +277,7 @@ public final class RepairManager {
             case Effect.DeleteBefore(var end) -> deleteBefore(damaged, end);
             case Effect.KeepAside(var from) -> keepAside(damaged, from);
             case Effect.Cut(var from) -> cut(damaged, from);
-            case Effect.CheckLeader() -> checkLeader(damaged);
+            case Effect.CheckLeader(var from) -> checkLeader(damaged, from);
         }
     }
 
@@ -318,25 +326,36 @@ public final class RepairManager {
         lastRound = found.isEmpty() ? ReplicaDamage.NONE : found;
     }
 
-    private void checkLeader(Closed damaged) {
+    private void checkLeader(Closed damaged, Offset from) {
         var asked = host.assignment();
-        // A leader of another history may have other records in the same epochs.
-        var leader = asked.leader()
-                .filter(broker ->
-                        !broker.equals(services.self()) && !asked.areOfDifferentHistories(broker, services.self()));
-        var files = damaged.log();
-        // The disk needs room for a second copy, because the damaged directory is kept beside the new one.
-        if (leader.isEmpty() || !services.room().mayWrite(files.repair().directory(), files.sizeBytes())) {
-            return;
+        Consumer<Optional<Offset>> checked = failedAt ->
+                run(damaged, machine.leaderChecked(diskFailures.standing(), failedAt, isCurrent(damaged, asked)));
+        machine.running(true);
+        new LeaderCopyCheck(
+                        host,
+                        services,
+                        damaged.log(),
+                        asked.leader().orElseThrow(),
+                        committedEnd(damaged.log()),
+                        checked)
+                .checkFrom(from);
+    }
+
+    /// Returns the end of the records that this replica would refuse to truncate as a follower (R12).
+    private Offset committedEnd(DamagedLog files) {
+        var assignment = host.assignment();
+        var isClean = assignment
+                .elections()
+                .cleanSince()
+                .flatMap(since -> files.latestEpoch().filter(own -> !since.isAfter(own)))
+                .isPresent();
+        if (!isClean || assignment.logConfig().wasCompacted() || assignment.allowsLossAt(services.self())) {
+            return Offset.ZERO;
         }
-        Consumer<Boolean> checked = hasCopy ->
-                run(damaged, machine.leaderChecked(diskFailures.standing(), hasCopy, isCurrent(damaged, asked)));
-        var committed = services.watermarks()
-                .ofFormerLife(asked.id(), files.repair().directory())
+        return services.watermarks()
+                .ofFormerLife(assignment.id(), files.repair().directory())
                 .filter(published.highWatermark()::isBefore)
                 .orElse(published.highWatermark());
-        machine.running(true);
-        new LeaderCopyCheck(host, services, files, leader.get(), committed, checked).checkFrom(Offset.ZERO);
     }
 
     private void keepAside(Closed damaged, Offset from) {

@@ -1,6 +1,7 @@
 package io.weirlog.replication.core;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.common.BrokerId;
@@ -11,9 +12,13 @@ import io.weirlog.replication.core.RepairMachine.ClosedLog;
 import io.weirlog.replication.core.RepairMachine.Effect;
 import io.weirlog.replication.core.RepairMachine.Outage;
 import io.weirlog.replication.core.RepairMachine.Remedy;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
@@ -21,83 +26,189 @@ import org.junit.jupiter.api.Test;
 /// value on each side of their thresholds.
 class RepairMachineTest {
     private static final OffsetRange HOLE = OffsetRange.of(10, 20);
+    private static final List<OffsetRange> BATCHES = List.of(OffsetRange.of(0, 10), HOLE, OffsetRange.of(20, 30));
     private static final BrokerId OTHER = new BrokerId(2);
-    private static final Standing LEFT = new Standing(false, false, true, Offset.ZERO);
-    private static final ClosedLog SYNCED = new ClosedLog(new Offset(30), _ -> false, true);
+    private static final Standing LEFT = new Standing(false, false, true, true, Offset.ZERO);
+    private static final ClosedLog SYNCED = new ClosedLog(new Offset(30), _ -> false, true, true);
     private static final RepairPace.Round SOUND = new RepairPace.Round(true, false, 0, 0);
     private static final RepairPace.Round FAILED = new RepairPace.Round(false, false, 0, 0);
-    private static final List<RepairAnswer> REFUSALS = List.of(
-            new RepairAnswer.Absent(),
-            new RepairAnswer.Deleted(HOLE.to()),
-            new RepairAnswer.Damaged(HOLE.to()),
-            new RepairAnswer.Declined(),
-            new RepairAnswer.Unavailable());
 
     private final List<Integer> path = new ArrayList<>();
+    private final Set<Class<?>> seen = new HashSet<>();
     private int depth;
 
-    /// A round's findings, with the facts that the test knows apart from them.
-    ///
-    /// @param isSpare whether the topic has deleted or archived the hole
-    /// @param isDisowned whether the leader or the archive has other records there
-    private record Evidence(RepairFindings found, boolean isSpare, boolean isDisowned, boolean isDeclined) {}
+    /// The truth about three batches, which the machine learns only from answers. This replica has a good copy of each,
+    /// except for a hole in the middle. Each fact is chosen when it first matters, which keeps the walk small.
+    private final class Partition {
+        private final Map<String, Integer> facts = new HashMap<>();
+        final Standing self = anyStanding();
+
+        private int fact(String name, Integer... values) {
+            return facts.computeIfAbsent(name, _ -> any(List.of(values)));
+        }
+
+        boolean is(String name) {
+            return fact(name, 0, 1) == 1;
+        }
+
+        /// Records count as committed once they are synced too, so a power failure tears only later ones (L2).
+        int committedEnd() {
+            return fact("committed end", 10, 20, 30);
+        }
+
+        /// The topic has deleted the records before this offset.
+        int start() {
+            return fact("start", 0, 20);
+        }
+
+        boolean otherLeads() {
+            return self.hasLeader() || (!self.isLast() && isForeign() && is("the other leads"));
+        }
+
+        boolean otherSharesHistory() {
+            return otherLeads() || is("no unclean election");
+        }
+
+        boolean isForeign() {
+            return !self.hasLeader() && is("of a lost metadata history");
+        }
+
+        /// A leader reaches the committed end (R2), but any of its batches may be damaged. A replica of another
+        /// history may begin and end anywhere.
+        RepairAnswer otherHas(OffsetRange batch) {
+            var from = batch.from().value();
+            var isRelated = otherSharesHistory() && !isForeign();
+            if (from < (isRelated ? start() : fact("the other's start", 0, 20))) {
+                return new RepairAnswer.Deleted(HOLE.to());
+            } else if (from >= (isRelated && otherLeads() ? committedEnd() : fact("the other's end", 10, 30))) {
+                return new RepairAnswer.Absent();
+            }
+            return from == fact("the other's damage", 0, 10, 20, 30)
+                    ? new RepairAnswer.Damaged(batch.to())
+                    : new RepairAnswer.Batches(ByteBuffer.allocate(0), batch.to(), Offset.ZERO);
+        }
+
+        /// Returns the findings of a round in which nobody supplies the hole.
+        RepairFindings askForHole() {
+            var found = findings(self, !isForeign());
+            var answer = either() ? otherHas(HOLE) : new RepairAnswer.Unavailable();
+            found.answered(
+                    new RepairFindings.Source(OTHER, otherLeads(), otherLeads(), otherSharesHistory(), isForeign()),
+                    answer instanceof RepairAnswer.Batches ? new RepairAnswer.Declined() : answer,
+                    answer instanceof RepairAnswer.Absent);
+            if (self.isArchived(HOLE.to()) && (isForeign() || committedEnd() == 10) && either()) {
+                found.archiveAnswered(new RepairAnswer.Absent());
+            }
+            if (!isForeign()) {
+                found.needsArchive(HOLE.to());
+            }
+            found.nobodySupplied(HOLE, otherLeads() && isForeign());
+            return found;
+        }
+
+        /// Carries out an effect and its successors, as the adapters do.
+        void run(RepairMachine machine, Effect effect) {
+            seen.add(effect.getClass());
+            assertTrue(effect instanceof Effect.Wait || self.hasLeft() || self.isLast(), "a replica leaves first");
+            switch (effect) {
+                case Effect.Wait(), Effect.Reopen() -> {}
+                case Effect.Replace() -> drop(OffsetRange.of(0, 30));
+                case Effect.DeleteBefore(var end) -> drop(new OffsetRange(Offset.ZERO, end));
+                case Effect.Cut(var from) -> drop(new OffsetRange(from, SYNCED.end()));
+                case Effect.KeepAside(var from) -> run(machine, machine.keptAside(from, true, true));
+                case Effect.CheckLeader(var from) -> run(machine, machine.leaderChecked(self, check(from), true));
+            }
+        }
+
+        private Optional<Offset> check(Offset from) {
+            for (var batch : BATCHES.subList((int) from.value() / 10, BATCHES.size())) {
+                var answer = either()
+                        ? otherHas(batch)
+                        : any(List.of(new RepairAnswer.Unavailable(), new RepairAnswer.Declined()));
+                if (!RepairMachine.provenEnd(batch, answer, Offset.ZERO).isAfter(batch.from())) {
+                    return Optional.of(batch.from());
+                }
+            }
+            return Optional.empty();
+        }
+
+        /// The one rule: a committed batch that the topic still wants goes only if a good copy stays elsewhere. Files
+        /// that are set aside do not count, because no repair reads them.
+        void drop(OffsetRange range) {
+            for (var batch : BATCHES) {
+                if (range.overlaps(batch)
+                        && batch.from().value() < committedEnd()
+                        && batch.to().value() > start()) {
+                    assertTrue(
+                            !isForeign()
+                                    && (self.isArchived(batch.to())
+                                            || (otherSharesHistory()
+                                                    && otherHas(batch) instanceof RepairAnswer.Batches)),
+                            () -> "the last good copy of " + batch + " goes: " + self + " " + facts);
+                }
+            }
+        }
+    }
 
     @Test
     void aClosedLogKeepsTheLastGoodCopy() {
-        var seen = new HashSet<Class<?>>();
         walk(() -> {
-            var self = anyStanding();
+            var partition = new Partition();
+            var self = partition.self;
             var machine = anyClosedState();
             var round = new RepairPace.Round(either(), either(), 0, 0);
             var hasHole = !round.isSound() && either();
-            var evidence = hasHole ? anyHole(self) : new Evidence(nothing(), false, false, false);
-            var isTorn = hasHole && either();
-            var log = isTorn
-                    ? new ClosedLog(either() ? HOLE.to() : SYNCED.end(), _ -> true, !self.isComplete() || either())
-                    : SYNCED;
-            long nowMillis = any(List.of(0, 5_001, 60_001));
-            var effect = round(machine, round, evidence.found(), self, log, nowMillis);
-            var mayChange = self.hasLeft() || self.isLast();
-            var isTornEverywhere = evidence.found().unanswered().isEmpty()
-                    && isTorn
-                    && log.mayServeShort()
-                    && (!self.isComplete() || log.end().equals(HOLE.to()));
-            var isSafe = switch (effect) {
-                case Effect.Wait() -> machine.wantsRound();
-                case Effect.Reopen() -> mayChange && round.isSound();
-                case Effect.Replace() ->
-                    self.hasLeft() && (evidence.isDeclined() || (round.equals(SOUND) && nowMillis <= 60_000));
-                case Effect.DeleteBefore(var end) -> mayChange && end.equals(HOLE.to()) && evidence.isSpare();
-                case Effect.KeepAside(var from) ->
-                    from.equals(HOLE.from())
-                            && ((self.hasLeft() && (evidence.isDisowned() || isTorn))
-                                    || (self.isLast() && isTornEverywhere));
-                case Effect.CheckLeader() -> self.hasLeft() && !hasHole;
-                case Effect.Cut _ -> false;
-            };
-            assertTrue(isSafe, () -> effect + " for " + self + " after " + round + " and " + evidence);
-            seen.add(effect.getClass());
+            var found = hasHole ? partition.askForHole() : nothing();
+            var log = new ClosedLog(
+                    hasHole && self.isComplete() && either() ? HOLE.to() : SYNCED.end(),
+                    at -> at.value() >= partition.committedEnd() && partition.is("unsynced"),
+                    !self.isComplete() || either(),
+                    hasHole || either());
+            var effect = round(machine, round, found, self, log, any(List.of(0, 5_001, 60_001)));
+
+            partition.run(machine, effect);
+
+            assertTrue(machine.wantsRound());
+            assertTrue(round.isSound() || !(effect instanceof Effect.Reopen));
+            assertFalse(effect instanceof Effect.Cut, "a cut follows only a copy");
+            if (effect instanceof Effect.KeepAside && !self.hasLeft()) {
+                // With `page-cache`, even unsynced records may have been acknowledged.
+                assertTrue(found.unanswered().isEmpty() && log.mayServeShort());
+                assertTrue(!self.isComplete() || log.end().equals(HOLE.to()));
+            }
         });
-        seen.add(Effect.Cut.class); // A cut follows only a copy.
         assertEquals(Set.of(Effect.class.getPermittedSubclasses()), seen);
     }
 
     @Test
-    void anOpenLogDeletesOnlyDeletedOrArchivedRecords() {
+    void aRemnantKeepsTheLastGoodCopy() {
         walk(() -> {
-            var self = anyStanding();
-            var evidence = anyHole(self);
-            RepairMachine.afterOpenRound(evidence.found(), self)
-                    .ifPresent(end ->
-                            assertTrue(end.equals(HOLE.to()) && evidence.isSpare(), () -> self + " " + evidence));
+            var partition = new Partition();
+            var machine = anyClosedState();
+            partition.run(machine, machine.whileRemnant(partition.self, either(), any(List.of(0, 5_001, 60_001))));
         });
+        assertTrue(seen.containsAll(Set.of(Effect.Replace.class, Effect.Reopen.class)));
+    }
+
+    @Test
+    void anOpenLogKeepsTheLastGoodCopy() {
+        walk(() -> {
+            var partition = new Partition();
+            RepairMachine.afterOpenRound(partition.askForHole(), partition.self)
+                    .ifPresent(end -> partition.drop(new OffsetRange(Offset.ZERO, end)));
+        });
+    }
+
+    @Test
+    void aLeaderThatLacksCommittedRecordsProvesNothing() {
+        assertEquals(HOLE.from(), RepairMachine.provenEnd(HOLE, new RepairAnswer.Absent(), HOLE.to()));
     }
 
     @Test
     void aFailedOrOutdatedCopyOrCheckChangesNothing() {
         walk(() -> {
             var self = anyStanding();
-            var machine = anyClosedState();
+            var machine = new RepairMachine();
             var succeeded = either();
             var isCurrent = either();
             assertEquals(
@@ -105,12 +216,12 @@ class RepairMachineTest {
                     machine.keptAside(HOLE.from(), succeeded, isCurrent));
             assertEquals(
                     succeeded && isCurrent && self.hasLeft() ? new Effect.Replace() : new Effect.Wait(),
-                    machine.leaderChecked(self, succeeded, isCurrent));
+                    machine.leaderChecked(self, succeeded ? Optional.empty() : Optional.of(HOLE.from()), isCurrent));
         });
     }
 
     @Test
-    void anOutageReplacesOnlyALogThatNobodyCountsOn() {
+    void aLogWithoutSegmentsIsReplacedOnceNobodyCountsOnIt() {
         walk(() -> {
             var self = anyStanding();
             var machine = new RepairMachine();
@@ -143,7 +254,9 @@ class RepairMachineTest {
 
     private Standing anyStanding() {
         var isComplete = either();
-        return new Standing(isComplete, either(), !isComplete && either(), either() ? HOLE.to() : Offset.ZERO);
+        var isLast = either();
+        return new Standing(
+                isComplete, isLast, !isComplete && either(), !isLast && either(), either() ? HOLE.to() : Offset.ZERO);
     }
 
     /// The log was reopened in vain at time 0, and closed again. The time of the next round decides whether that still
@@ -152,39 +265,15 @@ class RepairMachineTest {
         var machine = new RepairMachine();
         assertEquals(new Effect.Reopen(), round(machine, SOUND, nothing(), LEFT, SYNCED, 0));
         machine.closed(true);
-        for (int stalled = any(List.of(0, 7, 8)); stalled > 0; stalled--) {
+        for (int stalled = any(List.of(0, 7)); stalled > 0; stalled--) {
             machine.pace().hurry();
             var _ = round(machine, FAILED, nothing(), LEFT, SYNCED, 0);
         }
         if (either()) {
             machine.closedFrontDeleted();
         }
+        var _ = machine.leaderChecked(LEFT, Optional.of(either() ? HOLE.to() : Offset.ZERO), true);
         return machine;
-    }
-
-    private Evidence anyHole(Standing self) {
-        var isInArchive = self.archivedEnd().equals(HOLE.to());
-        var trustsArchive = !isInArchive || either();
-        var found = findings(self, trustsArchive);
-        var leads = either();
-        var shares = leads || either();
-        var isForeign = either();
-        var answer = any(REFUSALS);
-        var isAbsent = answer instanceof RepairAnswer.Absent;
-        found.answered(new RepairFindings.Source(OTHER, leads, shares, shares, isForeign), answer, isAbsent);
-        var diverges = isInArchive && either();
-        if (diverges) {
-            found.archiveAnswered(new RepairAnswer.Absent());
-        }
-        if (trustsArchive) {
-            found.needsArchive(HOLE.to());
-        }
-        found.nobodySupplied(HOLE, leads && isForeign);
-        return new Evidence(
-                found,
-                (isInArchive && trustsArchive) || (answer instanceof RepairAnswer.Deleted && shares && !isForeign),
-                (diverges && trustsArchive) || (isAbsent && leads && !isForeign),
-                answer instanceof RepairAnswer.Declined && leads && !isForeign);
     }
 
     private static RepairFindings nothing() {
