@@ -28,11 +28,6 @@ public final class RepairFindings {
     private Optional<Offset> deletedEnd = Optional.empty();
     private Optional<Offset> unrepairedEnd = Optional.empty();
 
-    /// @param sharesHistory whether its committed records are the partition's, despite any unclean election
-    /// @param isOfOtherHistory whether its log belongs to another metadata history than this one
-    public record Source(
-            BrokerId id, boolean leads, boolean isComplete, boolean sharesHistory, boolean isOfOtherHistory) {}
-
     /// The leader's answer for an offset that no replica supplied.
     record Refusal(Offset at, RepairAnswer answer, boolean isOfOtherHistory) {}
 
@@ -44,7 +39,7 @@ public final class RepairFindings {
     }
 
     /// @param contradicts whether the source has no batch at the wanted offset, or one that does not fit
-    public void answered(Source source, RepairAnswer answer, boolean contradicts) {
+    public void answered(RepairSources.Source source, RepairAnswer answer, boolean contradicts) {
         isContradicted |= contradicts && source.isComplete() && !source.isOfOtherHistory();
         if (answer instanceof RepairAnswer.Deleted(var start)
                 && source.sharesHistory()

@@ -8,11 +8,17 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
 
 /// Chooses the replica that a repair asks next. The one that supplied the last batches is asked first, and one that
 /// cannot answer is not asked again.
 public final class RepairSources {
-    private final List<BrokerId> replicas;
+    /// This many rounds of a closed log ask only the replicas and the archive of its own metadata history.
+    private static final int OWN_HISTORY_ATTEMPTS_MAX = 6;
+
+    private final boolean asksOtherHistory;
+    private final List<BrokerId> replicas = new ArrayList<>();
     private final List<BrokerId> unanswered = new ArrayList<>();
     /// The replicas that lack the wanted offset.
     private final List<BrokerId> lacking = new ArrayList<>();
@@ -20,20 +26,43 @@ public final class RepairSources {
     /// The replicas that were unavailable for a comparison. Each further one would wait for them again.
     private final List<BrokerId> silent = new ArrayList<>();
 
+    /// These replicas are asked only for offsets that no other one supplies.
     private final List<BrokerId> lastResorts = new ArrayList<>();
 
     private long lackingEnd = Long.MAX_VALUE;
 
+    /// @param sharesHistory whether its committed records are the partition's, despite any unclean election
+    /// @param isOfOtherHistory whether its log belongs to another metadata history than this one
+    public record Source(
+            BrokerId id, boolean leads, boolean isComplete, boolean sharesHistory, boolean isOfOtherHistory) {}
+
     /// Rotates the replicas, so that each attempt asks a different one first. In a compacted log the first supplier
     /// determines how many batches are needed, and may not have them all.
-    public RepairSources(List<BrokerId> replicas, int attempt) {
-        this.replicas = new ArrayList<>(replicas);
-        Collections.rotate(this.replicas, -attempt);
+    public RepairSources(
+            List<Source> others,
+            Set<BrokerId> discarded,
+            boolean hasOwnArchive,
+            int attempt,
+            OptionalInt closedRounds) {
+        // The leader comes last: it has the most other work.
+        others.stream().sorted(Comparator.comparing(Source::leads)).forEach(other -> replicas.add(other.id()));
+        Collections.rotate(replicas, -attempt);
+        // Two metadata histories may have other records in the same epoch, so the repair waits for their comparison.
+        // A closed log cannot wait for long, because the comparison waits for it.
+        var hasOwnSource = hasOwnArchive || !others.stream().allMatch(Source::isOfOtherHistory);
+        asksOtherHistory =
+                closedRounds.isPresent() && (!hasOwnSource || closedRounds.getAsInt() >= OWN_HISTORY_ATTEMPTS_MAX);
+        for (var other : others) {
+            if (discarded.contains(other.id()) || (other.isOfOtherHistory() && !asksOtherHistory)) {
+                answered(other.id(), new RepairAnswer.Unavailable());
+            } else if (other.isOfOtherHistory()) {
+                lastResorts.add(other.id());
+            }
+        }
     }
 
-    /// Asks this replica only for offsets that no other one supplies.
-    public void askLast(BrokerId replica) {
-        lastResorts.add(replica);
+    public boolean asksOtherHistory() {
+        return asksOtherHistory;
     }
 
     /// Returns the replica to ask next; empty if none is left that may have the wanted offset.

@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -227,12 +228,11 @@ public final class RepairManager {
         }
         var options = new RepairRound.Options(
                 machine.pace().attempt(),
-                machine.closedRounds(),
+                closed == null ? OptionalInt.empty() : OptionalInt.of(machine.closedRounds()),
                 taken,
                 consent,
                 published.highWatermark(),
                 diskFailures.standing(),
-                closed == null,
                 maintenance::run,
                 result -> ended(current, result));
         new RepairRound(host, services, current, options).start();

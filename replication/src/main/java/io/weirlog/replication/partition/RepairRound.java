@@ -21,10 +21,10 @@ import io.weirlog.replication.core.Standing;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Objects;
+import java.util.OptionalInt;
 import java.util.SequencedMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
@@ -46,9 +46,6 @@ final class RepairRound {
     /// This many rounds wait for a failing store. Later rounds give up the archived offsets and their producer state.
     private static final int ARCHIVE_ATTEMPTS_MAX = 6;
 
-    /// This many rounds of a closed log ask only the replicas and the archive of its own metadata history.
-    private static final int OWN_HISTORY_ATTEMPTS_MAX = 6;
-
     private final PartitionContext host;
     private final HostServices services;
     private final LogRepair log;
@@ -56,7 +53,6 @@ final class RepairRound {
     private final PartitionAssignment assignment;
     private final ArrayDeque<OffsetRange> suspects;
     private final RepairSources sources;
-    private final boolean asksOtherHistory;
     private final RepairFindings found;
 
     private @Nullable LogVerification verification;
@@ -72,18 +68,17 @@ final class RepairRound {
     private long fetchedBytes;
 
     /// @param attempt the number of rounds that have left damage, since the log was last sound
-    /// @param closedRounds the number of rounds since the log was closed, except early ones
+    /// @param closedRounds the number of rounds since the log was closed, except early ones; empty if it is open
     /// @param consent the offsets that an operator has given up
     /// @param owner runs a step that changes the log, on the owner's thread
     /// @param ended is called on the owner's thread
     record Options(
             int attempt,
-            int closedRounds,
+            OptionalInt closedRounds,
             List<OffsetRange> suspects,
             List<OffsetRange> consent,
             Offset highWatermark,
             Standing self,
-            boolean isOpen,
             Owner owner,
             Consumer<Result> ended) {}
 
@@ -103,27 +98,23 @@ final class RepairRound {
         this.options = options;
         this.assignment = host.assignment();
         this.suspects = new ArrayDeque<>(options.suspects());
-        // The leader comes last: it has the most other work.
         var others = assignment.metadata().replicas().stream()
                 .filter(replica -> !replica.equals(services.self()))
-                .sorted(Comparator.comparing(assignment::isLedBy))
+                .map(this::describe)
                 .toList();
-        this.sources = new RepairSources(others, options.attempt());
+        var hasOwnArchive = trustsArchive() && assignment.archive().isPresent();
+        this.sources = new RepairSources(
+                others, assignment.elections().discarded(), hasOwnArchive, options.attempt(), options.closedRounds());
         this.found = new RepairFindings(sources, options.self(), trustsArchive());
-        // Two metadata histories may have other records in the same epoch, so the repair waits for their comparison.
-        // A closed log cannot wait for long, because the comparison waits for it.
-        var hasOwnSource = others.stream().anyMatch(replica -> !isOtherHistory(replica))
-                || (trustsArchive() && assignment.archive().isPresent());
-        this.asksOtherHistory =
-                !options.isOpen() && (!hasOwnSource || options.closedRounds() >= OWN_HISTORY_ATTEMPTS_MAX);
-        for (var replica : others) {
-            var isOtherHistory = isOtherHistory(replica);
-            if (assignment.elections().discarded().contains(replica) || (isOtherHistory && !asksOtherHistory)) {
-                sources.answered(replica, new RepairAnswer.Unavailable());
-            } else if (isOtherHistory) {
-                sources.askLast(replica);
-            }
-        }
+    }
+
+    private RepairSources.Source describe(BrokerId replica) {
+        return new RepairSources.Source(
+                replica,
+                assignment.isLedBy(replica),
+                assignment.isComplete(replica),
+                assignment.sharesHistoryWith(replica),
+                isOtherHistory(replica));
     }
 
     private boolean isOtherHistory(BrokerId replica) {
@@ -263,7 +254,7 @@ final class RepairRound {
     /// @param lacking the front of `wanted` that no replica has
     private void fetchArchived(OffsetRange lacking, RepairRequest wanted) throws IOException {
         var archive = ArchiveSource.of(assignment, services)
-                .filter(source -> (trustsArchive() || asksOtherHistory)
+                .filter(source -> (trustsArchive() || sources.asksOtherHistory())
                         && source.offsets().overlaps(lacking));
         archive.ifPresent(_ -> found.needsArchive(position));
         try {
@@ -301,7 +292,7 @@ final class RepairRound {
 
     /// Whether the segment is archived and the log open, so that deleting it loses neither records nor producer state.
     private boolean isDeletionHarmless() {
-        return options.isOpen() && !position.isAfter(assignment.archivedEnd());
+        return options.closedRounds().isEmpty() && !position.isAfter(assignment.archivedEnd());
     }
 
     private boolean mayLackMarker(ArchiveSource archive, RepairRequest wanted) throws IOException {
@@ -331,13 +322,7 @@ final class RepairRound {
             // Batches that differ only by compaction prove no divergence. The next round asks another supplier first.
             contradicts = segment().suits(batches) || options.attempt() >= REWRITES_MAX;
         }
-        var from = new RepairFindings.Source(
-                source,
-                assignment.isLedBy(source),
-                assignment.isComplete(source),
-                assignment.sharesHistoryWith(source),
-                isOtherHistory(source));
-        found.answered(from, answer, contradicts);
+        found.answered(describe(source), answer, contradicts);
         fetch();
     }
 

@@ -19,6 +19,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
@@ -93,7 +94,7 @@ class RepairMachineTest {
             var found = findings(self, !isForeign());
             var answer = either() ? otherHas(HOLE) : new RepairAnswer.Unavailable();
             found.answered(
-                    new RepairFindings.Source(OTHER, otherLeads(), otherLeads(), otherSharesHistory(), isForeign()),
+                    new RepairSources.Source(OTHER, otherLeads(), otherLeads(), otherSharesHistory(), isForeign()),
                     answer instanceof RepairAnswer.Batches ? new RepairAnswer.Declined() : answer,
                     answer instanceof RepairAnswer.Absent);
             if (self.isArchived(HOLE.to()) && (isForeign() || committedEnd() == 10) && either()) {
@@ -281,7 +282,8 @@ class RepairMachineTest {
     }
 
     private static RepairFindings findings(Standing self, boolean trustsArchive) {
-        return new RepairFindings(new RepairSources(List.of(OTHER), 0), self, trustsArchive);
+        return new RepairFindings(
+                new RepairSources(List.of(), Set.of(), false, 0, OptionalInt.empty()), self, trustsArchive);
     }
 
     private static Effect round(
