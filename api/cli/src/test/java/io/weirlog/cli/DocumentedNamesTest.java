@@ -131,7 +131,14 @@ class DocumentedNamesTest {
     @Test
     void metrics() throws IOException {
         var meters = new TreeSet<String>();
-        for (var module : List.of("api/broker", "api/services", "api/operations", "api/server", "api/cli", "metadata-raft", "replication")) {
+        for (var module : List.of(
+                "api/broker",
+                "api/services",
+                "api/operations",
+                "api/server",
+                "api/cli",
+                "metadata-raft",
+                "replication")) {
             for (var source : files(module + "/src/main/java", ".java")) {
                 eachMatch(METER, source, match -> meters.add(match.group(1).replace('.', '_')));
             }

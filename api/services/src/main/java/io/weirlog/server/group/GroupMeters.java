@@ -87,7 +87,7 @@ public final class GroupMeters implements AutoCloseable {
         }
     }
 
-    /// Receives the measurements of each round.
+    /// Receives the measurements of each round, one at a time.
     public interface Listener {
         void measured(DescribeGroupResponse group, long nowMillis);
 
@@ -96,7 +96,10 @@ public final class GroupMeters implements AutoCloseable {
 
     /// The sources of the group metrics.
     public record Sources(
-            CoordinatorCalls<GroupRequest, GroupReply> calls, GroupListing listing, GroupLags lags, Listener listener) {}
+            CoordinatorCalls<GroupRequest, GroupReply> calls,
+            GroupListing listing,
+            GroupLags lags,
+            Listener listener) {}
 
     /// @param executor runs the measurement rounds, which block
     public GroupMeters(
