@@ -27,6 +27,7 @@
     <module>api/cli</module>
     <module>api/simulation</module>
     <module>api/testing</module>
+    <module>deploy/test-pool</module>
     <module>deploy/programs</module>
     <module>deploy</module>
     <module>bench</module>

@@ -24,14 +24,6 @@ weirlog_modules_of() { # prints the modules of the paths that it reads, separate
     sed 's#/src/test/java/.*##' | LC_ALL=C sort -u | paste -s -d, -
 }
 
-# Succeeds if the class $1 may run beside another. Tests of real processes may measure time, and the simulators use all
-# processors.
-weirlog_shares_the_machine() {
-    case $1 in
-    deploy/* | bench/* | api/coordinator/* | api/simulation/*) grep -q '^@Tag("side-by-side")' "$1" ;;
-    esac
-}
-
 weirlog_seed_of_the_day() { # prints the first of the million seeds that belong to today, in UTC
     date -u +%Y%m%d000000
 }

@@ -63,4 +63,4 @@ jobs:
             target/chaos
             !target/chaos/*/data
             target/all
-            **/target/surefire-reports
+            target/check

@@ -50,7 +50,7 @@ public final class Run implements AutoCloseable {
                 .put(
                         "WEIRLOG_HOME",
                         Repository.ROOT.resolve("deploy/target/weirlog").toString());
-        builder.environment().put("WEIRLOG_TRAIN", "off"); // .ci/long trains before the tests.
+        builder.environment().put("WEIRLOG_TRAIN", "off"); // .ci/pool trains before the tests.
         builder.environment().put("WEIRLOG_HTTP_PORT", "0");
         builder.environment().put("WEIRLOG_JAVA_OPTS", "-XX:TieredStopAtLevel=1");
         return builder;

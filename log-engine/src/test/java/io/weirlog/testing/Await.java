@@ -1,6 +1,7 @@
 package io.weirlog.testing;
 
 import java.time.Duration;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 
@@ -37,7 +38,8 @@ public final class Await {
         long deadlineNanos = System.nanoTime() + max.toNanos();
         while (!condition.holds()) {
             if (System.nanoTime() - deadlineNanos > 0) {
-                throw new AssertionError("not within " + max.toSeconds() + " s: " + what.get());
+                // The cause distinguishes this from a failed assertion, which is never repeated.
+                throw new AssertionError("not within " + max.toSeconds() + " s: " + what.get(), new TimeoutException());
             }
             if (Thread.currentThread().isInterrupted()) {
                 throw new AssertionError("interrupted while waiting: " + what.get());

@@ -3,6 +3,7 @@ package io.weirlog.client;
 import static org.junit.jupiter.api.Assertions.fail;
 
 import java.time.Duration;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
@@ -17,7 +18,7 @@ final class Await {
         var deadlineNanos = System.nanoTime() + TIMEOUT.toNanos();
         while (!condition.getAsBoolean()) {
             if (System.nanoTime() - deadlineNanos > 0) {
-                fail("not within " + TIMEOUT.toSeconds() + " s: " + what);
+                fail("not within " + TIMEOUT.toSeconds() + " s: " + what, new TimeoutException());
             }
             LockSupport.parkNanos(STEP_NANOS);
         }

@@ -43,18 +43,21 @@ class ErrorMetadataTest {
 
     private static Map<String, Set<String>> sent() throws IOException {
         var sent = new TreeMap<String, Set<String>>();
-        try (var sources = Files.walk(Path.of("src/main/java"))) {
-            for (var source :
-                    sources.filter(file -> file.toString().endsWith(".java")).toList()) {
-                // Coordinators are written for any subject. That of groups is the one that the contract names.
-                var text = Files.readString(source).replace("idKey,", "\"group_id\",");
-                REASON.matcher(text).results().forEach(match -> {
-                    var keys = keys(text.substring(match.end(), callEnd(text, match.end())));
-                    if (keys.isEmpty()) {
-                        keys = keys(body(text, caller(text, match.start())));
-                    }
-                    sent.computeIfAbsent(match.group(1), _ -> new TreeSet<>()).addAll(keys);
-                });
+        for (var module : List.of("broker", "services", "operations", "server")) {
+            try (var sources = Files.walk(Path.of("..", module, "src/main/java"))) {
+                for (var source : sources.filter(file -> file.toString().endsWith(".java"))
+                        .toList()) {
+                    // Coordinators are written for any subject. That of groups is the one that the contract names.
+                    var text = Files.readString(source).replace("idKey,", "\"group_id\",");
+                    REASON.matcher(text).results().forEach(match -> {
+                        var keys = keys(text.substring(match.end(), callEnd(text, match.end())));
+                        if (keys.isEmpty()) {
+                            keys = keys(body(text, caller(text, match.start())));
+                        }
+                        sent.computeIfAbsent(match.group(1), _ -> new TreeSet<>())
+                                .addAll(keys);
+                    });
+                }
             }
         }
         return sent;

@@ -5,41 +5,18 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("side-by-side")
-class CheckTest {
-    private static final String BOTH_TIERS = "-Dweirlog.test.excluded=no-test";
-
-    /// Notes its arguments and the chosen classes, and reports eleven classes of which the n-th took n seconds.
-    private static final String MAVEN = """
-        echo "$*" >arguments
-        for argument; do
-            case $argument in -Dsurefire.includesFile=*) cp "${argument#*=}" included ;; esac
-        done
-        mkdir -p log/target/surefire-reports
-        for n in 1 2 3 4 5 6 7 8 9 10 11; do
-            report=log/target/surefire-reports/TEST-$n.xml
-            echo "<testsuite name=\\"p.T$n\\" time=\\"$n.2\\" tests=\\"2\\" skipped=\\"1\\">" >"$report"
-            touch -t 209901010000 "$report"
-        done
-        [ ! -e broken ]
-        """;
-
-    private Checkout checkout = new Checkout(Path.of(""));
-
+class CheckTest extends StandIns {
     @BeforeEach
-    void layOut(@TempDir Path folder) throws IOException {
-        checkout = Checkout.in(folder);
-        checkout.program("jdk/bin/mvn", MAVEN);
+    void addClasses() throws IOException {
         checkout.testClass("log", "ATest", "long");
         checkout.testClass("log", "BTest", "slow");
         checkout.testClass("api/server", "CTest");
@@ -48,24 +25,13 @@ class CheckTest {
     }
 
     @Test
-    void aRunEndsWithItsSlowestClassesItsTimeAndItsCounts() throws Exception {
-        var lines = checkout.run("./check").success();
-        assertFalse(arguments().contains(BOTH_TIERS));
-        assertEquals(15, lines.size(), lines::toString);
-        assertEquals("    11 s  T11", lines.get(1));
-        assertEquals("     2 s  T2", lines.get(10));
-        assertEquals("1 classes have slow tests, which ./check --slow adds", lines.get(11));
-        assertEquals("2 classes have long tests, which ./check all runs", lines.get(12));
-        assertTrue(lines.get(13).matches("took \\d+ min \\d+ s"), lines.get(13));
-        assertEquals("11 passed, 0 failed, 11 skipped", lines.get(14));
-    }
-
-    @Test
-    void slowTestsRunOnRequest() throws Exception {
-        checkout.run("./check --slow").success();
-        assertTrue(arguments().contains("-Dweirlog.test.excluded=long"));
-        checkout.run("./check --slow ATest").success();
-        assertFalse(arguments().contains("-Dweirlog.test.excluded=long"));
+    void itBuildsOnceAndEndsWithTheCountsAndTheVerdictOfItsTier() throws Exception {
+        assertEquals(
+                "7 passed, 0 failed, 0 skipped",
+                checkout.run("./check").success().getLast());
+        checkout.write("SLOW.exit", "1");
+        assertEnds(1, "./check --slow", "took ");
+        assertEquals(List.of("build", "QUICK", "SLOW"), begun());
     }
 
     @ParameterizedTest
@@ -79,10 +45,10 @@ class CheckTest {
     void kubernetesRunsItsClassesAndPassesOnOnlyANamedCluster() throws Exception {
         checkout.write("deploy/src/test/java/p/kubernetes/HelmTest.java", "");
         checkout.write("log/kind.yaml", "");
-        checkout.program("jdk/bin/mvn", "echo \"$CHART_TEST_KUBECONFIG\" >cluster\n" + MAVEN);
+        checkout.program("jdk/bin/mvn", "echo \"$CHART_TEST_KUBECONFIG\" >cluster");
         checkout.run("CHART_TEST_KUBECONFIG= KUBECONFIG=log/kind.yaml ./check kubernetes")
                 .success();
-        assertTrue(arguments().contains("-Dtest=HelmTest"));
+        assertEquals(List.of("HelmTest.java#*"), checkout.lines("NAMED.classes"));
         assertEquals(List.of(""), checkout.lines("cluster"));
         checkout.run("cd log && ../check kubernetes --kubeconfig kind.yaml").success();
         assertTrue(checkout.lines("cluster").getFirst().endsWith("/log/kind.yaml"));
@@ -95,27 +61,27 @@ class CheckTest {
         var all = new ArrayList<String>();
         for (var part = 1; part <= 2; part++) {
             checkout.run("./check --part " + part + "/2").success();
-            var included = checkout.lines("included");
-            assertTrue(included.contains("p/ATest.java") ^ included.contains("p/DTest.java"), included::toString);
+            var included = checkout.lines("QUICK.classes");
+            assertTrue(included.contains("ATest.java") ^ included.contains("DTest.java"), included::toString);
             all.addAll(included);
         }
         all.sort(null);
-        assertEquals(List.of("p/ATest.java", "p/BTest.java", "p/CTest.java", "p/DTest.java", "p/ETest.java"), all);
+        assertEquals(List.of("ATest.java", "BTest.java", "CTest.java", "DTest.java", "ETest.java"), all);
     }
 
     @Test
     void aModuleIsTestedWithoutThoseBelowIt() throws Exception {
         checkout.run("./check -pl api/server/").success();
-        assertTrue(arguments().contains("-pl api/server -am"), arguments());
-        assertEquals(List.of("p/CTest.java", "p/DTest.java", "p/ETest.java"), checkout.lines("included"));
+        assertTrue(arguments().contains("-pl api/server,deploy/test-pool -am"), arguments());
+        assertEquals(List.of("CTest.java", "DTest.java", "ETest.java"), checkout.lines("QUICK.classes"));
     }
 
     @Test
     void aNameFindsItsModuleInEitherTier() throws Exception {
-        checkout.run("./check ATest#one -Dseeds=7").success();
-        for (var expected : List.of(BOTH_TIERS, "-pl log -am", "-Dtest=ATest#one", "-Dseeds=7")) {
-            assertTrue(arguments().contains(expected), arguments());
-        }
+        checkout.run("./check ATest#one ATest#two -Dseeds=7").success();
+        assertTrue(arguments().contains("-pl log,deploy/test-pool -am"), arguments());
+        assertEquals(List.of("ATest.java#one+two"), checkout.lines("NAMED.classes"));
+        assertTrue(checkout.lines("NAMED.arguments").getFirst().endsWith(" -Dseeds=7"));
     }
 
     @Test

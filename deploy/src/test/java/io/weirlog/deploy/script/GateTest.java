@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
-import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -17,10 +16,8 @@ import org.junit.jupiter.api.condition.OS;
 @Tag("side-by-side")
 @EnabledOnOs(value = OS.LINUX, disabledReason = "the scripts of .ci are for Linux")
 class GateTest extends StandIns {
-    private static final int CLASSES_MIN = 8;
-
     @BeforeEach
-    void layOutOneClassTooFew() throws IOException {
+    void layOutTheSteps() throws IOException {
         for (var step : List.of(
                 ".ci/install",
                 ".ci/without-tools",
@@ -35,64 +32,14 @@ class GateTest extends StandIns {
         // A process of idle priority would starve beside other tests.
         checkout.program("jdk/bin/chrt", "shift 2; exec \"$@\"");
         checkout.simulator("echo '600 seeds'");
-        for (var i = 1; i < CLASSES_MIN; i++) {
-            checkout.testClass("log", "T" + i + "Test", "long");
-        }
+        checkout.testClass("log", "ATest", "long");
     }
 
     @Test
-    void itPassesWithEnoughClassesAndNamesItsSeeds() throws Exception {
-        checkout.write("changed", checkout.testClass("log", "LastTest", "long"));
-        assertEnds(0, ".ci/run", "8 of 8 classes passed", "./check sim --from 20", "s: passed");
-        assertEquals(1, Collections.frequency(begun(), "LastTest"));
-    }
-
-    /// The runner's stand-in notes the time that each call was given, and pretends that the first two came too late.
-    @Test
-    void theRotationHasHalfOfTheTimeAndASlowMachineGoesOnUntilTheMinimum() throws Exception {
-        for (var name : List.of("ATest", "BTest", "CTest")) {
-            checkout.testClass("log", name, "long");
-        }
-        checkout.run("mv .ci/long .ci/real").success();
-        checkout.program(".ci/long", """
-            echo $((($2 - $(date +%s)) / 60)) >>minutes
-            [ "$(wc -l <minutes)" -gt 2 ] || set -- "$1" 0
-            exec .ci/real "$@"
-            """);
-        assertEnds(0, ".ci/run", "8 of 10 classes passed");
-        var minutes = checkout.lines("minutes");
-        assertEquals(24, Double.parseDouble(minutes.get(0)), 2);
-        assertEquals(48, Double.parseDouble(minutes.get(1)), 2);
-    }
-
-    @Test
-    void beyondItsBudgetItPrefersClassesWithoutRealProcesses() throws Exception {
-        checkout.testClass("log", "LastTest", "long");
-        for (var name : List.of("ATest", "BTest", "CTest", "DTest")) {
-            checkout.testClass("deploy", name, "long");
-        }
-        checkout.run("mv .ci/long .ci/real").success();
-        checkout.program(".ci/long", "exec .ci/real \"$1\" $(($2 - 3600))");
-        assertEnds(0, ".ci/run", "8 of 12 classes passed");
-        assertEquals(
-                List.of(),
-                begun().stream().filter(name -> name.matches(".Test")).toList());
-    }
-
-    @Test
-    void aChangedChartOrImageIsTriedOnKubernetesFirstAndOnce() throws Exception {
-        checkout.write("deploy/src/test/java/p/kubernetes/HelmUpgradeTest.java", "@Tag(\"long\")");
-        checkout.write("deploy/src/test/java/p/kubernetes/LongerTest.java", "@Tag(\"long\")");
-        assertEquals(List.of(), checkout.run(".ci/long-order chart 2>/dev/null").success());
-        assertEquals(
-                CLASSES_MIN - 1,
-                checkout.run(".ci/long-order rotation 2>/dev/null").success().size());
-        checkout.write("changed", "deploy/image/rootfs");
-        assertEnds(0, ".ci/long-order chart", "HelmUpgradeTest");
-        checkout.write("changed", "deploy/helm/weirlog/values.yaml");
-        assertEnds(0, ".ci/run", "on Kubernetes", "8 of 8 classes passed");
-        var classes = begun().stream().filter(name -> name.endsWith("Test")).toList();
-        assertEquals(0, classes.lastIndexOf("HelmUpgradeTest"));
+    void itPassesWithEnoughMethodsAlthoughLongClassesAreLeft() throws Exception {
+        checkout.write("LONG.exit", "3");
+        assertEnds(0, ".ci/run", "./check sim --from 20", "passed, with 90 % of all test methods (90 of 100)");
+        assertEquals(List.of("ATest.java"), checkout.lines("LONG.classes"));
     }
 
     @Test
@@ -111,17 +58,17 @@ class GateTest extends StandIns {
     }
 
     @Test
-    void tooFewClassesFailItAndSkippedOnesDoNotCount() throws Exception {
-        checkout.testClass("log", "SkippedTest", "long");
-        assertEnds(1, ".ci/run", "RAN TOO LITTLE", "FAILED: the long tier");
+    void tooFewMethodsFailIt() throws Exception {
+        checkout.write("SLOW.methods", "44");
+        assertEnds(1, ".ci/run", "FAILED: only 89 % of all test methods ran");
     }
 
     @Test
-    void aClassThatHangsFailsItAndIsNotRepeated() throws Exception {
-        checkout.testClass("log", "LastTest", "long");
-        checkout.testClass("log", "EndlessTest", "long");
-        assertEnds(1, "GATE_CLASS_SECONDS=5 .ci/run", "MISSED THE DEADLINE: EndlessTest", "8 of 9 classes passed");
-        assertEquals(1, Collections.frequency(begun(), "EndlessTest"));
+    void aFailureInEitherTierFailsIt() throws Exception {
+        checkout.write("LONG.exit", "1");
+        assertEnds(1, ".ci/run", "FAILED: the long tier");
+        checkout.write("SLOW.exit", "1");
+        assertEnds(1, ".ci/run", "FAILED: ./check --slow");
     }
 
     @Test
@@ -132,21 +79,18 @@ class GateTest extends StandIns {
 
     @Test
     void aSweepWithoutASeedFailsIt() throws Exception {
-        checkout.testClass("log", "LastTest", "long");
         checkout.simulator("echo '0 seeds'");
         assertEnds(1, ".ci/run", "FAILED: only 0 seeds ran");
     }
 
     @Test
     void aFailedSweepFailsIt() throws Exception {
-        checkout.testClass("log", "LastTest", "long");
         checkout.simulator("echo '600 seeds'; exit 1");
         assertEnds(1, ".ci/run", "FAILED: ./check sim --from");
     }
 
     @Test
     void theChaosSuiteRunsBeforeTheLongTierWhileTheSweepPauses() throws Exception {
-        checkout.testClass("log", "LastTest", "long");
         chaosBesideASweep("""
             echo "begins chaos $(($1 % 1000000)) $2" >>events
             echo 'skipped: hung disk: needs loop devices'
@@ -158,7 +102,7 @@ class GateTest extends StandIns {
                 "GATE_RUN=41 .ci/run",
                 "chaos: skipped: hung disk: needs loop devices\nchaos: PASSED: no anomaly, 1 skipped\nci: ",
                 "000041 --minutes 5");
-        assertEquals(List.of("build", "quick", "chaos 41 5"), begun().subList(0, 3));
+        assertEquals(List.of("build", "SLOW", "chaos 41 5", "LONG"), begun());
     }
 
     @Test
@@ -192,11 +136,5 @@ class GateTest extends StandIns {
             timeout 10 sh -c 'until grep -q "^State:.T" "/proc/$(cat api/simulation/pid)/status"; do sleep 0.05; done' ||
                 { echo 'the sweep runs on'; exit 1; }
             """ + script);
-    }
-
-    @Test
-    void tooFewQuickTestsFailIt() throws Exception {
-        checkout.write("quick-tests", "12");
-        assertEnds(1, ".ci/run", "FAILED: only 12 quick tests ran");
     }
 }

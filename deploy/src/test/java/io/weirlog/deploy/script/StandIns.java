@@ -9,44 +9,23 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A checkout in which scripts stand in for JUnit, Maven and git. They note their calls in the file `events`.
+/// A checkout in which scripts stand in for the test pool, Maven and git. They note their calls in the file `events`.
 abstract class StandIns {
-    /// `BrokenTest` fails until the file `mended` exists, and `FlakyTest` the first time. `LeftTest` and `RightTest`
-    /// end
-    /// only when both have begun.
-    private static final String JUNIT = """
-        for argument; do
-            case $argument in --reports-dir=*) reports=${argument#*=} ;; esac
-            class=${argument##*.}
-        done
-        echo "begins $class" >>events
-        passed=3
-        case $class in
-        BrokenTest) [ -e mended ] || { echo 'expected 1'; exit 1; } ;;
-        FlakyTest) [ "$(grep -c FlakyTest events)" -gt 1 ] || exit 1 ;;
-        EndlessTest) exec tail -f /dev/null ;;
-        ExitingTest) exit 0 ;;
-        LeftTest | RightTest) until grep -q LeftTest events && grep -q RightTest events; do sleep 0.01; done ;;
-        SkippedTest)
-            passed=0
-            echo '<testcase name="mounts()" classname="p.SkippedTest">
-                <skipped><![CDATA[needs root]]></skipped>' >"$reports/TEST-junit-jupiter.xml" ;;
-        esac
-        echo "ends $class" >>events
-        echo "[         $passed tests successful      ]"
+    /// Each tier ends with the code in the file `<tier>.exit`, and has run as many methods as `<tier>.methods` says.
+    private static final String POOL = """
+        echo "begins $1" >>events
+        echo "$*" >$1.arguments
+        sed 's#.*/##' >$1.classes
+        mkdir -p "$2"
+        echo "$(cat $1.methods 2>/dev/null || echo 45) of their 100 test methods ran" >"$2/summary"
+        echo "7 passed, 0 failed, 0 skipped" >>"$2/summary"
+        [ ! -e $1.exit ] || exit "$(cat $1.exit)"
         """;
 
-    /// The quick tier reports as many tests as the file `quick-tests` says, and fails if that is empty.
     private static final String MAVEN = """
-        case $* in
-        *-DskipTests*) echo 'begins build' >>events; exit ;;
-        *-Plint*) exit ;;
-        esac
-        case $* in *-Dweirlog.test.excluded=long*) echo 'begins quick' ;; *) echo 'begins quick without slow tests' ;; esac >>events
-        mkdir -p log/target/surefire-reports
-        echo "<testsuite name=\\"p.T\\" time=\\"1\\" tests=\\"$(cat quick-tests)\\">" >log/target/surefire-reports/TEST-T.xml
-        touch -t 209901010000 log/target/surefire-reports/TEST-T.xml
-        [ -s quick-tests ]
+        echo "$*" >arguments
+        case $* in *-DskipTests*) echo 'begins build' >>events ;; esac
+        [ ! -e broken ]
         """;
 
     Checkout checkout = new Checkout(Path.of(""));
@@ -54,14 +33,12 @@ abstract class StandIns {
     @BeforeEach
     void layOut(@TempDir Path folder) throws IOException {
         checkout = Checkout.in(folder);
-        checkout.program(".ci/junit", JUNIT);
-        checkout.program("weirlog", "");
+        checkout.program(".ci/pool", POOL);
         checkout.program("jdk/bin/mvn", MAVEN);
-        checkout.program("jdk/bin/git", "case $1 in diff) cat changed ;; describe) cat commit ;; *) exit 1 ;; esac");
-        checkout.write("quick-tests", "9000");
+        checkout.program("jdk/bin/git", "[ $1 = diff ] && cat changed");
     }
 
-    /// Returns the classes and the runs of Maven that have begun since the last call.
+    /// Returns the tiers and the runs of Maven that have begun since the last call.
     List<String> begun() throws IOException {
         var events = checkout.lines("events");
         checkout.write("events", "");
