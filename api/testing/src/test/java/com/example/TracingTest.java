@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// Follows one trace through the Java client with OpenTelemetry's SDK.
-@Tag("long")
+@Tag("slow")
 @Timeout(60)
 class TracingTest {
     @RegisterExtension

@@ -97,7 +97,7 @@ class LauncherTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void aBuildThatFailsIsToldWithItsLastWords() throws Exception {
         Files.createFile(repository.resolve("broken"));
         var run = launch();
@@ -113,7 +113,7 @@ class LauncherTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void ofTwoCallsAtOnceOneBuilds() throws Exception {
         Files.createFile(repository.resolve("wait"));
         try (var first = launch()) {
@@ -128,7 +128,7 @@ class LauncherTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void aBuildThatWasKilledIsInNobodysWay() throws Exception {
         Files.createFile(repository.resolve("wait"));
         try (var killed = launch()) {
@@ -142,7 +142,7 @@ class LauncherTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void itRunsThroughALinkFromAnotherFolder() throws Exception {
         var elsewhere = Files.createDirectories(folder.resolve("else where"));
         Files.createSymbolicLink(elsewhere.resolve("link"), repository.resolve("weirlog"));
@@ -186,7 +186,7 @@ class LauncherTest {
 
     /// With a real JVM. `TrainingTest` has the order of events.
     @Test
-    @Tag("long")
+    @Tag("slow")
     void theCacheForFastStartsIsMadeOnce() throws Exception {
         var home = Files.createDirectories(folder.resolve("home"));
         Files.createSymbolicLink(home.resolve("lib"), Path.of(BUILT, "lib"));

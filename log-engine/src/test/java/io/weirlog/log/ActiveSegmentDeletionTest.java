@@ -46,7 +46,7 @@ class ActiveSegmentDeletionTest {
         return log;
     }
 
-    @Tag("long")
+    @Tag("slow")
     @ParameterizedTest
     @EnumSource
     void aCrashAtAnyStepKeepsTheProducersOfASyncedLog(LossMode loss) throws IOException {

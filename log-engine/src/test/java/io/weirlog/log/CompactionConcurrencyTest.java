@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A log that is written, read and cleaned at the same time.
-@Tag("long")
+@Tag("slow")
 class CompactionConcurrencyTest {
     private static final LogConfig CONFIG = LogConfig.builder()
             .segmentBytes(3000)

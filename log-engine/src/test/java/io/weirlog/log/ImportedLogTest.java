@@ -81,7 +81,7 @@ class ImportedLogTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void offsetsAreFoundWhereTheyWereWithAllSeeds() throws Exception {
         fillAndReopen(20);
     }

@@ -35,7 +35,7 @@ class JournalBlocksTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void everyWrongBitIsCorrected() throws IOException {
         assertCorrected(1);
     }

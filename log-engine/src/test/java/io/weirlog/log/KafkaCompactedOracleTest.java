@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Kafka's own code reads what compaction leaves.
-@Tag("long")
+@Tag("slow")
 class KafkaCompactedOracleTest {
     /// Gaps between offsets are no fault here.
     private static final Pattern COMPLAINT =

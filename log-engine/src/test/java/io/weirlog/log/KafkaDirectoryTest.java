@@ -128,7 +128,7 @@ class KafkaDirectoryTest {
 
     @ParameterizedTest
     @EnumSource(Compression.class)
-    @Tag("long")
+    @Tag("slow")
     void kafkaOpensWhatWeirlogWrote(Compression compression) throws Exception {
         List<Record> expected;
         try (var log = TestLogs.open(place(), CONFIG)) {

@@ -111,7 +111,7 @@ class KafkaOracleTest {
 
     @ParameterizedTest
     @EnumSource(TimestampType.class)
-    @Tag("long")
+    @Tag("slow")
     void dumpLogSegmentsFindsNothingWrong(TimestampType timestampType) throws Exception {
         var config = LogConfig.builder()
                 .segmentBytes(40_000)
@@ -166,7 +166,7 @@ class KafkaOracleTest {
 
     /// The check above would pass if the tool never complained.
     @Test
-    @Tag("long")
+    @Tag("slow")
     void dumpLogSegmentsDoesComplain() throws Exception {
         var config = LogConfig.builder()
                 .indexIntervalBytes(100)

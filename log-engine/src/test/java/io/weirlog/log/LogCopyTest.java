@@ -40,7 +40,7 @@ class LogCopyTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void theSameForManyHistories() throws Exception {
         for (int seed = 10; seed < 300; seed++) {
             copyWhileChanging(seed);

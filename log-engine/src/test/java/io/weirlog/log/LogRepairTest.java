@@ -76,7 +76,7 @@ class LogRepairTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void aWrongBitInAnyByteOfTheActiveSegmentIsRepaired() throws IOException {
         var sound = FaultyStorage.ofOneThread(1);
         try (var source = written(sound)) {
@@ -93,7 +93,7 @@ class LogRepairTest {
 
     @ParameterizedTest
     @EnumSource
-    @Tag("long")
+    @Tag("slow")
     void aCrashAtAnyStepLeavesALogThatCanBeRepaired(LossMode loss) throws IOException {
         var sound = FaultyStorage.ofOneThread(1);
         try (var source = written(sound)) {

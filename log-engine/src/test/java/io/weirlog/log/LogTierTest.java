@@ -241,7 +241,7 @@ class LogTierTest {
 
     @ParameterizedTest
     @CsvSource({"0,2", "0,4", "0,6", "0,8", "2,2", "4,4", "6,6", "8,8"})
-    @Tag("long")
+    @Tag("slow")
     void noCrashWhileStartingOverLosesTheProducers(long localStart, long newStart) throws Exception {
         var start = new Offset(newStart);
         try (var log = filled(true)) {
@@ -260,7 +260,7 @@ class LogTierTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void noCrashLetsAnotherHistoryContinueTheArchive() throws Exception {
         try (var log = filled(true)) {
             for (var crashed : crashesOf(() -> log.discardAndStartAt(new Offset(4)))) {

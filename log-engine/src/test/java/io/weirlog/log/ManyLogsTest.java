@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// What many logs of two segments cost that nobody uses. The long run is `-Dweirlog.many.logs=10000`.
 @EnabledOnOs(value = OS.LINUX, disabledReason = "it reads /proc")
-@Tag("long")
+@Tag("slow")
 class ManyLogsTest {
     private static final int LOGS = Integer.getInteger("weirlog.many.logs", 300);
     private static final int HEAP_BYTES_EACH_MAX = 8192;

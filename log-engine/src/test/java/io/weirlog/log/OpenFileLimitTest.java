@@ -146,7 +146,7 @@ class OpenFileLimitTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void whatFailsForWantOfOpenFilesIsDoneTheNextTime() throws Exception {
         var undisturbed = new Life();
         undisturbed.run(-1, 0);

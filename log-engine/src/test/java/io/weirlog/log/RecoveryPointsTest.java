@@ -121,7 +121,7 @@ class RecoveryPointsTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void aStartWithTheDefaultsReadsFiveOfAHundredMebibytes(@TempDir Path directory) throws Exception {
         var log = TestLogs.openLeader(directory, LogConfig.defaults());
         log.allowRecoveryPoints(() -> true);

@@ -64,7 +64,7 @@ class RecoveryTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void aTornEndIsCutWhereverItIsTorn() throws Exception {
         tearTheEnd(1);
     }
@@ -111,7 +111,7 @@ class RecoveryTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void damageToWhatWasSyncedIsToldAndNothingIsCutAtAnyByte() throws Exception {
         damageSyncedBytes(1);
     }

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// R2: a replica that may be elected is told to start over, and the power fails meanwhile. The new start lies inside
 /// its log if it has uncommitted records of an epoch that the leader no longer knows.
-@Tag("long")
+@Tag("slow")
 class StartOverCrashTest {
     private static final long END = 6;
 

@@ -149,7 +149,7 @@ class VoterRulesTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void theRulesHoldWithAllSeeds() {
         for (int seed = 0; seed < SEEDS; seed++) {
             whatIsAllowedLeavesAWorkingQuorum(seed);

@@ -58,7 +58,7 @@ class RecordRoundTripTest {
     }
 
     @ParameterizedTest
-    @Tag("long")
+    @Tag("slow")
     @EnumSource(Compression.class)
     void damagedBatchesAreRefusedOrReadButNeverBreakTheReaderWithAllSeeds(Compression compression) throws Exception {
         readDamagedBatches(compression, 20 * SEEDS);

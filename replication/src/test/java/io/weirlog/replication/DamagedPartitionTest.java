@@ -75,7 +75,7 @@ class DamagedPartitionTest {
 
     /// The second pause lasts two seconds, and the longest one ten.
     @Test
-    @Tag("long")
+    @Tag("slow")
     void aSecondReadErrorDoesNotCostTheLongestPause() throws Exception {
         var outage = outageAfter(2);
         assertTrue(outage.toSeconds() < 9, outage.toString());
@@ -84,7 +84,7 @@ class DamagedPartitionTest {
     /// Another replica would be replaced by an empty log in both cases.
     @ParameterizedTest
     @CsvSource({"1, false", "2, true"})
-    @Tag("long")
+    @Tag("slow")
     void theLastReplicaIsOpenedAgainIfNoRepairExplainsItsReadErrors(int errors, boolean hasEpochs) throws Exception {
         var disk = new FailingStorage();
         var folder = segment.resolveSibling("other");

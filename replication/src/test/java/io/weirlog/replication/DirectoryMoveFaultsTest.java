@@ -58,7 +58,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /// The only replica of a partition moves between two faulty disks (L9).
-@Tag("long")
+@Tag("slow")
 @Timeout(110)
 class DirectoryMoveFaultsTest {
     private static final Path A = Path.of("/a");

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /// Replicas of a partition that needs all three in sync move between the disks of their brokers.
-@Tag("long")
+@Tag("slow")
 @Timeout(60)
 class DirectoryMovesTest extends ThreeBrokers {
     @BeforeEach

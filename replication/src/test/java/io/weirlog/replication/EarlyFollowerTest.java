@@ -80,7 +80,7 @@ class EarlyFollowerTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void itIsRefusedIfTheEpochNeverBegins() throws Exception {
         open(1);
         assertFirstAnswer(LeaderMessage.Refused.class, 1);

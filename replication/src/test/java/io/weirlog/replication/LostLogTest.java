@@ -158,7 +158,7 @@ class LostLogTest extends ThreeBrokers {
 
     /// Its followers would take the later start for a deletion.
     @Test
-    @Tag("long")
+    @Tag("slow")
     void aLogWithoutItsFirstSegmentIsCopiedFromAnotherReplica() throws Exception {
         start(LogConfig.builder().segmentBytes(900).build(), 1);
         for (var i = 0; i < 5; i++) {
@@ -261,7 +261,7 @@ class LostLogTest extends ThreeBrokers {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void aRepairOfEarlierDamageKeepsTheEvidenceToo() throws Exception {
         writeAndStop(Durability.FSYNC);
         crashWithWrongBit(ONE);

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Repairs of broker 3 while broker 2, which it would ask first, has a log of another metadata history.
-@Tag("long")
+@Tag("slow")
 class OtherHistoryRepairTest extends DamagedReplicas {
     private final Set<BrokerId> asked = ConcurrentHashMap.newKeySet();
     private final AtomicInteger failuresOfOne = new AtomicInteger();

@@ -104,7 +104,7 @@ class PartitionAppendsTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void searchesForOldBatchesDelayNoOtherAppend() throws Exception {
         broker.host(LogConfig.defaults());
         get(appendFrom(7, 0, 0, Optional.empty()));

@@ -79,7 +79,7 @@ class RepairTest extends DamagedReplicas {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void aFollowerThatRejectsBatchesMakesItsLeaderRepairThem() throws Exception {
         write();
         var old = segment(ONE);
@@ -114,7 +114,7 @@ class RepairTest extends DamagedReplicas {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void aClosedLogKeepsItsSoundBatchesWhenItsLeaderHasDeletedTheDamagedOnes() throws Exception {
         write();
         stop(TWO);
@@ -137,7 +137,7 @@ class RepairTest extends DamagedReplicas {
 
     /// As after a deletion by a leader that had been replaced without knowing it.
     @Test
-    @Tag("long")
+    @Tag("slow")
     void theLastCompleteReplicaDeletesWhatOthersHaveDeletedIfNoElectionWasUnclean() throws Exception {
         write();
         ALL.forEach(this::stop);
@@ -158,7 +158,7 @@ class RepairTest extends DamagedReplicas {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2})
-    @Tag("long")
+    @Tag("slow")
     void aLogThatIsReopenedAfterAFullDiskKeepsTheBatchesBehindDamage(int wrongBits) throws Exception {
         // One segment, because closing a segment syncs the log.
         write(LogConfig.builder().durability(Durability.PAGE_CACHE).build());
@@ -177,7 +177,7 @@ class RepairTest extends DamagedReplicas {
 
     /// As after an unclean election.
     @Test
-    @Tag("long")
+    @Tag("slow")
     void aWrongBitBelowTheSavedWatermarkIsCutIfTheLeaderLacksItsOffsets() throws Exception {
         write();
         stop(THREE);
@@ -201,7 +201,7 @@ class RepairTest extends DamagedReplicas {
 
     /// Sound batches then look damaged, and no replica has their offsets in that epoch.
     @Test
-    @Tag("long")
+    @Tag("slow")
     void aWrongCheckpointOfEpochsIsNotTakenForLostRecords() throws Exception {
         write();
         var old = segment(TWO);
@@ -224,7 +224,7 @@ class RepairTest extends DamagedReplicas {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void offsetsWithoutAGoodCopyAreNamedAndSkippedOnlyWithConsent() throws Exception {
         write();
         ALL.forEach(broker -> assertDoesNotThrow(() -> flip(broker, OLD, 1, batchBytes - 5)));
@@ -248,7 +248,7 @@ class RepairTest extends DamagedReplicas {
     /// One empty batch replaces the leader's offsets 14 to 17, while the followers are away and end at 16.
     @ParameterizedTest
     @ValueSource(longs = {0, END + 1})
-    @Tag("long")
+    @Tag("slow")
     void followersThatEndWithinSkippedOffsetsCatchUp(long leaderStart) throws Exception {
         write();
         var kept = Files.readAllBytes(file(TWO, ACTIVE));
@@ -292,7 +292,7 @@ class RepairTest extends DamagedReplicas {
 
     /// As after the election of a replica that missed the last deletion.
     @Test
-    @Tag("long")
+    @Tag("slow")
     void aLeaderDeletesTheDamagedRecordsThatTheOtherReplicasHaveDeleted() throws Exception {
         write();
         transport(ONE).repairs = (replica, _) ->
@@ -309,7 +309,7 @@ class RepairTest extends DamagedReplicas {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void aRepairWaitsForPeersOfAnOlderVersion() throws Exception {
         write();
         var old = segment(ONE);
@@ -328,7 +328,7 @@ class RepairTest extends DamagedReplicas {
 
     /// The first answer widens the repair, and the next ones of both followers no longer suit it.
     @Test
-    @Tag("long")
+    @Tag("slow")
     void aLeaderStaysInServiceWhenItsSuppliersDropDeletesMeanwhile() throws Exception {
         write(LogConfig.builder().segmentBytes(900).compacted(true).build());
         var answers = new AtomicInteger();
@@ -348,7 +348,7 @@ class RepairTest extends DamagedReplicas {
     /// A supplier declines while a transaction is open in its log, and is unavailable while its log is closed.
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    @Tag("long")
+    @Tag("slow")
     void aCompactedLogIsRepairedFromReplicasThatCannotLeaveAbortedRecordsOut(boolean declines) throws Exception {
         write(LogConfig.builder().compacted(true).build());
         batchBytes = segment(ONE).length / (END / 2);
@@ -365,7 +365,7 @@ class RepairTest extends DamagedReplicas {
 
     /// `-Dweirlog.repair.mebibytes=2048` scales it.
     @Test
-    @Tag("long")
+    @Tag("slow")
     void repairingASegmentCopiesAtMostTwo() throws Exception {
         var partitionBytes = Long.getLong("weirlog.repair.mebibytes", 2) << 20;
         var segmentBytes = (int) (partitionBytes / 16);

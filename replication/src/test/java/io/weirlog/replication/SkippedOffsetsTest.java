@@ -66,7 +66,7 @@ class SkippedOffsetsTest extends DamagedReplicas {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void aDamagedReplicaSuppliesTheRestOfTheSkippedRecords() throws Exception {
         skipAtSecondBroker(false);
         transport(ONE).repairs = (_, _) -> new RepairAnswer.Unavailable();
@@ -78,7 +78,7 @@ class SkippedOffsetsTest extends DamagedReplicas {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void aDamagedEmptyBatchIsRepairedWithAnEmptyOne() throws Exception {
         skipAtSecondBroker(false);
         transport(THREE).repairs = (_, request) -> transport(ONE).repairs.apply(TWO, request);
@@ -92,7 +92,7 @@ class SkippedOffsetsTest extends DamagedReplicas {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void aCopyOfTheGapRegainsNoAbortedRecords() throws Exception {
         writeAbortedRecord();
         skipAtSecondBroker(1);
@@ -144,7 +144,7 @@ class SkippedOffsetsTest extends DamagedReplicas {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void skippedOffsetsWaitForNoAbsentReplica() throws Exception {
         skipAtSecondBroker(false);
         var connected = transport(THREE).repairs;

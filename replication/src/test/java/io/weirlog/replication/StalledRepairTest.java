@@ -23,7 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// The repair of broker 3 makes no progress (L3).
-@Tag("long")
+@Tag("slow")
 class StalledRepairTest extends DamagedReplicas {
     private final SteppedClock clock = new SteppedClock();
 

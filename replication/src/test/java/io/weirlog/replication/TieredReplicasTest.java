@@ -172,7 +172,7 @@ class TieredReplicasTest extends ThreeBrokers {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void recordsAreDeletedOnlyAfterTheHeadHasMoved() throws Exception {
         write(ALL_BYTES);
         assertEquals(
@@ -186,7 +186,7 @@ class TieredReplicasTest extends ThreeBrokers {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void aNewHeadFreesTheDisksAndClientsKeepTheirStart() throws Exception {
         write(OptionalLong.of(0));
         controller().archive(1, 10, 0);
@@ -205,7 +205,7 @@ class TieredReplicasTest extends ThreeBrokers {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void aFollowerAppliesAnEarlierHeadOnceItHasCaughtUp() throws Exception {
         write(OptionalLong.of(0));
         stop(THREE);
@@ -222,7 +222,7 @@ class TieredReplicasTest extends ThreeBrokers {
 
     /// Uploads wait for this deletion, so the leader must not answer that the records are gone already.
     @Test
-    @Tag("long")
+    @Tag("slow")
     void aLeaderThatBeginsAfterItsArchiveAsksTheControllerToCloseTheGap() throws Exception {
         write(OptionalLong.of(0));
         controller().archive(0, 12, 0);
@@ -237,7 +237,7 @@ class TieredReplicasTest extends ThreeBrokers {
     /// KAFKA-15241. The last leader's log is too short, or has other records.
     @ParameterizedTest
     @ValueSource(ints = {0, 3})
-    @Tag("long")
+    @Tag("slow")
     void theArchiveWinsAnUncleanElection(int ownBatches) throws Exception {
         write(ALL_BYTES);
         controller().allowUncleanElections();
@@ -256,7 +256,7 @@ class TieredReplicasTest extends ThreeBrokers {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void aLogThatContradictsTheArchiveWaitsForRoomToBeKept() throws Exception {
         write(ALL_BYTES);
         controller().allowUncleanElections();
@@ -278,7 +278,7 @@ class TieredReplicasTest extends ThreeBrokers {
 
     @ParameterizedTest
     @CsvSource({"false,false", "false,true", "true,false", "true,true"})
-    @Tag("long")
+    @Tag("slow")
     void aShortLogIsKeptAsideUnlessTheStoreConfirmsIt(boolean leads, boolean isStored) throws Exception {
         write(OptionalLong.of(0));
         stop(THREE);
@@ -310,7 +310,7 @@ class TieredReplicasTest extends ThreeBrokers {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void aRestoredPartitionBeginsAtTheEndOfItsArchiveWithAllReplicasInSync() throws Exception {
         withoutController.addAll(ALL);
         start(ALL_BYTES);
@@ -332,7 +332,7 @@ class TieredReplicasTest extends ThreeBrokers {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void aDamagedFrontStaysUntilTheStoreIsKnownToHaveIt() throws Exception {
         write(ALL_BYTES);
         var asked = new CompletableFuture<Runnable>();
@@ -373,7 +373,7 @@ class TieredReplicasTest extends ThreeBrokers {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void theLastReplicaOpensWithoutItsDamagedArchivedRecords() throws Exception {
         write(ALL_BYTES);
         controller().archive(0, 14, 0);
@@ -389,7 +389,7 @@ class TieredReplicasTest extends ThreeBrokers {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void theLastReplicaRepairsItselfFromTheArchiveAndKeepsItsProducers() throws Exception {
         write(ALL_BYTES);
         controller().archive(0, 14, 0);
@@ -412,7 +412,7 @@ class TieredReplicasTest extends ThreeBrokers {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void aDamagedLogWithAnUncommittedTailIsRepairedFromTheArchiveAndKeepsItsProducers() throws Exception {
         write(OptionalLong.of(0));
         stop(TWO);
@@ -444,7 +444,7 @@ class TieredReplicasTest extends ThreeBrokers {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void aLogOfALostHistoryIsNotRepairedFromTheCurrentArchive() throws Exception {
         write(ALL_BYTES);
         controller().archive(0, 6, 0);
@@ -473,7 +473,7 @@ class TieredReplicasTest extends ThreeBrokers {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    @Tag("long")
+    @Tag("slow")
     void aClosedLogOfALostHistoryKeepsWhatOnlyTheCurrentOneHasArchived(boolean othersHaveDeleted) throws Exception {
         write(ALL_BYTES);
         controller().archive(0, 14, 0);
@@ -500,7 +500,7 @@ class TieredReplicasTest extends ThreeBrokers {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void aClosedLogPrefersItsArchiveToAnotherHistory() throws Exception {
         write(ALL_BYTES);
         controller().archive(0, 14, 0);
@@ -529,7 +529,7 @@ class TieredReplicasTest extends ThreeBrokers {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void aReplicaWithoutRoomForARepairDeletesTheArchivedSegment() throws Exception {
         write(ALL_BYTES);
         controller().archive(0, 6, 0);
@@ -558,7 +558,7 @@ class TieredReplicasTest extends ThreeBrokers {
 
     /// The archive has the first batch as part of a transaction. The logs have it as a backfill leaves it.
     @Test
-    @Tag("long")
+    @Tag("slow")
     void aRepairDoesNotBringBackATransactionWithoutItsMarker() throws Exception {
         write(ALL_BYTES);
         var bytes = ByteBuffer.wrap(Files.readAllBytes(file(ONE, 0)));
@@ -589,7 +589,7 @@ class TieredReplicasTest extends ThreeBrokers {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void aLogThatIsDamagedAtItsOpeningGetsNoTransactionWithoutItsMarker() throws Exception {
         write(ALL_BYTES);
         var bytes = ByteBuffer.wrap(Files.readAllBytes(file(ONE, 12)));

@@ -17,7 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// With `durability=page-cache`, a power failure can leave a batch that is one bit away from its CRC (L2, L3).
-@Tag("long")
+@Tag("slow")
 class TornEndTest extends DamagedReplicas {
     private final AtomicInteger requests = new AtomicInteger();
 

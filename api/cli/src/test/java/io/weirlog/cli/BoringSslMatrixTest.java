@@ -8,7 +8,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Puts every caller before the engine that secures replication's frames.
-@Tag("long")
+@Tag("slow")
 @ExtendWith(BoringSsl.class)
 class BoringSslMatrixTest extends TlsMatrixTest {
     BoringSslMatrixTest(@TempDir Path folder) throws IOException {

@@ -39,7 +39,7 @@ import org.slf4j.LoggerFactory;
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(60)
-@Tag("long")
+@Tag("slow")
 class ClientTroublesTest {
     private TestCluster cluster;
 

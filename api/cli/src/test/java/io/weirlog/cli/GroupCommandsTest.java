@@ -85,7 +85,7 @@ class GroupCommandsTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void offsetsAreSetByEveryKindOfPlace() {
         var planned = done("group seek places --topic orders --to 20 --dry-run");
         assertTrue(planned.lines().anyMatch(line -> line.matches("orders-0 +- +20")), planned);

@@ -129,7 +129,7 @@ class GroupConsumerClusterTest {
 
     /// A broker that stops lets its members commit and go: nothing comes twice.
     @Test
-    @Tag("long")
+    @Tag("slow")
     void aBrokerThatStopsIsLeftWithEverythingCommitted() throws Exception {
         try (var client = WeirlogClient.connect(nodes.node(1).clientAddress());
                 var writing = WeirlogClient.connect(
@@ -154,7 +154,7 @@ class GroupConsumerClusterTest {
     /// A connection that breaks without a word: what was not committed comes again, and nothing is lost. The consumer
     /// goes on as the same member, so nobody waits for the session of the broken stream.
     @Test
-    @Tag("long")
+    @Tag("slow")
     void aBrokerThatIsGoneIsReplacedByAnother() throws Exception {
         var port = FreePorts.next();
         var proxy = new LossyProxy(loopback(port), loopback(nodes.node(1).clientPort()));

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// `balance.auto` replaces offline replicas, with nodes in this process. Node 1 is the only controller.
-@Tag("long")
+@Tag("slow")
 @Timeout(120)
 class HealingClusterTest {
     @TempDir

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Findings and suggestions name only the groups, topics and users that the caller may see.
 @Timeout(60)
-@Tag("long")
+@Tag("slow")
 class HiddenClientsTest {
     private record Caller(TestNode node, String token) {
         Console run(String input, String line) {

@@ -4,6 +4,6 @@ import io.weirlog.server.fixture.JdkTls;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-@Tag("long")
+@Tag("slow")
 @ExtendWith(JdkTls.class)
 class JdkTlsClusterTest extends TlsClusterTest {}

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-@Tag("long")
+@Tag("slow")
 @ExtendWith(JdkTls.class)
 class JdkTlsMatrixTest extends TlsMatrixTest {
     JdkTlsMatrixTest(@TempDir Path folder) throws IOException {

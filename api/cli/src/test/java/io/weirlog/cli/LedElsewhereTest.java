@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// A consumer of partitions that two real nodes lead between them: it opens a stream to the second one only when
 /// the first one has named it.
 @Timeout(120)
-@Tag("long")
+@Tag("slow")
 class LedElsewhereTest {
     private static final int PARTITIONS = 8;
     private static final int RECORDS = 5;

@@ -258,7 +258,7 @@ class LoginTest {
 
     /// An open stream ends when its token does, and the next one shows the new token.
     @Test
-    @Tag("long")
+    @Tag("slow")
     void aProducerGoesOnWithARenewedToken() throws Exception {
         try (var admin = WeirlogClient.builder()
                         .bootstrap(node.clientAddress())

@@ -42,7 +42,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// leads. A record that was not acknowledged is sent again, by the producer or by whoever uses it.
 @Timeout(180)
 @EnabledOnOs(value = OS.LINUX, disabledReason = "only Linux has loopback addresses beside 127.0.0.1")
-@Tag("long")
+@Tag("slow")
 class LostAnswersTest {
     private static final int NODES = 3;
     private static final int PARTITIONS = 2;

@@ -38,7 +38,7 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The address that broker 2 advertises leads the client to another cluster, as a pod's name can.
-@Tag("long")
+@Tag("slow")
 @Timeout(300)
 class NamesakeClusterTest {
     /// Broker 2 listens at 127.0.0.1, so this address has its port free for a stranger.

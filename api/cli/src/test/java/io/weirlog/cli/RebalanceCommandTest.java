@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// `cluster rebalance` with nodes in this process. Node 1 is the only controller.
-@Tag("long")
+@Tag("slow")
 @Timeout(120)
 class RebalanceCommandTest {
     private static final int RECORDS_PER_PARTITION = 8;

@@ -36,7 +36,7 @@ class RollingAuthChangeTest {
     private int written;
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void noRequestFailsFromOffToOn(@TempDir Path folder) {
         try (var nodes = new TestCluster(folder, 3, 3).withFixedClientPorts().startAll();
                 var nobody = builder(nodes).build()) {

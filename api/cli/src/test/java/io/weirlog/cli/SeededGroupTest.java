@@ -35,7 +35,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /// Handlers throw, loops break, members come and go and brokers restart, by a seed (`-Dseed=N`). Every record must be
 /// handled to its end, and none before all earlier ones of its partition.
-@Tag("long")
+@Tag("slow")
 @Timeout(240)
 class SeededGroupTest {
     private static final int PARTITIONS = 4;

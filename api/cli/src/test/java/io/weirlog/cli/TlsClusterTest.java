@@ -48,7 +48,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Three nodes that speak TLS on all ports.
-@Tag("long")
+@Tag("slow")
 class TlsClusterTest {
     private static final int NODES = 3;
     private static final Duration WAIT_MAX = Duration.ofSeconds(60);

@@ -203,7 +203,6 @@ class TlsMatrixTest {
 
     @ParameterizedTest
     @MethodSource("cases")
-    @Tag("long")
     void whoMayIsAnsweredAndTheOthersAreToldWhy(Case one) throws Exception {
         int port = switch (one.port()) {
             case CLIENT -> node(one.mode()).clientPort();
@@ -298,7 +297,6 @@ class TlsMatrixTest {
     @ParameterizedTest
     @CsvSource({"EC, 521", "EdDSA, 255"})
     @DisabledIfSystemProperty(named = TlsContext.ENGINE_PROPERTY, matches = "boringssl")
-    @Tag("long")
     void eitherSideMayHaveARareTypeOfKey(String type, int bits) throws Exception {
         var files = new TestAuthority(scene.folder(), scene.authority())
                 .node(type, bits)

@@ -130,7 +130,7 @@ class TransactionsClusterTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void aBrokerStops() {
         try (var client = WeirlogClient.connect(nodes.node(1).clientAddress())) {
             goesOn(client, () -> nodes.stop(1));
@@ -138,7 +138,7 @@ class TransactionsClusterTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void aConnectionBreaksWithoutAWord() throws Exception {
         var port = FreePorts.next();
         var loopback = InetAddress.getLoopbackAddress();

@@ -327,7 +327,7 @@ class UnfinishedLoopsTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void aBrokersOrderlyStopFailsNoCommit(@TempDir Path folder) throws Exception {
         var stopping = TestNode.start(folder);
         try (var client = WeirlogClient.connect(stopping.clientAddress());
@@ -348,7 +348,7 @@ class UnfinishedLoopsTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void aCommitReportsOnceThatItsRecordsWereLost() throws Exception {
         var port = node.clientPort();
         var proxy = new LossyProxy(

@@ -157,7 +157,7 @@ class OtherBrokersTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void aStoppedBrokerDoesNotEndTheWaitForASlowOne() throws Exception {
         var asked = new AtomicInteger();
         var slow = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))

@@ -80,7 +80,7 @@ class ProducerRetryTest extends FailingBroker {
     }
 
     @ParameterizedTest
-    @Tag("long")
+    @Tag("slow")
     @ValueSource(ints = {1, 5})
     void refusalsNeitherReorderNorLoseNorDoubleWithAllSeeds(int inFlight) {
         refuseAtRandom(inFlight, 5);

@@ -230,7 +230,7 @@ class SequencedWindowTest {
     }
 
     @ParameterizedTest
-    @Tag("long")
+    @Tag("slow")
     @ValueSource(ints = {1, 2, 5})
     void appendsEachBatchOnceAndInOrderWithAllSeeds(int sizeMax) {
         runSeeds(sizeMax, 3_000);

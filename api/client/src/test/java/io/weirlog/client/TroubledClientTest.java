@@ -171,7 +171,7 @@ class TroubledClientTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void maxBlockBoundsTheWholeSend() {
         var maxBlock = Duration.ofSeconds(4);
         broker.createTopic("late", 1);

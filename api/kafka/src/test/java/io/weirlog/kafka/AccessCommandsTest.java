@@ -79,7 +79,7 @@ class AccessCommandsTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void makeAUserWhoMayWrite() throws Exception {
         var made = users("--alter", "--add-config", "SCRAM-SHA-256=[iterations=4096,password=secret]");
         assertTrue(made.contains("Completed updating config for user bob"), made);
@@ -98,7 +98,7 @@ class AccessCommandsTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void setAndShowQuotas() throws Exception {
         users("--alter", "--add-config", "producer_byte_rate=1000000");
         var described = users("--describe");

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The stored user `admin` and the admin token have one name and different rights.
-@Tag("long")
+@Tag("slow")
 class AdminNameTest {
     private static Set<Errors> delete(Wire client, String topic) throws IOException {
         var request =

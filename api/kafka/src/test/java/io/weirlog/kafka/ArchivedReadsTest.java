@@ -63,7 +63,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// A6 and A7 for every kind of reader. Brokers 2 and 3 have the replicas, and broker 1 forwards. The topics `tiered`
 /// and `local` get the same transactions in the same leader epochs, but only `local` keeps them on disk.
-@Tag("long")
+@Tag("slow")
 @Timeout(90)
 class ArchivedReadsTest {
     private static final List<String> TWINS = List.of("tiered", "local");

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Kafka's own tools change the settings of brokers.
-@Tag("long")
+@Tag("slow")
 @Timeout(100)
 class BrokerSettingsToolsTest {
     @TempDir

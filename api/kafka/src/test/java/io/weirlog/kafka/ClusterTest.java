@@ -113,7 +113,7 @@ class ClusterTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void aFollowerServesReadersWithoutARackAndDescribesItsProducers() throws IOException {
         var places = places(0);
         KafkaClients.write(places.leader, TOPIC, 1, 0, 1);
@@ -136,7 +136,7 @@ class ClusterTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void aFollowerLooksUpOffsetsOnlyForToolsThatCompareReplicas() throws IOException {
         try (var client = Wire.to(places(0).other)) {
             var lookup = (ListOffsetsRequestData) Samples.request(ApiKeys.LIST_OFFSETS, 7);
@@ -156,7 +156,7 @@ class ClusterTest {
 
     /// KIP-392.
     @Test
-    @Tag("long")
+    @Tag("slow")
     void sendsReadersToTheReplicaInTheirRack() throws IOException {
         var places = places(0);
         var near = places.leaderId % BROKERS + 1;

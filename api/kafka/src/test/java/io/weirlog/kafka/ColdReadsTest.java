@@ -39,7 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Threads that serve many clients never wait for a disk. Each test of a read evicts a log from the page cache, and the
 /// kernel's counters must show that the read pool has fetched it. The kernel's read-ahead, for which nobody waits, may
 /// count for another thread.
-@Tag("long")
+@Tag("slow")
 @Timeout(100)
 @EnabledOnOs(value = OS.LINUX, disabledReason = "it reads /proc")
 class ColdReadsTest {

@@ -171,7 +171,7 @@ class ConsumerProtocolTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void emptyGroupHasTheTypeOfItsLastMembers() throws Exception {
         var group = topic("type");
         for (var protocol : List.of("consumer", "classic")) {
@@ -185,7 +185,7 @@ class ConsumerProtocolTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void configsApplyToARunningMember() throws Exception {
         var group = topic("configured");
         commit(group);
@@ -247,7 +247,7 @@ class ConsumerProtocolTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void shareGroupKeepsItsNameIfNamesAreStrict(@TempDir Path folder) throws Exception {
         var group = "workers";
         var partition = new TopicPartition(group, 0);
@@ -291,7 +291,7 @@ class ConsumerProtocolTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void groupThatSharesItsNameWithAQueueKeepsWorking() throws Exception {
         var group = topic("twins");
         createShareGroup(group);
@@ -328,7 +328,7 @@ class ConsumerProtocolTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void configsAreNotListedAsAQueue() throws Exception {
         var group = topic("unlisted");
         configure(admin, group, Map.of(SESSION, "60000"));
@@ -347,7 +347,7 @@ class ConsumerProtocolTest {
 
     /// KafkaJS writes the fields of version 0 under the version that its assignor names.
     @Test
-    @Tag("long")
+    @Tag("slow")
     void classicMemberWithAVersionOfItsOwnKeepsItsSubscription() throws Exception {
         var group = topic("versions");
         var own = topic("own");

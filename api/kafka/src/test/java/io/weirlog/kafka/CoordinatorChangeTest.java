@@ -55,13 +55,13 @@ class CoordinatorChangeTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void noOffsetOfAClassicGroupIsLost(@TempDir Path folder) throws Exception {
         noOffsetIsLost("classic", folder);
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void noOffsetIsLostWhileTheCoordinatorAssigns(@TempDir Path folder) throws Exception {
         noOffsetIsLost("consumer", folder);
     }

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// nothing.
 ///
 /// The long run is `-Dweirlog.fuzz.requests=100000`.
-@Tag("long")
+@Tag("slow")
 class DamagedRequestsTest {
     private static final int COUNT = Integer.getInteger("weirlog.fuzz.requests", 2_000);
     private static final int QUICK_COUNT = 300;

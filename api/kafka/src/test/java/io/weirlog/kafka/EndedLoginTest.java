@@ -43,7 +43,7 @@ class EndedLoginTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void aConnectionEndsWhenTheAdminTokenIsReplaced(@TempDir Path folder) throws Exception {
         try (var node = KafkaSetup.enforcing(folder).start();
                 var client = Wire.to(node)) {

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// A node with `auth.mode=on`. What Kafka's clients ask of its services is judged a second time there, by another
 /// table.
-@Tag("long")
+@Tag("slow")
 class EnforcedRightsTest {
     private static TestNode node;
     private static String token;

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Members that start together.
-@Tag("long")
+@Tag("slow")
 class FirstGenerationTest {
     private static final int VERSION = 3;
 

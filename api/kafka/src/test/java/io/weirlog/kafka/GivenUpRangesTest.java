@@ -38,7 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Every kind of reader passes the ranges that were given up. A partition has 24 objects of one record, and loses the
 /// first, twenty in the middle, and the last. Each value is its offset.
-@Tag("long")
+@Tag("slow")
 @Timeout(120)
 class GivenUpRangesTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);

@@ -120,7 +120,7 @@ class GroupAdministrationTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void looksAfterLivingGroupsWhoseCoordinatorAssigns() throws Exception {
         looksAfterLivingGroups("consumer");
     }

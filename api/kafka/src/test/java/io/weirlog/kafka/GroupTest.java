@@ -58,7 +58,7 @@ class GroupTest {
 
     /// The coordinator's heartbeat interval is no setting, and each step waits for a heartbeat.
     @Test
-    @Tag("long")
+    @Tag("slow")
     void membersComeAndGoWhileTheCoordinatorAssigns() {
         membersComeAndGo(Way.COORDINATOR);
     }
@@ -94,7 +94,7 @@ class GroupTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void aStaticMemberRestartsUnnoticedWhileTheCoordinatorAssigns() {
         aStaticMemberRestartsUnnoticed(Way.COORDINATOR);
     }
@@ -121,7 +121,7 @@ class GroupTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void patternsFindTopicsThatComeLaterWhileTheCoordinatorAssigns() {
         findTopicsThatComeLater(Way.COORDINATOR);
     }
@@ -148,7 +148,7 @@ class GroupTest {
 
     /// The coordinator matches it.
     @Test
-    @Tag("long")
+    @Tag("slow")
     void aPatternOfTheCoordinators() {
         node.create(SHARED.name("matched-1"), PARTITIONS);
         try (var members = new Members(node, SHARED.name("matching"), Way.COORDINATOR.configs())) {

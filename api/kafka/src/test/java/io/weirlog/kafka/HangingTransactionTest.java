@@ -136,7 +136,7 @@ class HangingTransactionTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void abortingAWholeTransactionNeedsTheRightToSeeItsId(@TempDir Path folder) throws Exception {
         try (var node = KafkaSetup.enforcing(folder).start()) {
             node.create("orders", 1);
@@ -177,7 +177,7 @@ class HangingTransactionTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void theShellCommandEndsATransactionWhoseMarkerWasLost(@TempDir Path folder) throws Exception {
         try (var cluster = KafkaSetup.cluster(folder, 3).with(ControllerKeys.INTERNAL_TOPICS_CHECK_INTERVAL, "1h")) {
             cluster.start(1); // The coordinators stay on this node.

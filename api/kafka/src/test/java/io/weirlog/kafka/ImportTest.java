@@ -118,7 +118,7 @@ class ImportTest {
 
     /// Batches under way when the leader goes are sent to the next one, whatever became of them.
     @Test
-    @Tag("long")
+    @Tag("slow")
     void anImportOutlivesItsLeaders() throws Exception {
         var partition = importing("moving");
         var client = cluster.node(1).client();

@@ -24,7 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// All ports for clients accept the JDK's groups, including those that BoringSSL lacks.
-@Tag("long")
+@Tag("slow")
 class KeyExchangeTest {
     private static TestNode node;
     private static SSLContext client;

@@ -37,7 +37,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Kafka's own clients cordon and empty one of a broker's two disks.
-@Tag("long")
+@Tag("slow")
 @Timeout(100)
 class LogDirsTest {
     private static final ConfigResource BROKER = new ConfigResource(ConfigResource.Type.BROKER, "1");

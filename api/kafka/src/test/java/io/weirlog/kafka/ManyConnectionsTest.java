@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// As many connections as the limit on open files allows, up to 10,000. Both ends of each are in this process.
-@Tag("long")
+@Tag("slow")
 class ManyConnectionsTest {
     private static final int CONNECTIONS_MAX = 10_000;
     private static final int SPARE_FILES = 200;

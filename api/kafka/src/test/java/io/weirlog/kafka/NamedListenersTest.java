@@ -61,7 +61,7 @@ class NamedListenersTest {
     private Path folder;
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void oneNodeServesPlainTextScramAndKerberos() throws Exception {
         try (var kdc = new Kdc(folder.resolve("kdc"));
                 var node = threeListeners(kdc).start()) {
@@ -158,7 +158,7 @@ class NamedListenersTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void listenersOfANodeWithTlsDecideWhetherACertificateLogsIn() throws Exception {
         var own = authority.node("node", List.of("127.0.0.1"), valid);
         var trusted = Files.writeString(folder.resolve("ca.crt"), authority.certificatePem());
@@ -227,7 +227,7 @@ class NamedListenersTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void aListenerTakesItsRenewedCertificate() throws Exception {
         var own = authority.node("outside", List.of("127.0.0.1"), valid);
         var certificate = Files.writeString(folder.resolve("own.crt"), own.certificatePem());
@@ -255,7 +255,7 @@ class NamedListenersTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void aListenersRefusalIsNotRecordedAsObserved() throws Exception {
         var setup = KafkaSetup.enforcing(folder).with(SecurityKeys.AUTH_MODE, "observe");
         try (var _ = with(setup, "outside.port=" + first, "outside.mechanisms=SCRAM-SHA-512")
@@ -268,7 +268,7 @@ class NamedListenersTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void eachBrokerNamesTheListenerWithoutLoginsOfAnother() throws Exception {
         try (var cluster = KafkaSetup.cluster(folder, 2)
                 .with(SecurityKeys.AUTH_SUPER_USERS, "root")
@@ -309,7 +309,7 @@ class NamedListenersTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void clientsGetEachBrokersAddressOfTheirListener() throws Exception {
         var ports = new ConcurrentHashMap<Path, Integer>();
         try (var cluster = new TestCluster(

@@ -41,7 +41,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /// A group changes its protocol member by member, and back, while a producer writes. No partition has two owners, and
 /// each record is read exactly once.
-@Tag("long")
+@Tag("slow")
 @Timeout(240)
 class ProtocolChangeTest {
     private static final String TOPIC = "orders";

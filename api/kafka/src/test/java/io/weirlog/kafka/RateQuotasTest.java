@@ -39,7 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// - **steady**, ten later seconds against ten seconds' worth. A stall of the machine moves answers from one window
 ///   into the next, so further windows follow until each case has had a good one. The use since the start must keep to
 ///   the documented bound after each.
-@Tag("long")
+@Tag("slow")
 @Timeout(230)
 class RateQuotasTest {
     private static final int WINDOW_SECONDS = 10;

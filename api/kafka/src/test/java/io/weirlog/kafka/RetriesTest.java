@@ -36,7 +36,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// P1: each record of an idempotent producer is stored once.
-@Tag("long")
+@Tag("slow")
 class RetriesTest {
     private static final String TOPIC = "once";
 

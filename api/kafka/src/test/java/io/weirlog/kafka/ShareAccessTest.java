@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The rights and quotas of share consumers that [RightsMatrixTest] cannot show.
-@Tag("long")
+@Tag("slow")
 class ShareAccessTest {
     private static final SomeRights RIGHTS = new SomeRights();
     private static final RequiredPermission.Some READ_GROUP =

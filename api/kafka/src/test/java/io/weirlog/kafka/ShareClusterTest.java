@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Share consumers on three nodes, where the leaders and the two coordinators of a group are different brokers.
-@Tag("long")
+@Tag("slow")
 @Timeout(180)
 class ShareClusterTest {
     private static final int PARTITIONS = 6;

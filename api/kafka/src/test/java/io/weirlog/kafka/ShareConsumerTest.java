@@ -180,7 +180,7 @@ class ShareConsumerTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void beginsByDurationAndLeavesOutAbortedRecords() throws Exception {
         ShareClients.configure(
                 NODE.get(), name, "share.auto.offset.reset=by_duration:P1D", "share.isolation.level=read_committed");
@@ -203,7 +203,7 @@ class ShareConsumerTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void getsPartitionsThatAreAddedLater() throws Exception {
         ShareClients.configure(NODE.get(), name, EARLIEST, "share.heartbeat.interval.ms=100");
         NODE.get().append(name, 0, "a");
@@ -219,7 +219,7 @@ class ShareConsumerTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void aRejectedRecordGoesToTheDeadTopic() throws Exception {
         var dead = name + ".dead";
         NODE.get().create(dead, 1);
@@ -245,7 +245,7 @@ class ShareConsumerTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void theShellCommandsWork() throws Exception {
         ShellCommand.Main groups = ShareGroupCommand::main;
         var consume = "--group NAME --topic NAME --timeout-ms 30000 --max-messages 2";

@@ -219,7 +219,7 @@ class ShareFetchTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void aSessionBeyondItsMemoryIsRefusedWithTheLimit(@TempDir Path folder) throws Exception {
         try (var node = KafkaSetup.in(folder)
                 .with(RequestKeys.COORDINATOR_MEMORY_BYTES, "16777216")
@@ -267,7 +267,7 @@ class ShareFetchTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void anExpiredLockPassesToAnotherMember() throws Exception {
         ShareClients.configure(NODE.get(), topic, "share.record.lock.duration.ms=1000");
         write("a");
@@ -280,7 +280,7 @@ class ShareFetchTest {
 
     /// A client would reject the records of the batch, though a replica may have them.
     @Test
-    @Tag("long")
+    @Tag("slow")
     void aDamagedBatchIsNotAcquired(@TempDir Path folder) throws Exception {
         try (var node = KafkaSetup.in(folder).start()) {
             node.create(topic, 1);
@@ -301,7 +301,7 @@ class ShareFetchTest {
 
     /// The checksum of a batch does not cover its leader epoch, which ends at byte 15.
     @Test
-    @Tag("long")
+    @Tag("slow")
     void aDamagedEpochLosesNoRecord(@TempDir Path folder) throws Exception {
         try (var node = KafkaSetup.in(folder).start()) {
             node.create(topic, 1);

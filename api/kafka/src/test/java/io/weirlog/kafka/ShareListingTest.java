@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// ListGroups and consumer groups while some queues have no coordinator.
-@Tag("long")
+@Tag("slow")
 class ShareListingTest {
     /// With four brokers, some partitions of `__queues` have no replica on the first.
     @Test

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// What Kafka's shell scripts run, with what people see of it.
-@Tag("long")
+@Tag("slow")
 class ShellCommandsTest {
     @TempDir
     private static Path folder;

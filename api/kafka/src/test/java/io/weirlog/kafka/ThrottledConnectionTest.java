@@ -232,7 +232,7 @@ class ThrottledConnectionTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void aRaisedQuotaEndsTheWait() throws IOException {
         counted.letWait(Duration.ofHours(1));
         try (var client = new Wire(port.listener.port())) {
@@ -244,7 +244,7 @@ class ThrottledConnectionTest {
 
     /// It would count among the connections of its address for as long as it had to wait.
     @Test
-    @Tag("long")
+    @Tag("slow")
     void aClientThatGoesWhileItWaitsIsForgotten() throws IOException {
         counted.letWait(Duration.ofHours(1));
         try (var client = new Wire(port.listener.port())) {

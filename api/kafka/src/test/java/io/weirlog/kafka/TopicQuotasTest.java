@@ -55,7 +55,7 @@ import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Quotas on the partitions and stored bytes of topics, at three nodes and over both protocols.
-@Tag("long")
+@Tag("slow")
 @Timeout(120)
 class TopicQuotasTest {
     private static final int BROKERS = 3;

@@ -47,7 +47,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// With `tls.mode=allow` each connection decides between plain text and TLS.
-@Tag("long")
+@Tag("slow")
 @Timeout(120)
 class TransitionalPortTest {
     private static TestNode node;

@@ -56,7 +56,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The connections of a user count together over gRPC, HTTP and the Kafka port, and so do its metrics.
-@Tag("long")
+@Tag("slow")
 @Timeout(120)
 class UserConnectionsTest {
     private static TestNode node;

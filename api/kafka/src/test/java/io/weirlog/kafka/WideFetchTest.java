@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Kafka's consumer pays nothing for its quiet partitions.
-@Tag("long")
+@Tag("slow")
 class WideFetchTest {
     private static final int PARTITIONS = 1_000;
     private static final int RECORDS = 50;

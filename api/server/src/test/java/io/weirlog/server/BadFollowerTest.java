@@ -80,7 +80,7 @@ class BadFollowerTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void badStreamsAreRefusedAndCountedAndThePartitionGoesOn() throws Exception {
         try (var cluster = new TestCluster(folder, 2, 1).with(NodeKeys.HTTP_PORT, "0")) {
             cluster.start(1, 2);

@@ -29,7 +29,7 @@ class CaughtUpReadinessTest {
     private Path folder;
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void aBrokerIsReadyOnceItsReplicasAreInSyncAgain() throws Exception {
         try (var cluster = new TestCluster(folder, 2, 1).with(NodeKeys.HTTP_PORT, "0");
                 var client = HttpClient.newHttpClient()) {

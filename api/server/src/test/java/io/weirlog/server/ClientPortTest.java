@@ -53,7 +53,7 @@ class ClientPortTest {
     private final LinePort port = new LinePort();
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void aPortThatCannotBeLinkedLeavesNothingOpen(@TempDir Path folder) throws Exception {
         var unlinked = new ClientPort() {
             @Override
@@ -76,7 +76,7 @@ class ClientPortTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void itServesWithItsBrokerAndAllBrokersKnowWhere(@TempDir Path folder) throws Exception {
         var other = new LinePort();
         var cluster = new TestCluster(folder, 2, 1)
@@ -136,7 +136,7 @@ class ClientPortTest {
 
     /// Whatever it needs of the broker is there until then.
     @Test
-    @Tag("long")
+    @Tag("slow")
     void aStopWaitsForItsRequests(@TempDir Path folder) throws Exception {
         var config = withKafka(folder, 0);
         try (var node = TestNode.start(config, List.of(port))) {
@@ -156,7 +156,7 @@ class ClientPortTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void itIsSecuredLikeTheOther(@TempDir Path folder) throws Exception {
         var authority = TestAuthority.in(folder);
         var node = authority.node();
@@ -192,7 +192,7 @@ class ClientPortTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void itsPortMayBeInUse(@TempDir Path folder) throws IOException {
         try (var taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             var config = withKafka(folder, taken.getLocalPort());
@@ -211,7 +211,7 @@ class ClientPortTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void itIsNotOpenedUnlessConfigured(@TempDir Path folder) throws Exception {
         try (var node = TestNode.start(NodeConfig.embedded(folder), List.of(port))) {
             node.createTopic("orders", 1, Map.of());

@@ -69,7 +69,7 @@ class ClusterTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void aStoppedNodeComesBackWithWhatItHad() throws Exception {
         try (var cluster = new TestCluster(folder, 3, 3)) {
             cluster.start(1, 2, 3);
@@ -104,7 +104,7 @@ class ClusterTest {
 
     /// A node that is no voter follows the metadata and proposes through those who are.
     @Test
-    @Tag("long")
+    @Tag("slow")
     void aBrokerNeedNotVote() throws Exception {
         try (var cluster = new TestCluster(folder, 2, 1)) {
             cluster.start(1, 2);
@@ -137,7 +137,7 @@ class ClusterTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void aSecondProcessOfALivingBrokerIsRefused() throws Exception {
         try (var cluster = new TestCluster(folder, 2, 1)) {
             cluster.start(1, 2);
@@ -174,7 +174,7 @@ class ClusterTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void leadershipsComeBackToABrokerThatWasAway() throws Exception {
         try (var cluster =
                 new TestCluster(folder, 3, 3).with(ControllerKeys.LEADER_IMBALANCE_CHECK_INTERVAL_SECONDS, "1")) {
@@ -191,7 +191,7 @@ class ClusterTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void newPartitionsCanBeWrittenToAtOnce() throws Exception {
         var cluster = SHARED.get();
         var growing = SHARED.name("growing");
@@ -211,7 +211,7 @@ class ClusterTest {
 
     /// It is not in the log any more, and goes on as a mere broker: it follows those who are left.
     @Test
-    @Tag("long")
+    @Tag("slow")
     void aRemovedControllerFollowsTheOthers() throws Exception {
         try (var cluster = new TestCluster(folder, 3, 3)) {
             cluster.start(1, 2, 3);

@@ -130,7 +130,6 @@ class CommitBeyondEndTest {
     }
 
     @Test
-    @Tag("long")
     void theServiceRefusesThemWhomeverItsClientsAsk(@TempDir Path folder) {
         useOwnCluster(folder);
         for (var broker = 1; broker <= BROKERS; broker++) {
@@ -198,7 +197,6 @@ class CommitBeyondEndTest {
 
     /// Where a client moves says nothing of how long the log is.
     @Test
-    @Tag("long")
     void aSeekBeyondTheEndLetsNobodyCommitThere() throws Exception {
         for (var broker = 1; broker <= BROKERS; broker++) {
             var responses = new StreamProbe<ConsumeResponse>();

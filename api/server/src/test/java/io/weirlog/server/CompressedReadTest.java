@@ -38,7 +38,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// it is told nothing else: at their leader, and through another broker.
 @Timeout(60)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@Tag("long")
+@Tag("slow")
 class CompressedReadTest {
     private static final String TOPIC = "logs";
     private static final int RECORDS = 12;

@@ -140,7 +140,6 @@ class ConnectionLimitTest {
     }
 
     @Test
-    @Tag("long")
     void connectionsThatSayNothingCountAndDoNotStay() throws Exception {
         cluster.start(1);
         var first = socket();
@@ -173,7 +172,6 @@ class ConnectionLimitTest {
     }
 
     @Test
-    @Tag("long")
     void whoSpeaksTlsIsToldTheSame() throws Exception {
         var valid = new Validity(Instant.now(), Duration.ofDays(1));
         var authority = DevelopmentCa.create("CA", valid);

@@ -213,7 +213,6 @@ class ConsoleOverHttpTest {
     }
 
     @Test
-    @Tag("long")
     void aBackwardSearchFindsEachMatchOnceWhateverItsTime() throws Exception {
         cluster.node(1).createTopic("shuffled", 3, Map.of("retention.ms", "-1"));
         var random = new Random(1);
@@ -240,7 +239,6 @@ class ConsoleOverHttpTest {
 
     /// The first window has more bytes than a search may read.
     @Test
-    @Tag("long")
     void aBackwardSearchGetsThroughLargeRecords(@TempDir Path folder) throws Exception {
         var shared = cluster;
         try (var own = new TestCluster(folder, 1, 1)) {
@@ -259,7 +257,6 @@ class ConsoleOverHttpTest {
 
     /// What the first partitions have fills an answer of the broker several times.
     @Test
-    @Tag("long")
     void largePartitionsHideNoOthers() throws Exception {
         cluster.node(1).createTopic("uneven", 6, Map.of());
         var large = "x".repeat(900_000);
@@ -293,7 +290,6 @@ class ConsoleOverHttpTest {
 
     /// As the test in the browser opens one, to press "Abort".
     @Test
-    @Tag("long")
     void anOpenTransactionIsAborted() throws Exception {
         var id = "{\"transactional_id\": \"payments\"}";
         var transaction = ok(post(1, "/v1/TransactionService/InitTransactions", id));
@@ -458,7 +454,6 @@ class ConsoleOverHttpTest {
     }
 
     @Test
-    @Tag("long")
     void itCanBeSwitchedOff(@TempDir Path folder) throws Exception {
         try (var quiet =
                 new TestCluster(folder, 1, 1).with(NodeKeys.HTTP_PORT, "0").with(NodeKeys.CONSOLE_ENABLE, "false")) {

@@ -66,7 +66,6 @@ class ConsumeRelayChangesTest extends StreamRelay {
     }
 
     @Test
-    @Tag("long")
     void aLeaderThatStopsCostsAReaderNoMoreThanAPause(@TempDir Path folder) throws InterruptedException {
         useOwnCluster(folder);
         var stream = new Consuming(1).begin(whole());

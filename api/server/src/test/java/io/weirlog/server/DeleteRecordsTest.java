@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Three brokers, a topic on all of them.
 @Timeout(120)
-@Tag("long")
+@Tag("slow")
 class DeleteRecordsTest {
     private static final String TOPIC = "orders";
 

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// New topics get the defaults of the node, and a config that is deleted gets them again.
 @Timeout(60)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@Tag("long")
+@Tag("slow")
 class DeletedConfigTest {
     private static final String OF_THE_NODE = "max.message.bytes";
     private static final String BUILT_IN = "retention.ms";

@@ -41,7 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// cause of what users see of it.
 @Timeout(120)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@Tag("long")
+@Tag("slow")
 class ExplainClusterTest {
     private static final int WELL = 1;
     private static final int LOST_A_DISK = 2;

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// A follower is in service and answers, but the records of its leader do not reach it.
 @Timeout(120)
 @EnabledOnOs(value = OS.LINUX, disabledReason = "only Linux has loopback addresses beside 127.0.0.1")
-@Tag("long")
+@Tag("slow")
 class ExplainLagTest {
     /// The only controller, so that the proxy carries no metadata and no heartbeats.
     private static final int FOLLOWER = 1;

@@ -78,7 +78,6 @@ class FollowerReadsTest {
     }
 
     @Test
-    @Tag("long")
     void whoWaitsAtAFollowerIsWokenByItsWatermark() throws Exception {
         try (var cluster = start()) {
             await(() -> fetch(cluster, 2, 3, "b").getHighWatermark() == 3);
@@ -97,7 +96,6 @@ class FollowerReadsTest {
     }
 
     @Test
-    @Tag("long")
     void aFollowerThatIsNotInSyncServesNobody() throws Exception {
         try (var cluster = start()) {
             for (int i = 0; i < 10; i++) {
@@ -115,7 +113,6 @@ class FollowerReadsTest {
 
     /// A follower that lacks the end of an epoch cannot tell a truncation from its own lag.
     @Test
-    @Tag("long")
     void aReaderWithAnotherPastIsSentToTheLeader() throws Exception {
         try (var cluster = start()) {
             await(() -> fetch(cluster, 2, 3, "b").getHighWatermark() == 3);
@@ -127,7 +124,6 @@ class FollowerReadsTest {
 
     /// What the follower cannot tell is asked of the leader, for a reader who takes an answer from any broker.
     @Test
-    @Tag("long")
     void whatAFollowerCannotServeIsPassedOn() throws Exception {
         try (var cluster = start()) {
             await(() -> fetch(cluster, 2, 3, "b").getHighWatermark() == 3);

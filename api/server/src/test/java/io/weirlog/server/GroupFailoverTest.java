@@ -72,7 +72,7 @@ class GroupFailoverTest {
 
     /// However short its member waits for each answer.
     @Test
-    @Tag("long")
+    @Tag("slow")
     void theFirstGroupBeginsWhileABrokerIsDown() throws Exception {
         try (var cluster = TestCluster.ofThree(folder, TOPIC, 1)) {
             cluster.stop(3);
@@ -96,7 +96,7 @@ class GroupFailoverTest {
 
     /// A broker that was restarted knows the topics as of a later index than those that ran on.
     @Test
-    @Tag("long")
+    @Tag("slow")
     void groupsAreThereAfterARestartAndALaterFailover() throws Exception {
         try (var cluster = TestCluster.ofThree(folder, TOPIC, 1)) {
             commit(cluster.node(1));

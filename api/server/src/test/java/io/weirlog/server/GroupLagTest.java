@@ -188,7 +188,6 @@ class GroupLagTest {
     }
 
     @Test
-    @Tag("long")
     void aStreamThatAsksForItIsTold() throws Exception {
         node.createTopic("cards", 1, Map.of());
         append("cards", 0, 5);
@@ -227,7 +226,6 @@ class GroupLagTest {
     }
 
     @Test
-    @Tag("long")
     void aStreamHearsOfEveryPositionThatWasNotCommitted() throws Exception {
         node.createTopic("forms", 3, Map.of());
         var responses = new StreamProbe<ConsumeResponse>();

@@ -142,7 +142,7 @@ class GroupRestartTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void noCommittedOffsetIsLostOrGoesBackWhileEveryBrokerIsRestarted() throws Exception {
         // The second stops without waiting until others lead in its place.
         try (var cluster = new TestCluster(folder, NODES, NODES).with(2, RequestKeys.SHUTDOWN_GRACE, "0s")) {

@@ -294,7 +294,7 @@ class GroupStreamTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void aMemberMayCommitAndGoWhileItsBrokerStops() throws Exception {
         try (var cluster = TestCluster.ofThree(folder, topicName, PARTITIONS)) {
             var consumers = new ArrayList<Consumer>();
@@ -322,7 +322,7 @@ class GroupStreamTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void othersTakeOverWhenABrokerStopsWithItsConsumers() throws Exception {
         try (var cluster = TestCluster.ofThree(folder, topicName, PARTITIONS)) {
             var consumers = new ArrayList<Consumer>();
@@ -345,7 +345,7 @@ class GroupStreamTest {
 
     /// As a client does whose connection broke while its broker lives on.
     @Test
-    @Tag("long")
+    @Tag("slow")
     void aStreamGoesOnAsTheMemberOfOneThatIsStillThere() throws Exception {
         var cluster = SHARED.get();
         cluster.createTopic(topicName, PARTITIONS);

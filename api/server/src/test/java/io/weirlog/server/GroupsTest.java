@@ -162,7 +162,7 @@ class GroupsTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void committedOffsetsSurviveTheCoordinator() throws Exception {
         try (var cluster = TestCluster.ofThree(folder, topicName, PARTITIONS)) {
             var member = settled(List.of(new Member(cluster.node(1)))).getFirst();
@@ -197,7 +197,7 @@ class GroupsTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void toolsListResetAndDelete() throws Exception {
         try (var cluster = TestCluster.ofThree(folder, topicName, PARTITIONS)) {
             cluster.node(1).append(topicName, 0, "a", "b", "c", "d");
@@ -302,7 +302,7 @@ class GroupsTest {
 
     /// Topics that were deleted while a client read them do not keep it from committing the others.
     @Test
-    @Tag("long")
+    @Tag("slow")
     void unknownPartitionsAreRefusedByThemselves() throws Exception {
         try (var node = TestNode.start(folder)) {
             node.createTopic(topicName, 1, Map.of());

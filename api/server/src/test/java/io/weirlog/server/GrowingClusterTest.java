@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The internal topics follow a cluster that grows from one broker to three.
-@Tag("long")
+@Tag("slow")
 @Timeout(180)
 class GrowingClusterTest {
     private static boolean hasReplicas(TestNode node, int count) {

@@ -122,7 +122,6 @@ class HostileConsumersTest {
 
     /// Each has credit for everything and takes nothing from the network: the broker must not gather it for them.
     @Test
-    @Tag("long")
     void oneThatNeverReads() throws Exception {
         readEverything();
         var before = usedBytes();
@@ -150,7 +149,6 @@ class HostileConsumersTest {
 
     /// Each would be told of by itself.
     @Test
-    @Tag("long")
     void oneThatPausesFarMoreThanItHas() throws Exception {
         var stream = new Stream(of(LARGE));
         assertTrue(stream.responses.next().hasInitial());
@@ -261,7 +259,6 @@ class HostileConsumersTest {
 
     /// Streams that are open and want nothing: they cost little, and others do not notice.
     @Test
-    @Tag("long")
     void hundredsOfIdleStreams() throws Exception {
         var before = usedBytes();
         var assigned = new AtomicInteger();

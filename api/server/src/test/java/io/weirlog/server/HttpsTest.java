@@ -39,7 +39,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// A node with `http.tls`.
-@Tag("long")
+@Tag("slow")
 @Timeout(120)
 class HttpsTest {
     private static final String ADMIN = "Bearer " + NodeSetup.ADMIN_TOKEN;

@@ -108,7 +108,7 @@ class IdempotentAppendTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void noIdIsGivenTwice() {
         var ids = new HashSet<Long>();
         IntStream.range(0, PRODUCERS).parallel().mapToObj(_ -> newId()).toList().forEach(id -> {
@@ -298,7 +298,7 @@ class IdempotentAppendTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void aSequenceOutlivesTheNode(@TempDir Path dataDir) throws NodeStartException {
         AppendResult first;
         try (var before = TestNode.start(dataDir)) {

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// An unclean election brings back a longer log that lacks the epoch of a reader's last records.
 class LostEpochTest extends StreamRelay {
     @Test
-    @Tag("long")
+    @Tag("slow")
     void streamsGoBackToWhereTheLostEpochBegan(@TempDir Path folder) throws InterruptedException {
         useOwnCluster(folder);
         orders = "unclean";

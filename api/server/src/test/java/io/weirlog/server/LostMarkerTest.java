@@ -235,7 +235,6 @@ class LostMarkerTest {
     }
 
     @Test
-    @Tag("long")
     void aForgottenIdIsNoObstacleButASilentCoordinatorIs() throws NodeStartException {
         var lost = billing();
         assertTrue(append(lost, "lost").hasAppended());
@@ -260,7 +259,6 @@ class LostMarkerTest {
     }
 
     @Test
-    @Tag("long")
     void aProducerThatKeepsItsEpochIsFenced() {
         var lost = billing();
         assertTrue(append(lost, "lost").hasAppended());

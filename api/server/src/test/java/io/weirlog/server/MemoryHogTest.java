@@ -49,7 +49,7 @@ class MemoryHogTest {
     private static final int RECORD_BYTES = 900_000;
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     @EnabledOnOs(value = OS.LINUX, disabledReason = "only Linux has loopback addresses beside 127.0.0.1")
     void whoHoldsItsShareLeavesTheRestToOthers(@TempDir Path folder) throws Exception {
         try (var cluster = new TestCluster(folder, 2, 1)

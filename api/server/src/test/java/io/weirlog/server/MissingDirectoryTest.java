@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Brokers 2 and 3 hold two partitions, and broker 2 has one in each of its two directories.
-@Tag("long")
+@Tag("slow")
 class MissingDirectoryTest {
     private static final BrokerId TWO = new BrokerId(2);
 

@@ -67,7 +67,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// A cluster in the middle of a rolling change of `auth.mode`. Each node leads a partition and relays to the others.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(120)
-@Tag("long")
+@Tag("slow")
 class MixedAuthModesTest {
     private static final int OFF = 1;
     private static final int OBSERVE = 2;

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Each broker decides by its own copy of the metadata, and a controller that follows learns of a commit later.
 @Timeout(120)
-@Tag("long")
+@Tag("slow")
 class NewUsersTest {
     private static final int USERS = 10;
 

@@ -55,7 +55,7 @@ class NodeStartTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void portInUse() throws IOException {
         try (var taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             assertRefused(
@@ -81,7 +81,7 @@ class NodeStartTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void folderOfAnotherNode() throws NodeStartException {
         assertStarts();
         assertRefused(EmbeddedConfigs.with(dataDir, NodeKeys.NODE_ID, 7), "belongs to node 1, this is node 7");
@@ -112,7 +112,7 @@ class NodeStartTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void partitionsAreSpreadOverDataDirectories() throws NodeStartException {
         try (var node = TestNode.start(spread("a", "b"))) {
             node.createTopic("orders", 4, Map.of());
@@ -132,7 +132,7 @@ class NodeStartTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void dataDirectoriesOfOthersAreRefusedByName() throws IOException, NodeStartException {
         TestNode.start(spread("a", "b")).close();
         try (var other =
@@ -154,7 +154,7 @@ class NodeStartTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void theMetadataNameAMissingDirectoryThatTheNodeHasForgotten() throws IOException, NodeStartException {
         try (var node = TestNode.start(spread("b", "a"))) {
             node.createTopic("orders", 1, Map.of());
@@ -179,7 +179,7 @@ class NodeStartTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void anOnlyReplicaInTwoDataDirectoriesWaitsForAChoice() throws IOException, NodeStartException {
         try (var node = TestNode.start(spread("a", "b"))) {
             node.createTopic("orders", 1, Map.of());
@@ -198,7 +198,7 @@ class NodeStartTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void partitionsLeftBehindInTheNodesFolderAreNotForgotten() throws NodeStartException {
         var home = NodeConfig.embedded(dataDir.resolve("home"));
         try (var node = TestNode.start(home)) {
@@ -212,7 +212,7 @@ class NodeStartTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void theNodesFolderMayLeaveTheDataDirectoriesOnceItIsEvacuated() throws Exception {
         var home = dataDir.resolve("home");
         var config = spread("home", "a");
@@ -230,7 +230,7 @@ class NodeStartTest {
 
     /// A failed disk must not keep the others' partitions out of service.
     @Test
-    @Tag("long")
+    @Tag("slow")
     void aNodeStartsWithoutADirectoryThatCannotBeUsed() throws IOException, NodeStartException {
         try (var node = TestNode.start(spread("a", "b"))) {
             node.createTopic("orders", 2, Map.of());
@@ -257,7 +257,7 @@ class NodeStartTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void aDirectoryThatTheMetadataDoNotKnowIsKeptAside() throws IOException, NodeStartException {
         assertStarts();
         var foreign = dataDir.resolve("partitions").resolve("gone-0");
@@ -275,7 +275,7 @@ class NodeStartTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void tellsWatchersHowItAndTheClusterAre() throws Exception {
         var config = EmbeddedConfigs.with(dataDir, NodeKeys.HTTP_PORT, 0);
         try (var node = TestNode.start(config);

@@ -73,7 +73,6 @@ class NodeStopTest {
     /// As clients do that balance over several nodes.
     @Test
     @Timeout(60)
-    @Tag("long")
     void whoWatchesTheHealthDoesNotHoldUpTheStop() throws Exception {
         try (var cluster = new TestCluster(directory, 1, 1).with(RequestKeys.SHUTDOWN_GRACE, "1m")) {
             cluster.start(1);
@@ -91,7 +90,6 @@ class NodeStopTest {
     /// Wherever the partitions are led: here, elsewhere, or at several brokers.
     @Test
     @Timeout(90)
-    @Tag("long")
     void whoWaitsForRecordsIsAnsweredBeforeTheStop() throws Exception {
         try (var cluster = TestCluster.ofThree(directory, "orders", 3)) {
             var node = cluster.node(1);

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A broker comes back first, with an older copy of its whole folder. Node 1 is the controller and stays.
-@Tag("long")
+@Tag("slow")
 @Timeout(200)
 class OlderCopyTest {
     private static final String TOPIC = "orders";

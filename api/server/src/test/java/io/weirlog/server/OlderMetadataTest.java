@@ -39,7 +39,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The metadata go back. Node 1 is the only controller, and both nodes are brokers.
-@Tag("long")
+@Tag("slow")
 @Timeout(200)
 class OlderMetadataTest {
     @TempDir

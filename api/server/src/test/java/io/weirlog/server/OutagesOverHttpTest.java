@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// What the console's calls answer while another node is away. Each of two brokers has one partition of `orders`.
 @Timeout(120)
-@Tag("long")
+@Tag("slow")
 class OutagesOverHttpTest {
     private static final int CONTROLLER = 1;
     private static final int BROKER = 2;

@@ -46,7 +46,6 @@ class ProduceRelayTest extends StreamRelay {
     }
 
     @Test
-    @Tag("long")
     void aProduceStreamOutlivesTheLeadersThatStop(@TempDir Path folder) throws InterruptedException {
         useOwnCluster(folder);
         var stream = new Producing(1);

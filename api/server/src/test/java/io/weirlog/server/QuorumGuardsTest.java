@@ -42,7 +42,7 @@ class QuorumGuardsTest {
     private Path folder;
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void controllersAreAddedByTheConfigurationAndReplacedAfterARemoval() throws Exception {
         try (var cluster = new TestCluster(folder, 3, 1)) {
             cluster.start(1);
@@ -73,7 +73,7 @@ class QuorumGuardsTest {
 
     /// Fewer controllers, and more again later: the folder of the former time is no obstacle.
     @Test
-    @Tag("long")
+    @Tag("slow")
     void aRemovedControllerBecomesOneAgain() throws Exception {
         try (var cluster = new TestCluster(folder, 3, 3)) {
             cluster.start(1, 2, 3);
@@ -96,7 +96,7 @@ class QuorumGuardsTest {
 
     /// Nobody tells it: it learns that when it asks the others for their votes.
     @Test
-    @Tag("long")
+    @Tag("slow")
     void aControllerThatWasRemovedWhileItWasDownSaysSo() throws Exception {
         try (var cluster = new TestCluster(folder, 3, 3)) {
             cluster.start(1, 2, 3);
@@ -115,7 +115,7 @@ class QuorumGuardsTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void aNodeThatWaitedInVainToBecomeAControllerStartsAsABroker() throws Exception {
         try (var cluster = new TestCluster(folder, 3, 1)) {
             cluster.start(1);
@@ -137,7 +137,7 @@ class QuorumGuardsTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void aBrokerDoesNotReplaceItsNamesakeInAnotherQuorum() throws Exception {
         try (var cluster = new TestCluster(folder.resolve("own"), 2, 1);
                 var other = new TestCluster(folder.resolve("other"), 2, 1)) {
@@ -162,7 +162,7 @@ class QuorumGuardsTest {
 
     /// As by a chart that is told to run its controllers apart.
     @Test
-    @Tag("long")
+    @Tag("slow")
     void anotherQuorumGetsNoneOfTheNodes() throws Exception {
         try (var cluster = new TestCluster(folder.resolve("own"), 2, 1);
                 var other = new TestCluster(folder.resolve("other"), 1, 1)) {
@@ -193,7 +193,7 @@ class QuorumGuardsTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void aControllerThatStopsWaitsUntilTheOthersAreAMajority() throws Exception {
         try (var cluster = new TestCluster(folder, 3, 3)
                 .with(NodeKeys.ROLES, "controller")

@@ -39,7 +39,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(120)
-@Tag("long")
+@Tag("slow")
 class ReassignmentTest {
     private static final int VALUE_BYTES = 60_000;
     private static final int VALUES = 20;

@@ -102,7 +102,7 @@ class RelayTest extends StreamRelay {
 
     /// They share a stream to the leader, which must not end with the call that opened it.
     @Test
-    @Tag("long")
+    @Tag("slow")
     void singleAppendsDoNotEndWithOneAnother() throws Exception {
         try (var executor = Executors.newVirtualThreadPerTaskExecutor()) {
             var appends = IntStream.range(0, 400)
@@ -301,7 +301,7 @@ class RelayTest extends StreamRelay {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void aLeaderThatStopsCostsAWriterNoMoreThanAPause(@TempDir Path folder) throws Exception {
         useOwnCluster(folder);
         int leader = 3;

@@ -37,7 +37,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A removal of a controller takes effect once, however often the client sends it.
-@Tag("long")
+@Tag("slow")
 @Timeout(120)
 class RepeatedRemovalTest {
     private static final List<Integer> ALL = List.of(1, 2, 3);

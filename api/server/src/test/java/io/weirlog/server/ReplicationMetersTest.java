@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(120)
-@Tag("long")
+@Tag("slow")
 class ReplicationMetersTest {
     @TempDir
     private Path folder;

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Controllers return with a history that the cluster has lost.
-@Tag("long")
+@Tag("slow")
 @Timeout(200)
 class ReturningVotersTest {
     @TempDir

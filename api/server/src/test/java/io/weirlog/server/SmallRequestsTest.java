@@ -13,7 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// A cluster with the lowest `max.request.bytes`.
 @Timeout(120)
-@Tag("long")
+@Tag("slow")
 class SmallRequestsTest {
     private static final String TOPIC = "orders";
 

@@ -50,7 +50,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// A client's first address leads to a broker that refuses everything, and its second to one that serves.
-@Tag("long")
+@Tag("slow")
 @Timeout(120)
 class StartingBrokerTest {
     private static final Duration STEP = Duration.ofMillis(50);

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Three voters go through all values of `tls.mode` and back, node by node. The first of them is no broker.
-@Tag("long")
+@Tag("slow")
 @Timeout(480)
 class TlsTransitionTest {
     private static final String TOPIC = "orders";

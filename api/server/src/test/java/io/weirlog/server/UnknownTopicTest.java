@@ -30,7 +30,7 @@ class UnknownTopicTest {
     private Path folder;
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void aWrongNameIsToldAtOnceAndANewOneIsKnownEverywhere() {
         try (var cluster = new TestCluster(folder, NODES, 2)) {
             cluster.start(1, 2, 3);

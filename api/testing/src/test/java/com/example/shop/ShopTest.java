@@ -25,7 +25,7 @@ class ShopTest {
     static class Shop {}
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void anOrderPassesThroughBothKindsOfClients() {
         for (var topic : List.of("orders", "parcels", "mails")) {
             broker.client().admin().createTopic(NewTopic.named(topic));

@@ -82,7 +82,7 @@ class EmbeddedBrokerTest {
 
     /// There the classes are loaded first, which takes most of the time.
     @Test
-    @Tag("long")
+    @Tag("slow")
     void startsInAFreshProcess() throws Exception {
         var started = startInProcess(Path.of(System.getProperty("java.home"), "bin/java"));
         assertEquals(0, started.exitCode(), started.output());
@@ -135,7 +135,7 @@ class EmbeddedBrokerTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void givesBackThreadsAndFolderWhetherItStartsOrNot() throws Exception {
         // Libraries start threads that they share among all brokers of a process.
         useABroker();

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// The chart's tokens and certificates, and who gets which.
-@Tag("long")
+@Tag("slow")
 @Tag("side-by-side")
 class ChartSecurityTest {
     private static final String ISSUER =

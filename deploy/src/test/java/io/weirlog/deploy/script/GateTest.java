@@ -12,7 +12,7 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 
 /// `.ci/run` passes only if its tests have run and passed.
-@Tag("long")
+@Tag("slow")
 @Tag("side-by-side")
 @EnabledOnOs(value = OS.LINUX, disabledReason = "the scripts of .ci are for Linux")
 class GateTest extends StandIns {

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 
 /// The order of the long tests, and how `./check all` runs them.
-@Tag("long")
+@Tag("slow")
 @Tag("side-by-side")
 @EnabledOnOs(value = OS.LINUX, disabledReason = "the scripts of .ci are for Linux")
 class LongTierTest extends StandIns {

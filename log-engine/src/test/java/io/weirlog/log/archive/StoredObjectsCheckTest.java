@@ -80,7 +80,7 @@ class StoredObjectsCheckTest {
         assertEquals(0x464703a7bfd0b73bL, FolderListing.hash("o", 6));
     }
 
-    @Tag("long")
+    @Tag("slow")
     @ParameterizedTest
     @ValueSource(ints = {10_000, 100_000})
     void aListingNeedsOneRequestForEachThousandObjects(int count) throws Exception {

@@ -44,7 +44,7 @@ class AcknowledgedRecordsTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void whoeverIsTrustedHoldsThemWithAllSeeds() {
         runSeeds(SEEDS);
     }

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 /// Some or all of a partition's brokers die together; each comes back with all it had, with less, or not at all, in
 /// any order. A replica leads whenever one is there that holds all that was acknowledged, and never one that may
 /// lack something (R2, R10, R11).
-@Tag("long")
+@Tag("slow")
 class CrashChoicesTest {
     private static final int BROKERS = 3;
 

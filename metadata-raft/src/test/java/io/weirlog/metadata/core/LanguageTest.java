@@ -27,7 +27,7 @@ class LanguageTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void votersDecideAlikeInAllLanguagesWithAllSeeds() {
         runSeeds(SEEDS);
     }

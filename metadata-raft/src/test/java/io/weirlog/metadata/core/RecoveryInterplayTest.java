@@ -229,7 +229,7 @@ class RecoveryInterplayTest extends RecoveryScenario {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     @Timeout(120)
     void aHundredThousandPartitionsAreAdoptedAndResume() {
         cluster.accepted(force(NOW));

@@ -58,7 +58,7 @@ class DeadConnectionsTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void aVoterThatIsReachedByNewConnectionsOnlyIsReached() throws Exception {
         try (var cluster = cluster().startAll(1, 2, 3)) {
             cluster.propose(Commands.register(1));
@@ -79,7 +79,7 @@ class DeadConnectionsTest {
     /// Two that start at the same time may get each other's addresses, and who knows the former ones finds the
     /// wrong one.
     @Test
-    @Tag("long")
+    @Tag("slow")
     void aVoterIsFoundThoughAnotherOneHasItsFormerAddress() throws Exception {
         try (var cluster = cluster()) {
             var third = proxies.get(2);

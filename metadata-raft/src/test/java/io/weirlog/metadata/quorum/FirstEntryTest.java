@@ -37,7 +37,7 @@ class FirstEntryTest {
     Path directory;
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void theWinnerOfAForgottenFirstElectionFollowsTheNextOne() throws Exception {
         try (var cluster = new QuorumCluster(directory, 3, TUNING)) {
             for (int id = 1; id <= 3; id++) {

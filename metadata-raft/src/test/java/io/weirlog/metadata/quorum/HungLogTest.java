@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 
 @Timeout(120)
-@Tag("long")
+@Tag("slow")
 @Isolated("Ratis has one table of injected code for the whole process")
 class HungLogTest {
     private static final String LOG_WRITER = "SegmentedRaftLogWorker.runWorker";

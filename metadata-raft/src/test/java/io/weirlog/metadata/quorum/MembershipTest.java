@@ -44,7 +44,7 @@ class MembershipTest {
     Path directory;
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void growsAndShrinksUnderAStreamOfTopics() throws Exception {
         var answered = new ConcurrentLinkedQueue<String>();
         var stop = new AtomicBoolean();
@@ -81,7 +81,7 @@ class MembershipTest {
 
     /// On a busy machine a voter may seem silent for a moment: the change is refused, and asked for again.
     @Test
-    @Tag("long")
+    @Tag("slow")
     void addsAVoterToWhichRatisStillSends() throws Exception {
         try (var cluster = new QuorumCluster(directory, 2, QuorumConfig.Tuning.DEFAULT).startAll(1, 2, 3)) {
             cluster.propose(Commands.register(1));
@@ -143,7 +143,7 @@ class MembershipTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void theLogSaysWhoVotesAfterARestart() throws Exception {
         try (var cluster = new QuorumCluster(directory, 1, QuorumConfig.Tuning.DEFAULT).startAll(1, 2, 3)) {
             cluster.propose(Commands.register(1));
@@ -164,7 +164,7 @@ class MembershipTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void aWipedVoterIsReplacedByRemovingAndAddingIt() throws Exception {
         try (var cluster = new QuorumCluster(directory, 3, QuorumConfig.Tuning.DEFAULT).startAll(1, 2, 3)) {
             cluster.propose(Commands.register(1));
@@ -187,7 +187,7 @@ class MembershipTest {
 
     /// The procedure of docs/controllers.md.
     @Test
-    @Tag("long")
+    @Tag("slow")
     void aWipedVoterComesBackUnderItsOwnIdOnceItWasRemoved() throws Exception {
         try (var cluster = new QuorumCluster(directory, 3, QuorumClusterTest.SMALL).startAll(1, 2, 3)) {
             cluster.propose(Commands.register(1));

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
 /// `force-single` and `repair` on the wrong directory, at the wrong time, or after an interruption.
-@Tag("long")
+@Tag("slow")
 @Timeout(120)
 class OfflineCommandsTest {
     @TempDir

@@ -77,7 +77,7 @@ class QuorumClusterTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void aListenerHearsOfTheRoleAtOnceAndOfEachTerm() throws Exception {
         try (var cluster = new QuorumCluster(directory, 3, QuorumConfig.Tuning.DEFAULT).startAll(1, 2, 3)) {
             int first = cluster.active();
@@ -115,7 +115,7 @@ class QuorumClusterTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void fiveVotersOutliveTwo() throws Exception {
         try (var cluster = new QuorumCluster(directory, 5, QuorumConfig.Tuning.DEFAULT).startAll(1, 2, 3, 4, 5)) {
             cluster.propose(Commands.register(1));
@@ -149,7 +149,7 @@ class QuorumClusterTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void aVoterThatWasAwayGetsASnapshot() throws Exception {
         try (var cluster = new QuorumCluster(directory, 3, SMALL).startAll(1, 2, 3)) {
             cluster.propose(Commands.register(1));
@@ -169,7 +169,7 @@ class QuorumClusterTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     @Timeout(300)
     void aSnapshotMayBeLargerThanAMessage() throws Exception {
         try (var cluster = new QuorumCluster(directory, 3, SMALL).startAll(1, 2, 3)) {

@@ -51,7 +51,7 @@ class SoleVoterTest {
     Path directory;
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void theLastVoterGoesOnAloneWithoutASnapshot() throws Exception {
         goOnAlone(5);
     }
@@ -103,7 +103,7 @@ class SoleVoterTest {
 
     /// No node compares histories here, so only the Raft port protects the survivor.
     @Test
-    @Tag("long")
+    @Tag("slow")
     void aFormerMajorityNeitherDeposesNorOverwritesTheSurvivor() throws Exception {
         try (var cluster = new QuorumCluster(directory, 3, QuorumClusterTest.SMALL).startAll(1, 2, 3)) {
             cluster.propose(Commands.register(1));
@@ -134,7 +134,7 @@ class SoleVoterTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void snapshotsAndReplaysAgreeAcrossSkippedIndexes() throws Exception {
         try (var cluster = new QuorumCluster(directory, 1, QuorumClusterTest.SMALL).startAll(1)) {
             cluster.propose(Commands.register(1));
@@ -163,7 +163,7 @@ class SoleVoterTest {
 
     /// The other one was lost while it was being removed: its word is still needed for that.
     @Test
-    @Tag("long")
+    @Tag("slow")
     void aRemovalThatWasNotFinishedDoesNotCountAsOne() throws Exception {
         try (var cluster = new QuorumCluster(directory, 2, QuorumConfig.Tuning.DEFAULT).startAll(1, 2)) {
             cluster.propose(Commands.register(1));

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 import org.slf4j.LoggerFactory;
 
 @Timeout(60)
-@Tag("long")
+@Tag("slow")
 @Isolated("reads what the whole process logs")
 class ClosingVoterTest {
     private static final UUID CLUSTER = new UUID(0, 12);

@@ -63,7 +63,7 @@ class ElectionBackoffTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     @Timeout(120)
     void aVoterWhoseTermsKeepEndingGetsALongerTimeout(@TempDir Path directory) throws Exception {
         var config = config(directory);

@@ -141,7 +141,7 @@ class ControllerSearchTest {
 
     /// It answers, and has no news.
     @Test
-    @Tag("long")
+    @Tag("slow")
     void aControllerThatIsCutOffFromTheOthersIsLeft() throws Exception {
         try (var first = new Telling(true);
                 var cutOff = new Telling(false);
@@ -159,7 +159,7 @@ class ControllerSearchTest {
 
     /// With `broker.session.timeout.ms=600000` it wants to hear of a broker every 100 s.
     @Test
-    @Tag("long")
+    @Tag("slow")
     void aControllerThatAsksForFewHeartbeatsIsNotLeft() throws Exception {
         try (var controller = new Telling(true);
                 var connections = connections()) {
@@ -175,7 +175,7 @@ class ControllerSearchTest {
 
     /// A controller fences a broker soon after its newest stream breaks, whatever is left of the session.
     @Test
-    @Tag("long")
+    @Tag("slow")
     void aStreamToASlowControllerEndsOnlyAfterTheNextHasBegun() throws Exception {
         try (var controller = new Telling(true);
                 var connections = connections()) {
@@ -192,7 +192,7 @@ class ControllerSearchTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void aDrainWaitsForABusyController() throws Exception {
         try (var controller = new Telling(true);
                 var connections = connections()) {

@@ -60,7 +60,7 @@ class ControllerTest {
 
     @Test
     @Timeout(30)
-    @Tag("long")
+    @Tag("slow")
     void aLostAnswerDoesNotKeepADeadBrokerInService() {
         var registered = MetadataMachine.apply(MetadataState.EMPTY, 1, register(false));
         var proposals = new AtomicInteger();

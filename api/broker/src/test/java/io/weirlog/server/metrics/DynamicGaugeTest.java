@@ -37,7 +37,7 @@ class DynamicGaugeTest {
     /// A scrape of ten thousand partitions is to take a tenth of a second. This one is given ten times as long, for
     /// machines that do other things too.
     @Test
-    @Tag("long")
+    @Tag("slow")
     void tenThousandAreShownQuickly() {
         var bestNanos = Long.MAX_VALUE;
         for (var scrape = 0; scrape < SCRAPES; scrape++) {

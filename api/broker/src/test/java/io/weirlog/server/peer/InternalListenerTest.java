@@ -78,7 +78,7 @@ class InternalListenerTest {
 
     /// Its kernel goes on taking bytes, so that only an answer of its own shows that it lives.
     @Test
-    @Tag("long")
+    @Tag("slow")
     void aNodeThatAnswersNothingIsLetGo() throws Exception {
         var loopback = InetAddress.getLoopbackAddress();
         try (var listener = new InternalListener(

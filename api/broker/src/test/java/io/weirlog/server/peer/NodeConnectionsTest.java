@@ -210,7 +210,7 @@ class NodeConnectionsTest {
     /// Where nobody answers at all, as at the former address of a machine that has gone.
     @Test
     @Timeout(20)
-    @Tag("long")
+    @Tag("slow")
     void anAddressThatLeadsNowhereIsGivenUpSoon() throws Exception {
         List<Socket> waiting = new ArrayList<>();
         try (var full = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());

@@ -44,7 +44,7 @@ class FrameDecoderTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void framesComeOutAsTheyWentInWithAllSeeds() {
         cutAndDecode(200);
     }

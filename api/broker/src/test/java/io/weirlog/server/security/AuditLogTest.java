@@ -212,7 +212,7 @@ class AuditLogTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void whatFindsNoMemoryIsCounted() {
         read(ANN, LONG, 25_000);
         read(BOB, "orders-", 1);
@@ -249,7 +249,7 @@ class AuditLogTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void clientsWithoutALoginShareOneBudget() {
         for (int i = 0; i < 5_000; i++) {
             var refused = new LoginRefused(LONG.repeat(9));
@@ -277,7 +277,7 @@ class AuditLogTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void aFloodOfMovedOffsetsIsBoundedAndHidesNoOtherCall() {
         var request = SetOffsetsRequest.newBuilder();
         for (int i = 0; i < 5_000; i++) {
@@ -301,7 +301,7 @@ class AuditLogTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void aFloodOfDeletionsHidesNoDeletion() {
         var request = deletion(LONG, 1_000);
         for (int i = 0; i < 60; i++) {
@@ -315,7 +315,7 @@ class AuditLogTest {
 
     /// A program that applies its wanted state again and again must leave room for its real changes.
     @Test
-    @Tag("long")
+    @Tag("slow")
     void repeatedChangesAreCountedAndLeaveRoomForNewOnes() {
         var request = deletion(LONG, 1_000);
         for (int i = 0; i < 80; i++) {

@@ -110,7 +110,7 @@ class TlsContextTest {
 
     @ParameterizedTest
     @CsvSource({"RSA, 2048, true", "EC, 384, true", "EC, 521, false", "EdDSA, 255, false", "RSASSA-PSS, 2048, false"})
-    @Tag("long")
+    @Tag("slow")
     void aReloadToAnotherTypeOfKeyChoosesTheEngineAgain(String type, int bits, boolean isNative) throws Exception {
         var client = client("auto");
         var server = server("auto");
@@ -132,7 +132,7 @@ class TlsContextTest {
 
     /// Each certificate takes 12 KiB, so that a leak of them would be 14 MiB at least.
     @Test
-    @Tag("long")
+    @Tag("slow")
     void reloadsLeaveNoNativeMemoryBehind() throws Throwable {
         var client = client("auto");
         var server = server("auto");

@@ -80,7 +80,7 @@ class AccessCommandsTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void aUserManagesTheOwnCredentials() throws Exception {
         var file = Files.writeString(folder.resolve("own-password"), "secret");
         done("user add sue --password-file " + file);

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// `weirlog token fill-secret` and `weirlog kubernetes zone` against a stand-in for the API server of Kubernetes.
-@Tag("long")
+@Tag("slow")
 class KubernetesCommandsTest {
     /// The token of the secret `metrics` in each namespace that the account may use.
     private final Map<String, String> tokens = new ConcurrentHashMap<>(Map.of("home", "", "copy", "c3RhbGU="));

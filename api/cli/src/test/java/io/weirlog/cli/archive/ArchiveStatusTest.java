@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-@Tag("long")
+@Tag("slow")
 @Timeout(100)
 class ArchiveStatusTest {
     private static Console run(TestCluster cluster, String command) {

@@ -39,7 +39,7 @@ class ArchiveVerifyTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void aHalfCopiedStoreIsNamedAndNeverCountsAsRepaired() throws Exception {
         try (var shop = ArchivingNode.start(folder, "shop")) {
             shop.create("orders", 3, "retention.ms=-1");
@@ -65,7 +65,7 @@ class ArchiveVerifyTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void recordsThatNoDiskHasStayLostUntilTheyAreGivenUp() throws Exception {
         try (var shop = ArchivingNode.start(folder, "shop")) {
             shop.create("cold", 3, "local.retention.bytes=0 -c file.delete.delay.ms=0");
@@ -80,7 +80,7 @@ class ArchiveVerifyTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void earlierTimesAndDeletedTopicsAreVerifiedWithoutAWrite() throws Exception {
         try (var shop = ArchivingNode.start(folder, "shop")) {
             shop.create("orders", 1, "retention.ms=-1");

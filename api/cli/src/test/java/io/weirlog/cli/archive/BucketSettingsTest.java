@@ -35,7 +35,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 
 /// Runs `archive check` against a bucket on the loopback address that makes the demands of real ones.
-@Tag("long")
+@Tag("slow")
 class BucketSettingsTest {
     private static final String SESSION = """
             <CreateSessionResult><Credentials><AccessKeyId>id</AccessKeyId><SecretAccessKey>hush</SecretAccessKey>

@@ -50,7 +50,7 @@ class BenchCommandsTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void aFixedRateIsKeptAndEachRecordIsMeasured() throws Exception {
         node.create("rated", 3);
         var plot = folder.resolve("plot.svg");
@@ -92,7 +92,7 @@ class BenchCommandsTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void recordsAreMeasuredUntilTheyAreRead() {
         var result = json("bench", "end-to-end", "--rate", "100", "--duration", "1s", "--warm-up", "200ms");
         assertTrue(Math.abs(result.get("records").getAsLong() - 100) <= 1, () -> result.toString());
@@ -100,7 +100,7 @@ class BenchCommandsTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void eachPartitionTellsItsLongestPause() {
         var result = json("bench", "failover", "--partitions", "4", "--duration", "1s", "--warm-up", "200ms");
         assertEquals(4, result.getAsJsonArray("longest_pauses").size());

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-@Tag("long")
+@Tag("slow")
 @Timeout(240)
 class CanaryClusterTest {
     private static final String TOPIC = "weirlog-canary";

@@ -166,7 +166,7 @@ class CanaryCommandTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void startsOverWhenItsTopicIsDeleted() throws Exception {
         var topic = NODE.name("weirlog-canary-deleted");
         try (var canary = RunningCanary.watching(topic, OUTAGE_MAX, NODE.get().clientAddress())) {
@@ -179,7 +179,7 @@ class CanaryCommandTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void aDeletedTopicThatCannotBeCreatedAgainIsALoss() throws Exception {
         var topic = NODE.name("weirlog-canary-gone");
         NODE.get().create(topic, 1);
@@ -192,7 +192,7 @@ class CanaryCommandTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void needsOnlyTheDocumentedRights(@TempDir Path folder) throws Exception {
         try (var node = NodeSetup.secured(folder, "on")
                 .withVariable("WEIRLOG_AUTH_TOPIC_CONFIGS_STRICT", "true")

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Cordons, moves between disks and changes of the replication factor, on two brokers. Broker 2 has two disks.
-@Tag("long")
+@Tag("slow")
 @Timeout(100)
 class DiskCommandsTest {
     private TestCluster cluster;

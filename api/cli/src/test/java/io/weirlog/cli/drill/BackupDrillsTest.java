@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A topic or the whole cluster is lost while a transaction is open in that topic.
-@Tag("long")
+@Tag("slow")
 class BackupDrillsTest extends DrillBase {
     private static final String INVOICES = "invoices";
 

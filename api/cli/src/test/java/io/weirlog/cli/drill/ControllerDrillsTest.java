@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// One controller loses its log or a part of it.
-@Tag("long")
+@Tag("slow")
 class ControllerDrillsTest extends DrillBase {
     private static final String LOST_DISK = "controllers.md#when-a-controllers-disk-is-lost";
     private static final String DAMAGED_LOG = "controllers.md#when-its-log-is-damaged";

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A data directory of broker 2 fails, is missing, or is older than it should be.
-@Tag("long")
+@Tag("slow")
 class DirectoryDrillsTest extends DrillBase {
     private static final String MISSING = "disks.md#a-directory-is-missing";
     private static final String OLDER = "disks.md#a-data-directory-from-an-older-copy";

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A log is damaged or missing, and no other replica is complete.
-@Tag("long")
+@Tag("slow")
 class LogDrillsTest extends DrillBase {
     private static final String MISSING = "disks.md#a-missing-or-shortened-log";
     private static final String FIRST_SEGMENT = "00000000000000000000.log";

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Nodes are lost, for a time or for good.
-@Tag("long")
+@Tag("slow")
 class NodeDrillsTest extends DrillBase {
     private static final String REPLACING = "operations.md#replacing-a-node";
     private static final String LEADERLESS = "operations.md#partitions-without-a-leader";

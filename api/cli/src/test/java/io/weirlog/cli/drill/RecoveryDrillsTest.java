@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /// The metadata go back, because nodes start from copies. Node 1 is the only controller.
-@Tag("long")
+@Tag("slow")
 class RecoveryDrillsTest extends DrillBase {
     private static final String STATUS = "recovery status";
     private static final String CONTINUE = "recovery continue";

@@ -261,7 +261,7 @@ class LogCommandsTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void everyKindOfDamageIsNamedWithItsPlace() throws IOException {
         var log = FIRST + ".log";
         var second = secondBatch(log);

@@ -40,7 +40,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// `migrate --access` with a node's Kafka port as the source.
-@Tag("long")
+@Tag("slow")
 @Timeout(120)
 class MigrateAccessTest {
     private static final QuotaSubject ANN = new QuotaSubject(Optional.of(Part.named("ann")), Optional.of(Part.DEFAULT));

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The source is another node, which is read through its REST routes.
-@Tag("long")
+@Tag("slow")
 @Timeout(600)
 class MigrateBetweenRegistriesTest {
     private static final String ODD = "a/b +%ü?#";

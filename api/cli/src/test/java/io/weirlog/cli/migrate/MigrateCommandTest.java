@@ -129,7 +129,7 @@ class MigrateCommandTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void aTopicStaysClosedUntilAllItsGroupsAreMoved() {
         create("shared");
         var partition = new PartitionRef("shared", 0);
@@ -153,7 +153,7 @@ class MigrateCommandTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void aMovedGroupKeepsWhatItHasCommittedInWeirlogSince() {
         create("twice");
         var partition = new PartitionRef("twice", 0);
@@ -193,7 +193,7 @@ class MigrateCommandTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void aCopyThatDiffersIsNoticed() {
         create("altered");
         copy.admin().createTopic(new NewTopic("altered", 2, 1, Map.of("importing", "true")));

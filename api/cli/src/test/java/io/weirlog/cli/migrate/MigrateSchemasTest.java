@@ -278,7 +278,7 @@ class MigrateSchemasTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void anEndlessAnswerEndsAtTheLimit() {
         source.refusal = "x".repeat(17 << 20);
         source.failures.add(400);
@@ -322,7 +322,7 @@ class MigrateSchemasTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void aSourceMayNeedTlsACertificateAndAToken() throws Exception {
         var authority = TestAuthority.in(Files.createDirectories(folder.resolve("tls")));
         var keys = TlsKeys.open(authority.node());
@@ -355,7 +355,7 @@ class MigrateSchemasTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void movedRecordsAreReadableAndOnlyTheirSubjectsOpen() throws Exception {
         int port = FreePorts.next();
         try (var kafka = NodeSetup.in(folder.resolve("kafka"))

@@ -50,7 +50,7 @@ class QuickstartTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void aGivenFolderIsKeptAndUsedAgain() throws IOException {
         var file = Files.writeString(folder.resolve("file"), "a\n\nb" + "c".repeat(2_000_000) + "\n\u00e9");
         var data = folder.resolve("data").toString();

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
-@Tag("long")
+@Tag("slow")
 class JobsOverHttpTest extends QueueNode {
     private String post(int status, String path, String body) throws Exception {
         return http(status, "/v1/queues/" + path, body.replace('\'', '"'));

@@ -16,7 +16,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("long")
+@Tag("slow")
 class QueueCommandsTest extends QueueNode {
     @Test
     void exitCodesSettleJobsAndDeadOnesCanBeKicked() {

@@ -13,7 +13,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("long")
+@Tag("slow")
 class QueueControlCommandsTest extends QueueNode {
     @Test
     void aPausedQueueSettlesJobsAndLeasesNone() throws Exception {

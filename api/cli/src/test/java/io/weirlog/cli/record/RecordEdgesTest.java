@@ -164,7 +164,7 @@ class RecordEdgesTest {
 
     /// As by Ctrl-C in the middle of a long input.
     @Test
-    @Tag("long")
+    @Tag("slow")
     void whoEndsItHearsHowFarItCame() throws Exception {
         var err = folder.resolve("interrupted");
         var java = Path.of(System.getProperty("java.home"), "bin", "java").toString();

@@ -147,7 +147,7 @@ class ClassicChurnTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void rebalancesEndAndGroupsComeToRest() {
         for (int seed = 1; seed <= SEEDS; seed++) {
             run(seed);

@@ -89,7 +89,7 @@ class GroupMovementTest {
     /// Static members under new member ids, as most clients have them, and under the ones they had.
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    @Tag("long")
+    @Tag("slow")
     void aRestartOfAllStaticMembersInTurnMovesNothing(boolean keepsMemberId) {
         allJoin(true);
         var before = owners();

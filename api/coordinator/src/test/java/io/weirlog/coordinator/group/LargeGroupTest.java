@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Timeout;
 
 /// A group as large as one may be, all of whose members start at once: after a deployment, or a failure of its
 /// network.
-@Tag("long")
+@Tag("slow")
 class LargeGroupTest {
     private static final int MEMBERS = 1_000;
     private static final int PARTITIONS = 10_000;

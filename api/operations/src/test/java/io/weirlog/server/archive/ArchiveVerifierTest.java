@@ -129,7 +129,7 @@ class ArchiveVerifierTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void noSetOfHiddenObjectsLosesARecord() throws Exception {
         for (int set = 1; set < 64; set++) {
             var scene = archived();

@@ -174,7 +174,7 @@ class BackfillTest {
     /// Offset 4 begins a segment, and offset 3 does not.
     @ParameterizedTest
     @ValueSource(ints = {3, 4})
-    @Tag("long")
+    @Tag("slow")
     void everyCrashLeavesASoundLogWithItsProducersAndAborts(int start) throws Exception {
         write("a", 1, false);
         write("X", 2, true);

@@ -73,7 +73,7 @@ class LastingLossTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void uploadsPassAnySetOfHiddenObjectsAndTheseCanReturn() throws Exception {
         for (int set = 1; set < 64; set++) {
             var scene = UploadScene.of();

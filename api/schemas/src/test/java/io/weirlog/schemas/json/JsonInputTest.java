@@ -188,7 +188,7 @@ class JsonInputTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void exponentialSchemasEndAtALimit() throws SchemaException {
         for (var keyword : List.of("allOf", "anyOf", "oneOf")) {
             for (var extra : List.of("", "'unevaluatedProperties':false,")) {

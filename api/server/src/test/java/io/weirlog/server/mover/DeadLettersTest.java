@@ -87,7 +87,7 @@ class DeadLettersTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void aJobThatDiesAgainWaitsForTheNextKick() {
         var queue = queue("again");
         putAndBury(queue, 0, "bad");
@@ -174,7 +174,7 @@ class DeadLettersTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void aLetterPassesAFullQuotaThatOnlyItsQueueCanFree() {
         var queue = queue("quota");
         queue.alterTopic(queue.name(), "retention.queue", queue.name());
@@ -187,7 +187,7 @@ class DeadLettersTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void lettersFromOutsideAQuotaWaitAtTwiceItsSize() {
         var queue = queue("outside");
         queue.alterTopic(queue.name(), "retention.queue", queue.name());
@@ -200,7 +200,7 @@ class DeadLettersTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void aJobWithoutAKeyWaitsWhileTheDeadTopicIsCompacted() {
         var queue = queue("compacted");
         queue.alterTopic(queue.deadTopic(), "cleanup.policy", "compact");
@@ -221,7 +221,7 @@ class DeadLettersTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void otherLettersWaitAtTwiceTheQuota() {
         var queue = queue("overfull");
         fillQuota(queue);

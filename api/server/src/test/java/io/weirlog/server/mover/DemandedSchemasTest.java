@@ -188,7 +188,7 @@ class DemandedSchemasTest {
 
     /// The others may have created the registry's topic meanwhile, and acknowledged the id.
     @Test
-    @Tag("long")
+    @Tag("slow")
     void aLeaderWithoutControllersCannotKnowThatThereIsNoRegistry(@TempDir Path folder) {
         try (var cluster = new TestCluster(folder, 2, 1)) {
             cluster.start(1, 2);
@@ -213,7 +213,7 @@ class DemandedSchemasTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void aDelayedRecordIsCheckedAtItsPutAndThenNeverRefused() {
         var queue = SomeQueue.create(node, SHARED.name("jobs"));
         var good = register(node, queue.name() + "-value");
@@ -232,7 +232,7 @@ class DemandedSchemasTest {
 
     /// Only node 1 has the registry's port. Node 4 joins last, so it has no replica of an internal topic.
     @Test
-    @Tag("long")
+    @Tag("slow")
     void aLeaderWithoutThePortChecksForwardedRecordsAndOutlastsTheRegistry(@TempDir Path folder) {
         try (var cluster = new TestCluster(folder, 4, 1).with(1, NodeKeys.SCHEMAS_PORT, "0")) {
             cluster.start(1, 2, 3);

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The scenarios on three nodes, and those with outages and quotas.
-@Tag("long")
+@Tag("slow")
 class MoversClusterTest extends MoverScenarios {
     private static TestCluster cluster;
 

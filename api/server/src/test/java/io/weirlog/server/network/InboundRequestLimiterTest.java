@@ -328,7 +328,7 @@ class InboundRequestLimiterTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void whoDoesNotEndARequestIsToldSoInTime() throws Exception {
         var channel = channel(serve(Duration.ofSeconds(1)));
         var call = new Unended(channel, 100_000);
@@ -340,7 +340,7 @@ class InboundRequestLimiterTest {
 
     /// Until then the answer lies in the broker's memory.
     @Test
-    @Tag("long")
+    @Tag("slow")
     void whoDoesNotReadItsAnswerLosesIt() throws Exception {
         var hog = hog(serve(Duration.ofMillis(200)));
         hog.call(1, AdminServiceGrpc.getDescribeTopicMethod().getFullMethodName(), false);
@@ -360,7 +360,7 @@ class InboundRequestLimiterTest {
 
     /// A stream may be read slowly as long as it goes on, and not for ever after its end.
     @Test
-    @Tag("long")
+    @Tag("slow")
     void whoDoesNotReadTheEndOfAStreamLosesIt() throws Exception {
         assertEquals(WINDOW_BYTES, readUntilReset(stallAtTheEnd(Duration.ofMillis(200))));
     }

@@ -83,7 +83,7 @@ class BrokerRegistrationTest {
     /// After a loss of power: the metadata still have the broker in service, and the controllers are a majority
     /// later than it asks.
     @Test
-    @Tag("long")
+    @Tag("slow")
     void howLongTheControllersWereAwayDoesNotCount() throws Exception {
         var unavailable = new CompletableFuture<MetadataReply>();
         var _ = CompletableFuture.runAsync(

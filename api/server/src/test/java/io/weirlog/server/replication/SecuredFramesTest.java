@@ -104,7 +104,7 @@ class SecuredFramesTest {
 
     @Test
     @EnabledIf("io.netty.handler.ssl.OpenSsl#isAvailable")
-    @Tag("long")
+    @Tag("slow")
     void nodesWithAnyTypeOfKeyReachEachOther() throws Exception {
         var rare = authority.node("EC", 521);
         var common = authority.node();
@@ -119,7 +119,7 @@ class SecuredFramesTest {
 
     @Test
     @EnabledIf("io.netty.handler.ssl.OpenSsl#isAvailable")
-    @Tag("long")
+    @Tag("slow")
     void theLeaderEncryptsFramesWithTheChosenEngine() throws Exception {
         var used = new CompletableFuture<SSLEngine>();
         streams.serve((connection, _) -> {

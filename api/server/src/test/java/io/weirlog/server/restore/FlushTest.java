@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Nodes with the default intervals, which upload nothing by themselves during a test.
-@Tag("long")
+@Tag("slow")
 @Timeout(120)
 class FlushTest {
     @TempDir

@@ -38,7 +38,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// A cluster shares its folder with a later history of itself.
-@Tag("long")
+@Tag("slow")
 @Timeout(120)
 class LaterHistoryTest extends RivalScene {
     LaterHistoryTest(@TempDir Path folder) throws IOException {

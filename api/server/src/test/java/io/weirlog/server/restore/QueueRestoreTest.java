@@ -31,7 +31,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Queues and delayed jobs meet restores.
-@Tag("long")
+@Tag("slow")
 @Timeout(120)
 class QueueRestoreTest {
     private final RestoreScene scene;

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A restore meets lagging uploads, a decayed store, or its own earlier run.
-@Tag("long")
+@Tag("slow")
 @Timeout(120)
 class RestoreAftermathTest {
     private final RestoreScene scene;

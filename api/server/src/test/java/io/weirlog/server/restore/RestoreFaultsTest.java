@@ -45,7 +45,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.platform.commons.support.ReflectionSupport;
 /// A restore meets a damaged object, a store that refuses, or its own end.
 
-@Tag("long")
+@Tag("slow")
 @Timeout(120)
 class RestoreFaultsTest {
     private final RestoreScene scene;

@@ -39,7 +39,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Time passes, checkpoints expire, or another restore runs during a restore.
-@Tag("long")
+@Tag("slow")
 @Timeout(120)
 class RestoreRacesTest {
     private final RestoreScene scene;

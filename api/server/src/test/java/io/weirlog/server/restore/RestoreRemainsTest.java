@@ -42,7 +42,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A restore and an export return what is left in a store that has lost a part.
-@Tag("long")
+@Tag("slow")
 @Timeout(120)
 class RestoreRemainsTest {
     private static final List<String> TOPICS = List.of("orders", "prices");

@@ -64,7 +64,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-@Tag("long")
+@Tag("slow")
 @Timeout(120)
 class RestoreTest {
     private final Path folder;
@@ -86,7 +86,6 @@ class RestoreTest {
     }
 
     @Test
-    @Tag("long")
     void aTopicThatWasOnceCompactedIsRestored() throws Exception {
         try (var node = scene.startNode("old")) {
             var client = node.client();

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-@Tag("long")
+@Tag("slow")
 @Timeout(180)
 class RestoredReplicasTest {
     private static final Map<String, Map<String, String>> TOPICS =

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A cluster shares its store with clusters that have restored from it.
-@Tag("long")
+@Tag("slow")
 @Timeout(120)
 class RivalClustersTest extends RivalScene {
     RivalClustersTest(@TempDir Path folder) throws IOException {

@@ -56,7 +56,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-@Tag("long")
+@Tag("slow")
 @Timeout(400)
 class SchemaRestoreTest extends RivalScene {
     private static final OptionalInt NONE = OptionalInt.empty();

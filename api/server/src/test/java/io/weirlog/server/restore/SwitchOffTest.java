@@ -37,7 +37,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The disks have all that local retention keeps before the archive goes.
-@Tag("long")
+@Tag("slow")
 @Timeout(120)
 class SwitchOffTest {
     private static final Map<String, String> OFF =

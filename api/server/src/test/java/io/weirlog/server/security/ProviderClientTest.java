@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Fetches keys from providers on the loopback address.
-@Tag("long")
+@Tag("slow")
 @Timeout(120)
 class ProviderClientTest {
     private static final SigningKey KEY = SigningKey.named("first");

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-@Tag("long")
+@Tag("slow")
 @Timeout(100)
 class SettingsClusterTest {
     private static final BrokerId TWO = new BrokerId(2);

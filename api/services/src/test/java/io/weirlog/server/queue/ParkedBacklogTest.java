@@ -43,7 +43,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The memory and the stored records of large backlogs, in a machine with the codec and without a disk.
-@Tag("long")
+@Tag("slow")
 class ParkedBacklogTest {
     private static final String QUEUE = "mail";
     private static final Topics TOPICS = new Topics(

@@ -41,7 +41,7 @@ import org.junit.jupiter.api.Test;
 
 /// A full queue after `-Dweirlog.queues.settlements=N` settlements: its log has few keys, and its heap is within the
 /// charged memory. The test prints the processor time of steps and of the load, with the codec and without a disk.
-@Tag("long")
+@Tag("slow")
 class QueueLoadTest {
     private static final long SETTLEMENTS = Long.getLong("weirlog.queues.settlements", 1_000_000);
     private static final int OPEN = 100_000;

@@ -132,7 +132,7 @@ class PartitionConfirmationsTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void aPartitionThatIsGoneKeepsNoOtherOut() throws Exception {
         var known = confirm(0);
         var gone = confirm(3);

@@ -165,7 +165,7 @@ class AccessMatrixTest {
 
     /// The methods that HTTP offers by name, and then the routes of its own.
     @Test
-    @Tag("long")
+    @Tag("slow")
     void httpsTakesTheSame() throws Exception {
         var rows = documented();
         var authority = TestAuthority.in(folder);

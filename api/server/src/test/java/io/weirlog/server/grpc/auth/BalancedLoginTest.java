@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A proxy that balances each call sends the login to one broker, and the calls that follow to any.
-@Tag("long")
+@Tag("slow")
 @Timeout(180)
 class BalancedLoginTest {
     static String logIn(TestNode node) throws Exception {

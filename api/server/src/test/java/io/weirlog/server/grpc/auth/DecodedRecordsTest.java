@@ -312,7 +312,6 @@ class DecodedRecordsTest {
     }
 
     @Test
-    @Tag("long")
     void aBrokerWithoutThePortHidesTheRecordsOfTheClustersRegistry(@TempDir Path folder) throws Exception {
         int id;
         try (var before = Callers.setup(folder, "on").withSchemas().start()) {
@@ -332,7 +331,6 @@ class DecodedRecordsTest {
     }
 
     @Test
-    @Tag("long")
     void anOutageOfTheRegistryRefusesRecordsAndCostsNoAttempt(@TempDir Path folder) throws Exception {
         try (var cluster = new TestCluster(
                         folder, 3, 1, home -> NodeSetup.in(home).withSchemas())
@@ -404,7 +402,6 @@ class DecodedRecordsTest {
 
     /// Each record has 9 bytes, and 60,000 characters of JSON. So one fetch exceeds the limits of a search.
     @Test
-    @Tag("long")
     void recordsThatGrowEndAPageEarlyAndNoneIsLost() throws Exception {
         int id = register("nulls-value", SchemaType.SCHEMA_TYPE_AVRO, "{'type':'array','items':'null'}")
                 .getId();

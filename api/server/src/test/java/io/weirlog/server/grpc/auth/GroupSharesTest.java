@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The user who logs in is the one whom the coordinator charges, in calls and in streams.
-@Tag("long")
+@Tag("slow")
 @Timeout(180)
 class GroupSharesTest {
     private static final String TOPIC = "orders";

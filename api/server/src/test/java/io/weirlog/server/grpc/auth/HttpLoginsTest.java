@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The places of the HTTP port belong to users, and the tokens in files can be replaced.
-@Tag("long")
+@Tag("slow")
 @Timeout(120)
 class HttpLoginsTest {
     private static final String ADMIN = "Authorization: Bearer " + NodeSetup.ADMIN_TOKEN + "\r\n";

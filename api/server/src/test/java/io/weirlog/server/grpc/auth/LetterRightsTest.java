@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-@Tag("long")
+@Tag("slow")
 @Timeout(120)
 class LetterRightsTest {
     private static final AclResourceType TOPIC = AclResourceType.ACL_RESOURCE_TYPE_TOPIC;

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The session key and the time that a node stores with each password.
-@Tag("long")
+@Tag("slow")
 @Timeout(120)
 class PasswordDetailsTest {
     private static final ScramKeys KEYS = new ScramKeys(32);

@@ -43,7 +43,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// The rights to topics that requests about a queue do not name, and the quota on reading jobs.
 @Timeout(120)
-@Tag("long")
+@Tag("slow")
 class QueueRightsTest {
     private static final AclResourceType TOPIC = AclResourceType.ACL_RESOURCE_TYPE_TOPIC;
     private static final ErrorReason DENIED = ErrorReason.ERROR_REASON_NOT_ALLOWED;

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A worker is offered only the jobs that it may read, and is not ended by the others.
-@Tag("long")
+@Tag("slow")
 @Timeout(120)
 class WorkerRightsTest {
     private final Callers node;

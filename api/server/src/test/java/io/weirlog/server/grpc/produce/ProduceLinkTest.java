@@ -180,7 +180,7 @@ class ProduceLinkTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void whoTakesTheConnectionAndSaysNothingHasAppendedNothing() throws Exception {
         try (var silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
             use(silent.getLocalPort());
@@ -256,7 +256,7 @@ class ProduceLinkTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void moreThanMayBeUnderWayIsRefused() throws Exception {
         var server = leader();
         try {

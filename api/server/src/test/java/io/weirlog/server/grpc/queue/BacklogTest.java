@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// Parked jobs on one node, with the offers of a real log.
-@Tag("long")
+@Tag("slow")
 @Timeout(120)
 class BacklogTest {
     @RegisterExtension

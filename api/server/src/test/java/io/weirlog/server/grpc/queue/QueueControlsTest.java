@@ -113,7 +113,7 @@ class QueueControlsTest {
 
     /// An ordered queue needs the keys, so a damaged batch is not even offered.
     @Test
-    @Tag("long")
+    @Tag("slow")
     void theJobsOfADamagedBatchCanBeDropped(@TempDir Path folder) throws Exception {
         try (var own = TestNode.start(folder)) {
             own.create("mail", 1);

@@ -47,7 +47,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Brokers stop and return under a queue.
-@Tag("long")
+@Tag("slow")
 @Timeout(180)
 class QueueFailoverTest {
     private static final String NAME = "jobs";

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Queues meet `retention.queue` and compaction.
-@Tag("long")
+@Tag("slow")
 @Timeout(120)
 class QueueRetentionTest {
     private static final int JOBS = 40;

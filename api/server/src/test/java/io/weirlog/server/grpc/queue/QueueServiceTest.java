@@ -254,7 +254,7 @@ class QueueServiceTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void aQueueDeletesOnlyWhatItHasFinished() {
         var name = SHARED.name("retained");
         node.create(name, 1, Map.of("retention.queue", name, "retention.ms", "1"));
@@ -304,7 +304,7 @@ class QueueServiceTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void aTakeWithManyReceiptsWaitsUnlessTheyAreRefused() throws Exception {
         var queue = queue("many", settings());
         node.write(queue.name(), 0, 0, 100);

@@ -123,7 +123,7 @@ class WorkRangesTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void aDamagedBatchIsNotSent(@TempDir Path folder) throws Exception {
         try (var own = TestNode.start(folder)) {
             var queue = queue(own, "damaged", Compression.NONE);
@@ -144,7 +144,7 @@ class WorkRangesTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void overlappingUpdatesAreConfirmedInOrder() throws InterruptedException {
         var queue = queue("order", Compression.NONE);
         try (var worker = new TestWorker(queue, credit(60))) {

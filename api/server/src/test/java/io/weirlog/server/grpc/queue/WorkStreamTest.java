@@ -74,7 +74,7 @@ class WorkStreamTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void aBrokenStreamKeepsItsLeasesAndGetsNoMore() throws InterruptedException {
         var queue = queue("broken", "a");
         Job held;
@@ -111,7 +111,7 @@ class WorkStreamTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void leasesLastAsLongAsTheStream() throws InterruptedException {
         var queue = queue("extended", "adopted", "own", "clock");
         var lease = ProtoTimes.duration(4_000);
@@ -155,7 +155,7 @@ class WorkStreamTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void streamsThatLackMemoryGetTheirJobsLaterAndLoseNoAttempt(@TempDir Path folder) throws Exception {
         try (var small = NodeSetup.in(folder)
                 .with(RequestKeys.MAX_REQUEST_BYTES, "1200000")

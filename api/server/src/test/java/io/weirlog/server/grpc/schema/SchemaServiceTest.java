@@ -164,7 +164,7 @@ class SchemaServiceTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void brokersAgreeOnIdsAndSurviveTheCoordinator() throws Exception {
         try (var cluster =
                         new TestCluster(folder, 3, 3, dir -> NodeSetup.in(dir).withSchemas()).startAll();
