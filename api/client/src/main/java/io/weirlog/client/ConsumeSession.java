@@ -1,5 +1,6 @@
 package io.weirlog.client;
 
+import io.grpc.Status;
 import io.weirlog.v1.Assign;
 import io.weirlog.v1.Assigned;
 import io.weirlog.v1.ConsumeInitial;
@@ -9,56 +10,46 @@ import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.ExplicitPartition;
 import io.weirlog.v1.Pause;
 import io.weirlog.v1.Problem;
-import io.weirlog.v1.Resume;
 import io.weirlog.v1.Routing;
-import io.weirlog.wire.Framed;
+import io.weirlog.wire.Problems;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Supplier;
 
 /// A consumer's session for explicitly assigned partitions. Each new stream resumes where the previous one stopped.
-/// Only [#interrupt] may be called from outside the consumer's thread.
-final class ConsumeSession implements ReconnectingStream.Owner, PartitionReader.Source {
+/// Direct streams go on while the home stream reconnects, and they report their own errors.
+final class ConsumeSession extends ReadingSession {
+    private static final Problem MOVED = Problems.problem(
+            Status.Code.FAILED_PRECONDITION, ErrorReason.ERROR_REASON_NOT_LEADER, "the partition's leader has changed");
+
     private final ConsumerOptions options;
     private final String clientId;
-    private final Connections connections;
-    private final Runnable onArrival;
-    private final ReconnectingStream life;
-    private final CreditWindow credit;
     private final Map<PartitionRef, PartitionReading> readings = new LinkedHashMap<>();
     private final Map<Integer, PartitionReading> byAssignment = new HashMap<>();
-    private final TransientErrorRetries troubles;
     private final AddedPartitions added;
     /// The partitions that were added to the open stream and are not yet assigned.
     private final Set<PartitionRef> joining = new HashSet<>();
-    private boolean broken;
 
     /// Whether the broker forwards the reads of partitions that others lead, instead of redirecting them.
     private boolean relayed;
 
-    /// @param broker supplies the broker for each new stream
-    /// @param onArrival called for each stream event, on any thread; must not block
-    ConsumeSession(ConsumerOptions options, Connections connections, Supplier<Address> broker, Runnable onArrival) {
+    ConsumeSession(ConsumerOptions options, Connections connections) {
+        super(options, connections);
         this.options = options;
         this.clientId = connections.config().clientId();
-        this.connections = connections;
         this.relayed = connections.config().bootstrapOnly();
-        this.onArrival = onArrival;
-        this.life = new ReconnectingStream(connections, broker, this);
-        this.credit = new CreditWindow(options.bufferRecords(), options.bufferBytes());
         this.added = new AddedPartitions(options.topics(), new UnaryCalls(connections));
-        this.troubles =
-                new TransientErrorRetries(connections.config().requestTimeout().toNanos());
+        routes.renew(Long.MAX_VALUE); // No other consumer can take these partitions, so the lease never ends.
     }
 
-    /// Starts from these positions instead of those in the options. Call it before the first stream opens.
-    void adopt(Collection<PartitionReading> handedOver) {
-        handedOver.forEach(reading -> readings.put(reading.partition(), reading));
+    @Override
+    Address homeBroker() {
+        return connections.any();
     }
 
     @Override
@@ -72,44 +63,75 @@ final class ConsumeSession implements ReconnectingStream.Owner, PartitionReader.
     }
 
     @Override
-    public Optional<PartitionReading> reading(int assignment) {
+    Optional<PartitionReading> reading(int assignment) {
         return Optional.ofNullable(byAssignment.get(assignment));
-    }
-
-    /// Returns the next message about a partition, or empty on timeout. The caller must close it.
-    ///
-    /// @throws WeirlogException on a non-retriable error, or if no broker was reachable for the request timeout
-    Optional<Framed<ConsumeResponse>> next(long timeoutNanos) throws InterruptedException {
-        return life.next(timeoutNanos);
     }
 
     @Override
     public ConsumeStream.Inbox inbox() {
-        return ConsumeStream.Inbox.inOrder(onArrival);
+        return ConsumeStream.Inbox.inOrder(this::arrived);
     }
 
     @Override
     public ConsumeInitial initial() {
         byAssignment.clear();
         joining.clear();
-        troubles.forgetAll();
+        troubles.forget(routes::isHome);
         var initial = Subscription.initial(options, readings.values(), credit.open(), clientId);
         readings.values().forEach(PartitionReading::requested);
         return relayed ? initial.toBuilder().setRouting(Routing.ROUTING_ANY).build() : initial;
     }
 
-    boolean mayUse(Address address) {
-        return connections.mayUse(address);
+    @Override
+    public ConsumeInitial.Builder directInitial() {
+        return Subscription.leaderOnly(options, clientId);
     }
 
-    /// Continues on a stream whose broker forwards the reads. Returns false if it does so already.
-    boolean relay() {
-        if (relayed) {
-            return false;
+    @Override
+    public StartAt start(PartitionReading reading) {
+        return Subscription.start(options, reading);
+    }
+
+    @Override
+    boolean intercepts(PartitionReading reading, ConsumeResponse message) {
+        if (message.hasPreferred()) {
+            reading.located();
+            Address.tryParse(message.getPreferred().getReplica().getAddress())
+                    .filter(connections::mayUse)
+                    .ifPresent(follower -> routes.redirectToFollower(reading, follower));
+            return true;
         }
-        relayed = true;
-        life.leave();
-        return true;
+        var problem = message.getProblem().getProblem();
+        var leader = problem.getReason() == ErrorReason.ERROR_REASON_NOT_LEADER
+                ? Address.tryParse(problem.getMetadataOrDefault("leader_address", ""))
+                : Optional.<Address>empty();
+        leader.ifPresent(address -> redirected(reading, address, problem));
+        return leader.isPresent();
+    }
+
+    private void redirected(PartitionReading reading, Address leader, Problem problem) {
+        reading.ledElsewhere();
+        if (!routes.isHome(reading)) {
+            routes.failed(reading);
+        } else if (connections.mayUse(leader)) {
+            routes.redirectToLeader(reading, leader);
+        } else if (relayed) {
+            troubles.tryAgain(reading, problem);
+        } else {
+            relayed = true;
+            home.leave();
+        }
+    }
+
+    @Override
+    public void refusedBy(Address source, WeirlogException failure) {
+        throw failure;
+    }
+
+    /// Resumes after a backoff, because the home broker may still name the same leader.
+    @Override
+    public void cameHome(PartitionReading reading) {
+        troubles.tryAgain(reading, MOVED);
     }
 
     @Override
@@ -129,7 +151,13 @@ final class ConsumeSession implements ReconnectingStream.Owner, PartitionReader.
         for (var partition : assigned.getPartitionsList()) {
             var ref = new PartitionRef(partition.getTopic(), partition.getPartition());
             var known = readings.get(ref);
-            if (known != null) {
+            if (known != null && !routes.isHome(known)) {
+                known.renumbered(partition.getAssignment());
+                if (known.isStartUnknown() && partition.getStartOffset() > 0) {
+                    known.startTold(partition.getStartOffset());
+                    routes.park(known);
+                }
+            } else if (known != null) {
                 known.reassigned(partition.getAssignment(), partition.getStartOffset());
                 known.takeSeek()
                         .ifPresent(seek -> send(ConsumeRequest.newBuilder().setSeek(seek)));
@@ -144,7 +172,7 @@ final class ConsumeSession implements ReconnectingStream.Owner, PartitionReader.
             byAssignment.put(partition.getAssignment(), known);
         }
         var paused = readings.values().stream()
-                .filter(reading -> reading.isPaused() && reading.isNamed())
+                .filter(reading -> (reading.isPaused() || !routes.isHome(reading)) && reading.isNamed())
                 .map(PartitionReading::assignment)
                 .toList();
         if (!paused.isEmpty()) {
@@ -154,24 +182,12 @@ final class ConsumeSession implements ReconnectingStream.Owner, PartitionReader.
 
     @Override
     public void ended() {
-        broken = true;
-        readings.values().forEach(PartitionReading::interrupted);
-    }
-
-    /// Schedules a retry for a partition with a transient error.
-    ///
-    /// @throws WeirlogException if the partition has been failing for the request timeout
-    void tryAgain(PartitionReading reading, Problem problem) {
-        if (!troubles.tryAgain(reading, problem)) {
-            throw WeirlogException.of(problem);
-        }
+        readings.values().stream().filter(routes::isHome).forEach(PartitionReading::interrupted);
     }
 
     /// Starts reading a topic's newly added partitions from their beginning.
     private void join(AddedPartitions.Topic topic) {
-        var read = readings.values().stream()
-                .filter(reading -> reading.partition().topic().equals(topic.name()))
-                .toList();
+        var read = readingsOf(topic.name());
         if (read.isEmpty() || !read.get(0).topicId().equals(topic.id())) {
             return;
         }
@@ -191,6 +207,12 @@ final class ConsumeSession implements ReconnectingStream.Owner, PartitionReader.
         }
     }
 
+    private List<PartitionReading> readingsOf(String topic) {
+        return readings.values().stream()
+                .filter(reading -> reading.partition().topic().equals(topic))
+                .toList();
+    }
+
     /// Allows a retry if this broker does not yet know the new partitions that another broker reported.
     @Override
     public boolean outlives(Problem problem) {
@@ -204,10 +226,12 @@ final class ConsumeSession implements ReconnectingStream.Owner, PartitionReader.
         var topic = problem.getMetadataOrDefault("topic", "");
         var isGone = problem.getReason() == ErrorReason.ERROR_REASON_UNKNOWN_TOPIC
                 || problem.getReason() == ErrorReason.ERROR_REASON_TOPIC_ID_MISMATCH;
-        if (isGone
-                && readings.keySet().stream()
-                        .anyMatch(partition -> !partition.topic().equals(topic))) {
-            readings.keySet().removeIf(partition -> partition.topic().equals(topic));
+        var ofTopic = readingsOf(topic);
+        if (isGone && ofTopic.size() < readings.size()) {
+            for (var reading : ofTopic) {
+                readings.remove(reading.partition());
+                routes.remove(reading);
+            }
         }
     }
 
@@ -216,41 +240,17 @@ final class ConsumeSession implements ReconnectingStream.Owner, PartitionReader.
         if (!byAssignment.isEmpty()) {
             added.look().forEach(this::join);
         }
-        for (var reading : troubles.takeDue()) {
-            if (!reading.isPaused() && reading.isNamed()) {
-                send(ConsumeRequest.newBuilder().setResume(Resume.newBuilder().addAssignments(reading.assignment())));
-            }
-        }
-    }
-
-    /// Sends the request if a stream is open. Otherwise drops it, because a new stream starts from the current state.
-    @Override
-    public void send(ConsumeRequest.Builder request) {
-        life.send(request);
-    }
-
-    /// Returns whether a stream has ended since the last call.
-    boolean takeBroken() {
-        var was = broken;
-        broken = false;
-        return was;
+        super.tick();
     }
 
     @Override
-    public void done(int records, int bytes) {
-        credit.done(records, bytes);
+    void shareBuffer() {
+        shareBuffer(credit, routes.sourceCount());
     }
 
-    void shareBuffer(int streams) {
-        credit.share(options.bufferRecords(), options.bufferBytes(), streams);
-    }
-
-    void replenish() {
-        life.replenish(credit);
-    }
-
-    /// Closes the stream, and makes the current and all later calls of [#next] return.
-    void interrupt() {
-        life.interrupt();
+    /// The home stream and the direct streams get equal shares.
+    @Override
+    public void shareBuffer(CreditWindow window, long sources) {
+        window.share(options.bufferRecords(), options.bufferBytes(), sources + 1);
     }
 }

@@ -17,19 +17,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Queue;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/// Reads some of a group member's partitions from one broker, and presents their messages as those of the group's
-/// stream. It retries nothing. Only [#close] may be called from outside the consumer's thread.
+/// Reads some of a consumer's partitions from one broker. It retries nothing and never seeks. Only [#close] may be
+/// called from outside the consumer's thread.
 ///
 /// Each [#add] gets a new assignment number from the broker, which sets apart the messages about earlier positions.
 final class DirectStream implements ReconnectingStream.Owner {
-    private static final Logger LOG = LoggerFactory.getLogger(DirectStream.class);
-
     private final Address address;
-    private final ConsumeInitial template;
-    private final Runnable onArrival;
+    private final Owner owner;
     private final java.util.function.Consumer<PartitionReading> onFailed;
     private final ReconnectingStream life;
     private final CreditWindow credit = new CreditWindow(0, 0);
@@ -40,7 +35,23 @@ final class DirectStream implements ReconnectingStream.Owner {
     private final Queue<Entry> requested = new ArrayDeque<>();
 
     private final Map<Integer, Entry> byNumber = new HashMap<>();
+    private boolean opened;
     private boolean broken;
+
+    /// The session for which the stream reads.
+    interface Owner {
+        /// Returns the first request, without partitions and credit.
+        ConsumeInitial.Builder directInitial();
+
+        /// Returns where a stream begins to read the partition.
+        StartAt start(PartitionReading reading);
+
+        /// Called for each event of a stream, on any thread; must not block.
+        void arrived();
+
+        /// Takes the non-retriable error that has ended a direct stream, and may throw it.
+        void refusedBy(Address source, WeirlogException failure);
+    }
 
     private static final class Entry {
         private final PartitionReading reading;
@@ -51,17 +62,14 @@ final class DirectStream implements ReconnectingStream.Owner {
         }
     }
 
-    /// @param template the first request, without partitions and credit
     /// @param onFailed called for each partition that cannot be read here; it must [#remove] the partition
     DirectStream(
             Address address,
             Connections connections,
-            ConsumeInitial template,
-            Runnable onArrival,
+            Owner owner,
             java.util.function.Consumer<PartitionReading> onFailed) {
         this.address = address;
-        this.template = template;
-        this.onArrival = onArrival;
+        this.owner = owner;
         this.onFailed = onFailed;
         this.life = new ReconnectingStream(connections, () -> address, this);
     }
@@ -80,6 +88,7 @@ final class DirectStream implements ReconnectingStream.Owner {
 
     /// Begins to read at the partition's position, with the next call of [#next].
     void add(PartitionReading reading) {
+        reading.requestedDirectly();
         var entry = new Entry(reading);
         entries.put(reading, entry);
         unsent.add(entry);
@@ -99,55 +108,30 @@ final class DirectStream implements ReconnectingStream.Owner {
         life.send(ConsumeRequest.newBuilder().setUnassign(Unassign.newBuilder().addAssignments(number)));
     }
 
-    /// Returns a waiting batch or end of a partition, which the caller must close.
+    /// Returns a waiting message about a partition, which the caller must close.
     Optional<Framed<ConsumeResponse>> next() throws InterruptedException {
         try {
-            for (var next = life.next(0); next.isPresent(); next = life.next(0)) {
-                var framed = next.get();
-                var message = translated(framed.message());
-                if (message.isPresent()) {
-                    return Optional.of(new Framed<>(message.get(), framed.payloads()));
-                }
-                credit.done(
-                        framed.message().getBatch().getRecordCount(),
-                        framed.payload().length());
-                framed.close();
-            }
+            return life.next(0);
         } catch (WeirlogException e) {
-            LOG.debug("{} refuses direct reads: {}", address, e.getMessage());
             ended();
+            owner.refusedBy(address, e);
+            return Optional.empty();
         }
-        return Optional.empty();
     }
 
-    private Optional<ConsumeResponse> translated(ConsumeResponse message) {
-        var batch = message.getBatch();
-        var end = message.getEndOfPartition();
-        return message.hasBatch()
-                ? reading(batch.getAssignment())
-                        .map(reading -> ConsumeResponse.newBuilder()
-                                .setBatch(batch.toBuilder()
-                                        .setAssignment(reading.assignment())
-                                        .setSeekId(reading.seekId()))
-                                .build())
-                : reading(end.getAssignment())
-                        .map(reading -> ConsumeResponse.newBuilder()
-                                .setEndOfPartition(end.toBuilder().setAssignment(reading.assignment()))
-                                .build());
-    }
-
-    private Optional<PartitionReading> reading(int number) {
+    Optional<PartitionReading> reading(int number) {
         return Optional.ofNullable(byNumber.get(number)).map(entry -> entry.reading);
     }
 
     @Override
     public ConsumeStream.Inbox inbox() {
-        return ConsumeStream.Inbox.inOrder(onArrival);
+        return ConsumeStream.Inbox.inOrder(owner::arrived);
     }
 
     @Override
     public ConsumeInitial initial() {
-        return template.toBuilder()
+        opened = true;
+        return owner.directInitial()
                 .setPartitions(ExplicitPartitions.newBuilder().addAllPartitions(takeUnsent()))
                 .setCredit(credit.open())
                 .build();
@@ -163,7 +147,7 @@ final class DirectStream implements ReconnectingStream.Owner {
 
     private List<ExplicitPartition> takeUnsent() {
         var partitions = unsent.stream()
-                .map(entry -> Subscription.partition(entry.reading, StartAt.offset(entry.reading.position())))
+                .map(entry -> Subscription.partition(entry.reading, owner.start(entry.reading)))
                 .toList();
         requested.addAll(unsent);
         unsent.clear();
@@ -177,14 +161,12 @@ final class DirectStream implements ReconnectingStream.Owner {
             if (entry != null && entry.equals(entries.get(entry.reading))) {
                 entry.number = OptionalInt.of(partition.getAssignment());
                 byNumber.put(partition.getAssignment(), entry);
+                entry.reading.startTold(partition.getStartOffset());
             } else {
                 unassign(partition.getAssignment());
             }
         }
-        if (message.hasProblem()) {
-            reading(message.getProblem().getAssignment()).ifPresent(onFailed);
-        }
-        return message.hasBatch() || message.hasEndOfPartition();
+        return message.hasBatch() || message.hasEndOfPartition() || message.hasProblem() || message.hasPreferred();
     }
 
     @Override
@@ -193,10 +175,10 @@ final class DirectStream implements ReconnectingStream.Owner {
         List.copyOf(entries.keySet()).forEach(onFailed);
     }
 
-    /// Keeps a broken stream from reconnecting.
+    /// Keeps a broken stream from reconnecting, and a new one from opening without partitions, which brokers refuse.
     @Override
     public boolean hasNews() {
-        return broken;
+        return broken || (!opened && isEmpty());
     }
 
     void close() {

@@ -10,35 +10,27 @@ import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.GroupSubscription;
 import io.weirlog.v1.Pause;
 import io.weirlog.v1.Problem;
-import io.weirlog.v1.RecordForm;
-import io.weirlog.v1.Resume;
 import io.weirlog.v1.Revoked;
-import io.weirlog.v1.Routing;
-import io.weirlog.wire.Framed;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Semaphore;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// A group member's session. It replaces a broken stream with one that resumes the same membership. Only [#interrupt]
 /// and [#stopWaiting] may be called from outside the consumer's thread.
-final class GroupSession implements ReconnectingStream.Owner, PartitionReader.Source {
-    private static final int BATCH_BYTES_MAX = 1024 * 1024;
+final class GroupSession extends ReadingSession {
+    private static final Logger LOG = LoggerFactory.getLogger(GroupSession.class);
     /// The start offset if the options have none. It is beyond every log, so the broker reports an error for a
     /// partition without a committed offset.
     static final long NOWHERE = Long.MAX_VALUE;
 
     private final GroupOptions options;
-    private final UnaryCalls calls;
-    private final ReconnectingStream life;
-    private final CreditWindow credit;
     private final GroupAssignments assignments = new GroupAssignments();
     private final GroupCommits commits;
-    private final TransientErrorRetries troubles;
-    private final Semaphore arrivals = new Semaphore(0);
-    private final GroupRoutes routes;
-    private final GroupInbox messages;
 
     private boolean hasConnected;
     private String clusterId = "";
@@ -49,25 +41,22 @@ final class GroupSession implements ReconnectingStream.Owner, PartitionReader.So
     private String formerMemberId = "";
     private volatile boolean closing;
 
-    GroupSession(GroupOptions options, UnaryCalls calls) {
+    GroupSession(GroupOptions options, Connections connections) {
+        super(options, connections);
         this.options = options;
-        this.calls = calls;
-        var connections = calls.connections();
-        var timeout = connections.config().requestTimeout();
-        this.life = new ReconnectingStream(
-                connections, () -> hasConnected ? connections.any() : connections.random(), this);
-        this.credit = new CreditWindow(options.bufferRecords(), options.bufferBytes());
-        this.commits = new GroupCommits(life::send, timeout);
-        this.troubles = new TransientErrorRetries(timeout.toNanos());
-        this.routes = new GroupRoutes(options, connections, life, this::directInitial, arrivals::release);
-        this.messages = new GroupInbox(life, credit, routes, arrivals, this::hasNews);
+        this.commits = new GroupCommits(home::send, connections.config().requestTimeout());
+    }
+
+    @Override
+    Address homeBroker() {
+        return hasConnected ? connections.any() : connections.random();
     }
 
     @Override
     public ConsumeStream.Inbox inbox() {
         var asked = commits.begin();
         return new ConsumeStream.Inbox(
-                arrivals::release,
+                this::arrived,
                 message -> dealtWithAtOnce(asked, message),
                 () -> commits.end(asked, GroupCommits.notOwned("the connection to the group's broker was lost")),
                 true);
@@ -111,15 +100,7 @@ final class GroupSession implements ReconnectingStream.Owner, PartitionReader.So
     /// Gives up the membership and all positions. The next stream joins as a new member at the committed offsets.
     void joinAnew() {
         formerMemberId = "";
-        life.leave();
-    }
-
-    /// Returns the next message about a partition, which the caller must close. Returns empty on timeout, after an
-    /// assignment change, and sometimes earlier.
-    ///
-    /// @throws WeirlogException on a non-retriable error, or if no broker was reachable for the request timeout
-    Optional<Framed<ConsumeResponse>> next(long timeoutNanos) throws InterruptedException {
-        return messages.next(timeoutNanos);
+        home.leave();
     }
 
     @Override
@@ -136,7 +117,7 @@ final class GroupSession implements ReconnectingStream.Owner, PartitionReader.So
                 .setAssignor(options.assignor().toProto())
                 .setSessionTimeout(ToProto.nanos(options.sessionTimeout().toNanos()))
                 .setRebalanceTimeout(ToProto.nanos(options.rebalanceTimeout().toNanos()));
-        return anyInitial()
+        return Subscription.common(options, connections.config().clientId())
                 .setGroup(group)
                 .setStart(ToProto.start(options.start().orElseGet(() -> StartAt.offset(NOWHERE))))
                 .setSeeksOnDamage(true)
@@ -144,22 +125,34 @@ final class GroupSession implements ReconnectingStream.Owner, PartitionReader.So
                 .build();
     }
 
-    /// A direct stream never seeks, so its broker must validate the first read of each assignment.
-    private ConsumeInitial directInitial() {
-        return anyInitial()
-                .setClusterId(clusterId)
-                .setRouting(Routing.ROUTING_LEADER_ONLY)
-                .build();
+    @Override
+    public ConsumeInitial.Builder directInitial() {
+        return Subscription.leaderOnly(options, connections.config().clientId()).setClusterId(clusterId);
     }
 
-    private ConsumeInitial.Builder anyInitial() {
-        return ConsumeInitial.newBuilder()
-                .setClientId(calls.connections().config().clientId())
-                .setIsolation(options.isolation().toProto())
-                .setForm(RecordForm.RECORD_FORM_BATCHES)
-                .setRack(options.rack())
-                // Cap the message size, because the last message may exceed the remaining credit by its own size.
-                .setMaxBatchBytes(Math.min(BATCH_BYTES_MAX, Math.max(1, options.bufferBytes() / 2)));
+    @Override
+    public StartAt start(PartitionReading reading) {
+        return StartAt.offset(reading.position());
+    }
+
+    /// Only the group's stream reports errors, so a partition returns there after any problem of a direct stream.
+    @Override
+    boolean intercepts(PartitionReading reading, ConsumeResponse message) {
+        if (message.hasProblem() && !routes.isHome(reading)) {
+            routes.failed(reading);
+            return true;
+        }
+        return message.hasPreferred() || assignments.isRevoking(reading.assignment());
+    }
+
+    @Override
+    public void refusedBy(Address source, WeirlogException failure) {
+        LOG.debug("{} refuses direct reads: {}", source, failure.getMessage());
+    }
+
+    @Override
+    public void cameHome(PartitionReading reading) {
+        resume(reading);
     }
 
     @Override
@@ -179,13 +172,15 @@ final class GroupSession implements ReconnectingStream.Owner, PartitionReader.So
                 yield false;
             }
             case REVOKING -> {
+                for (var number : message.getRevoking().getAssignmentsList()) {
+                    assignments.reading(number).ifPresent(routes::remove);
+                }
                 assignments.revoking(message.getRevoking(), System.nanoTime());
-                message.getRevoking().getAssignmentsList().forEach(routes::revoked);
                 yield false;
             }
             case RESPONSE_NOT_SET -> {
                 for (var source : message.getSources().getPartitionsList()) {
-                    reading(source.getAssignment()).ifPresent(reading -> routes.moved(reading, source.getAddress()));
+                    reading(source.getAssignment()).ifPresent(reading -> routes.offer(reading, source.getAddress()));
                 }
                 yield false;
             }
@@ -195,8 +190,16 @@ final class GroupSession implements ReconnectingStream.Owner, PartitionReader.So
 
     private void begin(AssignedPartition assigned) {
         reading(assigned.getAssignment()).ifPresent(reading -> {
-            routes.assigned(reading, assigned);
-            if (reading.isPaused()) {
+            if (assigned.hasLastLeaderEpoch() && reading.position() == assigned.getStartOffset()) {
+                reading.startsAfter(new ReadEpoch(
+                        OptionalInt.of(assigned.getLastLeaderEpoch()),
+                        assigned.hasEpochReadFrom()
+                                ? OptionalLong.of(assigned.getEpochReadFrom())
+                                : OptionalLong.empty()));
+            }
+            if (!assigned.getSource().isEmpty()) {
+                routes.beginAt(reading, assigned.getSource());
+            } else if (reading.isPaused()) {
                 send(ConsumeRequest.newBuilder().setPause(Pause.newBuilder().addAssignments(reading.assignment())));
             }
         });
@@ -207,32 +210,16 @@ final class GroupSession implements ReconnectingStream.Owner, PartitionReader.So
         return closing || routes.hasChanged() || assignments.hasChange();
     }
 
-    @Override
-    public void tick() {
-        for (var reading : troubles.takeDue()) {
-            if (!reading.isPaused() && assignments.reading(reading.assignment()).isPresent()) {
-                send(ConsumeRequest.newBuilder().setResume(Resume.newBuilder().addAssignments(reading.assignment())));
-            }
-        }
-    }
-
     /// Works like [#tryAgain], but returns false if the partition has been failing for the request timeout.
     boolean waitsFor(PartitionReading reading, Problem problem) {
         return troubles.tryAgain(reading, problem);
-    }
-
-    /// @throws WeirlogException if the partition has been failing for the request timeout
-    void tryAgain(PartitionReading reading, Problem problem) {
-        if (!troubles.tryAgain(reading, problem)) {
-            throw WeirlogException.of(problem);
-        }
     }
 
     @Override
     public void ended() {
         memberId = "";
         memberEpoch = 0;
-        troubles.forgetAll();
+        troubles.forget(reading -> true);
         assignments.ended();
         routes.ended();
     }
@@ -269,32 +256,21 @@ final class GroupSession implements ReconnectingStream.Owner, PartitionReader.So
     }
 
     @Override
-    public Optional<PartitionReading> reading(int assignment) {
+    Optional<PartitionReading> reading(int assignment) {
         return assignments.isRevoking(assignment) ? Optional.empty() : assignments.reading(assignment);
-    }
-
-    @Override
-    public void send(ConsumeRequest.Builder request) {
-        if (!routes.take(request)) {
-            life.send(request);
-        }
-    }
-
-    @Override
-    public void done(int records, int bytes) {
-        messages.done(records, bytes);
     }
 
     /// Leaves half of the buffer to direct streams, unless the assigned partitions need none. A new stream therefore
     /// begins with half, because credit cannot be withdrawn.
-    private void shareBuffer() {
-        var isAlone = calls.connections().config().bootstrapOnly() || (routes.isEmpty() && !assignments.isEmpty());
+    @Override
+    void shareBuffer() {
+        var isAlone = connections.config().bootstrapOnly() || (routes.isEmpty() && !assignments.isEmpty());
         credit.share(options.bufferRecords(), options.bufferBytes(), isAlone ? 1 : 2);
     }
 
-    void replenish() {
-        shareBuffer();
-        life.replenish(credit);
+    @Override
+    public void shareBuffer(CreditWindow direct, long sources) {
+        direct.share(options.bufferRecords(), options.bufferBytes(), 2 * sources);
     }
 
     /// Acknowledges a revocation. A member that is leaving closes the stream after its last partition instead.
@@ -302,7 +278,7 @@ final class GroupSession implements ReconnectingStream.Owner, PartitionReader.So
         assignments.letGo(partitions);
         if (assignments.hasLeft()) {
             formerMemberId = "";
-            life.leave();
+            home.leave();
         } else if (!assignments.isLeaving()) {
             send(ConsumeRequest.newBuilder().setRevoked(Revoked.newBuilder().addAllAssignments(partitions)));
         }
@@ -311,11 +287,5 @@ final class GroupSession implements ReconnectingStream.Owner, PartitionReader.So
     /// Makes the current and all later calls of [#next] return. Any thread may call it.
     void stopWaiting() {
         closing = true;
-    }
-
-    /// Ends the stream and the membership. Current and later calls of [#next] end too.
-    void interrupt() {
-        life.interrupt();
-        routes.close();
     }
 }

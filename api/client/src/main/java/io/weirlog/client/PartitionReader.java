@@ -33,7 +33,12 @@ final class PartitionReader {
 
         Optional<PartitionReading> reading(PartitionRef partition);
 
-        Optional<PartitionReading> reading(int assignment);
+        /// Applies a seek, pause or resume to a partition that is not read on the stream of [#send].
+        ///
+        /// @return false if that stream needs a request instead
+        default boolean reroute(PartitionReading reading) {
+            return false;
+        }
 
         void send(ConsumeRequest.Builder request);
 
@@ -117,22 +122,15 @@ final class PartitionReader {
     }
 
     /// Makes a batch current if it continues from the position, and otherwise discards it. No batch may be current.
-    void take(Framed<ConsumeResponse> framed) {
+    void take(PartitionReading reading, Framed<ConsumeResponse> framed) {
         var batch = framed.message().getBatch();
-        var reading = source.reading(batch.getAssignment());
-        if (reading.isPresent() && reading.get().accepts(batch)) {
-            cursor = new BatchCursor(reading.get(), framed);
+        if (reading.accepts(batch)) {
+            cursor = new BatchCursor(reading, framed);
             return;
         }
-        reading.ifPresent(one -> one.discarded(batch));
+        reading.discarded(batch);
         source.done(batch.getRecordCount(), framed.payload().length());
         framed.close();
-    }
-
-    /// Handles an end-of-partition message.
-    void endTold(ConsumeResponse message) {
-        var end = message.getEndOfPartition();
-        source.reading(end.getAssignment()).ifPresent(reading -> reading.endTold(end.getNextOffset()));
     }
 
     Set<PartitionRef> partitions(Predicate<PartitionReading> which) {
@@ -175,8 +173,10 @@ final class PartitionReader {
     }
 
     private void tellPosition(PartitionReading reading) {
-        reading.takeSeek()
-                .ifPresent(seek -> source.send(ConsumeRequest.newBuilder().setSeek(seek)));
+        if (!source.reroute(reading)) {
+            reading.takeSeek()
+                    .ifPresent(seek -> source.send(ConsumeRequest.newBuilder().setSeek(seek)));
+        }
     }
 
     /// Resolves a position with a separate request, so that the offset is known before any record arrives.
@@ -198,7 +198,7 @@ final class PartitionReader {
     void pause(PartitionReading reading) {
         drop(reading);
         reading.pause();
-        if (reading.isNamed()) {
+        if (!source.reroute(reading) && reading.isNamed()) {
             source.send(ConsumeRequest.newBuilder().setPause(Pause.newBuilder().addAssignments(reading.assignment())));
         }
     }
@@ -209,28 +209,12 @@ final class PartitionReader {
             if (reading.isPaused()) {
                 reading.resume();
                 tellPosition(reading);
-                if (reading.isNamed()) {
+                if (!source.reroute(reading) && reading.isNamed()) {
                     source.send(ConsumeRequest.newBuilder()
                             .setResume(Resume.newBuilder().addAssignments(reading.assignment())));
                 }
             }
         }
-    }
-
-    /// Takes a partition back from another stream, and resumes it unless it is paused.
-    ///
-    /// @param reached the other stream's position, if known
-    /// @return whether the partition was resumed
-    boolean takeBack(PartitionReading reading, Optional<PartitionReading> reached, boolean paused) {
-        reached.ifPresent(other -> {
-            seek(reading, other.position());
-            reading.broughtBack(other);
-        });
-        if (!paused) {
-            reading.resume();
-            tellPosition(reading);
-        }
-        return !paused;
     }
 
     private PartitionReading assigned(PartitionRef partition) {

@@ -26,8 +26,10 @@ final class PartitionReading {
     /// Whether `assignment` belongs to the current stream.
     private boolean named;
     private long position;
-    /// The seek id that a batch must carry to be accepted.
+    /// The seek id that a batch of the home stream must carry to be accepted.
     private long seekId;
+    /// Whether the batches come from a direct stream, which has no seeks.
+    private boolean direct;
 
     /// One past the last record that a poll has returned.
     private long returnedEnd;
@@ -52,7 +54,7 @@ final class PartitionReading {
     private boolean inStep = true;
     private boolean unreadable;
     private OptionalLong damagedAt = OptionalLong.empty();
-    /// Whether a batch or an end-of-partition message has arrived since this consumer took the partition.
+    /// Whether a batch or an end-of-partition message has arrived since [#rerouted].
     private boolean served;
     private int troubles;
     private long troubledSinceNanos;
@@ -63,19 +65,6 @@ final class PartitionReading {
         this.assignment = assignment;
         this.named = true;
         this.position = position;
-    }
-
-    /// Returns a copy of the position from which another consumer can continue.
-    PartitionReading handedOver() {
-        var copy = new PartitionReading(partition, topicId, assignment, position);
-        copy.named = false;
-        copy.paused = paused;
-        copy.epoch = epoch;
-        copy.confirmed = confirmed;
-        copy.reached = reached;
-        copy.ownStart = ownStart;
-        copy.startUnknown = isStartHidden();
-        return copy;
     }
 
     /// Returns whether the start may be unresolved. A broker reports offset 0 if its lookup fails.
@@ -97,28 +86,34 @@ final class PartitionReading {
         confirm();
     }
 
-    /// Copies the leader epoch and the reached flag from the consumer that last read the partition.
-    void broughtBack(PartitionReading from) {
-        epoch = from.epoch;
-        reached = from.reached;
-    }
-
     /// Sets the leader epoch that was committed with the start position.
     void startsAfter(ReadEpoch committed) {
         epoch = committed;
-    }
-
-    long seekId() {
-        return seekId;
     }
 
     boolean isServed() {
         return served;
     }
 
-    /// Records that the partition has returned from another consumer.
-    void cameBack() {
+    /// Records that the partition was redirected, or has returned to the home stream.
+    void rerouted() {
+        direct = false;
         served = false;
+        atEnd = false;
+    }
+
+    /// Records that a broker has named another leader. That broker may have been unable to look up the start.
+    void ledElsewhere() {
+        startUnknown = isStartHidden();
+        confirmed = !startUnknown;
+        troubles = 0;
+    }
+
+    /// Records that a direct stream reads from the position. It has no earlier batches, and needs no seek.
+    void requestedDirectly() {
+        moved = false;
+        direct = true;
+        inStep = true;
     }
 
     PartitionRef partition() {
@@ -171,17 +166,25 @@ final class PartitionReading {
     }
 
     /// Continues on a new stream under this assignment number.
-    ///
-    /// @param startOffset the broker's start offset; 0 if its lookup failed
     void reassigned(int assignment, long startOffset) {
+        renumbered(assignment);
+        inStep = !paused && !moved;
+        atEnd = false;
+        startTold(startOffset);
+    }
+
+    /// Takes the number on a new home stream, without disturbing the reads on a direct one.
+    void renumbered(int assignment) {
         this.assignment = assignment;
         named = true;
         seekId = 0;
-        inStep = !paused && !moved;
-        atEnd = false;
+    }
+
+    /// @param startOffset the broker's start offset; 0 if its lookup failed
+    void startTold(long startOffset) {
         if (startUnknown && startOffset > 0) {
             position = startOffset;
-            startUnknown = false;
+            confirm();
         }
     }
 
@@ -208,7 +211,8 @@ final class PartitionReading {
 
     /// Returns whether a batch continues from the current position.
     boolean accepts(Batch batch) {
-        return !paused && !unreadable && !moved && batch.getSeekId() == seekId && batch.getNextOffset() > position;
+        var isCurrent = !moved && (direct || batch.getSeekId() == seekId);
+        return !paused && !unreadable && isCurrent && batch.getNextOffset() > position;
     }
 
     void began() {

@@ -2,6 +2,7 @@ package io.weirlog.client;
 
 import io.grpc.Status;
 import io.weirlog.v1.ErrorReason;
+import io.weirlog.v1.Problem;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -13,31 +14,46 @@ import org.jspecify.annotations.Nullable;
 abstract class ReadingConsumer implements Consumer {
     final SingleUser use = new SingleUser("consumer");
     final PartitionReader reader;
+    /// An error deferred to the next poll, because the current one had records to return.
+    @Nullable
+    WeirlogException failure;
 
+    private final ReadingSession session;
     private final Connections connections;
     private final String group;
     private @Nullable PolledRecords polled;
     private volatile long lag;
 
     /// @param group empty for a consumer without a group
-    ReadingConsumer(PartitionReader reader, Connections connections, String group) {
-        this.reader = reader;
-        this.connections = connections;
+    ReadingConsumer(ReadOptions options, ReadingSession session, Admin admin, String group) {
+        this.reader = new PartitionReader(session, admin, options.maxPollRecords());
+        this.session = session;
+        this.connections = session.connections;
         this.group = group;
         connections.counters().readers.add(this);
     }
 
-    /// Fills the list of one poll.
-    interface Poll {
-        void into(List<ConsumerRecord> records, long deadlineNanos) throws InterruptedException;
+    /// Handles a partition's error, or throws it.
+    abstract void onProblem(PartitionReading reading, Problem problem);
+
+    /// Returns whether a change of the assignment waits for [#applyChanges].
+    boolean hasChange() {
+        return false;
     }
 
+    /// Runs only while the poll has no records to return.
+    void applyChanges() {}
+
+    void beforeReading() {}
+
+    void beforeThrowing() {}
+
     /// Runs a poll and counts its result.
-    final PolledRecords counted(Duration timeout, Poll poll) {
+    final PolledRecords counted(Duration timeout) {
         endSpan();
         var records = new PolledRecords(connections.config().tracing(), group);
         try {
-            poll.into(
+            read(
                     records,
                     System.nanoTime() + Checks.notNegative("timeout", timeout).toNanos());
         } catch (InterruptedException e) {
@@ -53,6 +69,68 @@ abstract class ReadingConsumer implements Consumer {
         connections.counters().recordsReceived.add(records.size());
         polled = records;
         return records;
+    }
+
+    private void read(List<ConsumerRecord> records, long deadlineNanos) throws InterruptedException {
+        throwFailure();
+        beforeReading();
+        try {
+            while (true) {
+                if (hasChange()) {
+                    if (!records.isEmpty()) {
+                        break;
+                    }
+                    applyChanges();
+                }
+                reader.readInto(records);
+                if (reader.isInBatch()) {
+                    break;
+                }
+                var message = session.next(records.isEmpty() ? deadlineNanos - System.nanoTime() : 0);
+                if (message.isPresent()) {
+                    handle(message.get());
+                } else if (!hasChange()
+                        && !session.routes.hasChanged()
+                        && (!records.isEmpty() || deadlineNanos - System.nanoTime() <= 0)) {
+                    break;
+                }
+                use.checkOpen();
+            }
+        } catch (WeirlogException e) {
+            failure = e;
+        } catch (InterruptedException e) {
+            if (records.isEmpty()) {
+                throw e;
+            }
+            Thread.currentThread().interrupt();
+        }
+        if (records.isEmpty()) {
+            throwFailure();
+        }
+    }
+
+    private void throwFailure() {
+        var thrown = failure;
+        if (thrown != null) {
+            // Fencing is permanent, so keep that error for later polls.
+            failure = thrown instanceof MemberFencedException ? thrown : null;
+            beforeThrowing();
+            throw thrown;
+        }
+    }
+
+    private void handle(ReadingSession.Message next) {
+        var message = next.framed().message();
+        if (message.hasBatch()) {
+            reader.take(next.reading(), next.framed());
+            return;
+        }
+        next.framed().close();
+        if (message.hasEndOfPartition()) {
+            next.reading().endTold(message.getEndOfPartition().getNextOffset());
+        } else {
+            onProblem(next.reading(), message.getProblem().getProblem());
+        }
     }
 
     /// Ends the span that a loop over the last poll has left open.
@@ -116,11 +194,8 @@ abstract class ReadingConsumer implements Consumer {
 
     @Override
     public final boolean caughtUp() {
-        return use.alone(() -> !hasToTell() && reader.isCaughtUp());
+        return use.alone(() -> failure == null && !hasChange() && reader.isCaughtUp());
     }
-
-    /// Returns whether the next poll has a pending error or assignment change to report.
-    abstract boolean hasToTell();
 
     @Override
     public final boolean caughtUp(PartitionRef partition) {

@@ -1,10 +1,9 @@
 package io.weirlog.client;
 
 import io.weirlog.v1.CommitOffsetsRequest;
-import io.weirlog.v1.ConsumeResponse;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.OffsetCommit;
-import io.weirlog.wire.Framed;
+import io.weirlog.v1.Problem;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -33,32 +32,21 @@ final class StreamGroupConsumer extends ReadingConsumer implements GroupConsumer
     private final GroupCommitter committer;
     private final java.util.function.Consumer<Consumer> onClosed;
     private final CompletionThread answers = new CompletionThread("weirlog-commits");
-    /// An error deferred to the next poll, because the current one had records to return.
-    private @Nullable WeirlogException failure;
 
     private boolean polling;
     /// The thread that polled last. Only it can know whether that poll's records are processed.
     private @Nullable Thread poller;
 
     StreamGroupConsumer(
-            GroupOptions options, Admin admin, UnaryCalls calls, java.util.function.Consumer<Consumer> onClosed) {
-        this(options, new GroupSession(options, calls), admin, calls, onClosed);
-    }
-
-    private StreamGroupConsumer(
-            GroupOptions options,
-            GroupSession session,
-            Admin admin,
-            UnaryCalls calls,
-            java.util.function.Consumer<Consumer> onClosed) {
-        super(new PartitionReader(session, admin, options.maxPollRecords()), calls.connections(), options.groupId());
+            GroupOptions options, GroupSession session, Admin admin, java.util.function.Consumer<Consumer> onClosed) {
+        super(options, session, admin, options.groupId());
         this.options = options;
         this.session = session;
         this.assignments = session.assignments();
         this.resets = new GroupResets(options, session, reader);
         this.lastPoll = new LastPoll(assignments, reader);
         this.committer = new GroupCommitter(
-                options, session, lastPoll, calls.connections().config().requestTimeout());
+                options, session, lastPoll, session.connections.config().requestTimeout());
         this.onClosed = onClosed;
     }
 
@@ -73,7 +61,7 @@ final class StreamGroupConsumer extends ReadingConsumer implements GroupConsumer
             try {
                 lastPoll.settle(PolledRecords.Moment.POLL);
                 committer.confirm();
-                var records = counted(wait, this::read);
+                var records = counted(wait);
                 if (options.repeatUnfinished()) {
                     lastPoll.returned(records);
                 }
@@ -176,69 +164,31 @@ final class StreamGroupConsumer extends ReadingConsumer implements GroupConsumer
         });
     }
 
-    private void read(List<ConsumerRecord> records, long deadlineNanos) throws InterruptedException {
-        throwFailure();
+    @Override
+    void beforeReading() {
         committer.commitIfDue();
         committer.commitBegun();
-        try {
-            while (true) {
-                if (assignments.hasChange()) {
-                    if (!records.isEmpty()) {
-                        break;
-                    }
-                    committer.confirm();
-                    tellChanges();
-                }
-                reader.readInto(records);
-                if (reader.isInBatch()) {
-                    break;
-                }
-                session.replenish();
-                var message = session.next(records.isEmpty() ? deadlineNanos - System.nanoTime() : 0);
-                if (message.isPresent()) {
-                    handle(message.get());
-                } else if (!assignments.hasChange() && (!records.isEmpty() || deadlineNanos - System.nanoTime() <= 0)) {
-                    break;
-                }
-                use.checkOpen();
-            }
-        } catch (WeirlogException e) {
-            failure = e;
-        } catch (InterruptedException e) {
-            if (records.isEmpty()) {
-                throw e;
-            }
-            Thread.currentThread().interrupt();
-        }
-        if (records.isEmpty()) {
-            throwFailure();
-        }
     }
 
-    private void throwFailure() {
-        var thrown = failure;
-        if (thrown != null) {
-            // Fencing is permanent, so keep that error for later polls.
-            failure = thrown instanceof MemberFencedException ? thrown : null;
-            tellChanges();
-            throw thrown;
-        }
+    @Override
+    boolean hasChange() {
+        return assignments.hasChange();
     }
 
-    private void handle(Framed<ConsumeResponse> framed) {
-        var message = framed.message();
-        if (message.hasBatch()) {
-            reader.take(framed);
-            return;
-        }
-        framed.close();
-        if (message.hasEndOfPartition()) {
-            reader.endTold(message);
-        } else {
-            var problem = message.getProblem();
-            session.reading(problem.getAssignment())
-                    .ifPresent(reading -> resets.onProblem(reading, problem.getProblem()));
-        }
+    @Override
+    void applyChanges() {
+        committer.confirm();
+        tellChanges();
+    }
+
+    @Override
+    void beforeThrowing() {
+        tellChanges();
+    }
+
+    @Override
+    void onProblem(PartitionReading reading, Problem problem) {
+        resets.onProblem(reading, problem);
     }
 
     private void tellChanges() {
@@ -304,11 +254,6 @@ final class StreamGroupConsumer extends ReadingConsumer implements GroupConsumer
     @Override
     public Optional<String> memberId() {
         return use.alone(session::memberId);
-    }
-
-    @Override
-    boolean hasToTell() {
-        return failure != null || assignments.hasChange();
     }
 
     /// Disables automatic commits.

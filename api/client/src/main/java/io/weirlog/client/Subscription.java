@@ -19,21 +19,29 @@ final class Subscription {
     /// @param readings the positions reached on earlier streams
     static ConsumeInitial initial(
             ConsumerOptions options, Collection<PartitionReading> readings, Credit credit, String clientId) {
-        return ConsumeInitial.newBuilder()
-                .setClientId(clientId)
+        return leaderOnly(options, clientId)
                 .setPartitions(readings.isEmpty() ? asOptionsSay(options) : onwards(options, readings))
                 .setStart(ToProto.start(options.start()))
-                .setIsolation(options.isolation().toProto())
-                .setForm(RecordForm.RECORD_FORM_BATCHES)
-                // The consumer reads directly from leaders or nearby followers, so other brokers must redirect it.
-                .setRouting(Routing.ROUTING_LEADER_ONLY)
-                .setRack(options.rack())
                 // At a damaged batch, have the broker validate the first read: the last stream may have lost the seek.
                 .setSeeksOnDamage(readings.stream().noneMatch(PartitionReading::isAtDamage))
                 .setCredit(credit)
-                // Cap the message size, because the last message may exceed the remaining credit by its own size.
-                .setMaxBatchBytes(Math.min(BATCH_BYTES_MAX, Math.max(1, options.bufferBytes() / 2)))
                 .build();
+    }
+
+    /// Begins the request of a stream whose broker redirects the reads that it cannot serve itself.
+    static ConsumeInitial.Builder leaderOnly(ReadOptions options, String clientId) {
+        return common(options, clientId).setRouting(Routing.ROUTING_LEADER_ONLY);
+    }
+
+    /// Begins the request of any stream. Without `seeks_on_damage`, its broker validates each assignment's first read.
+    static ConsumeInitial.Builder common(ReadOptions options, String clientId) {
+        return ConsumeInitial.newBuilder()
+                .setClientId(clientId)
+                .setIsolation(options.isolation().toProto())
+                .setForm(RecordForm.RECORD_FORM_BATCHES)
+                .setRack(options.rack())
+                // Cap the message size, because the last message may exceed the remaining credit by its own size.
+                .setMaxBatchBytes(Math.min(BATCH_BYTES_MAX, Math.max(1, options.bufferBytes() / 2)));
     }
 
     private static ExplicitPartitions asOptionsSay(ConsumerOptions options) {
@@ -54,13 +62,16 @@ final class Subscription {
     private static ExplicitPartitions onwards(ConsumerOptions options, Collection<PartitionReading> readings) {
         var wanted = ExplicitPartitions.newBuilder();
         for (var reading : readings) {
-            var start = reading.isStartUnknown()
-                    ? reading.ownStart()
-                            .orElseGet(() -> options.partitions().getOrDefault(reading.partition(), options.start()))
-                    : StartAt.offset(reading.position());
-            wanted.addPartitions(partition(reading, start));
+            wanted.addPartitions(partition(reading, start(options, reading)));
         }
         return wanted.build();
+    }
+
+    static StartAt start(ConsumerOptions options, PartitionReading reading) {
+        return reading.isStartUnknown()
+                ? reading.ownStart()
+                        .orElseGet(() -> options.partitions().getOrDefault(reading.partition(), options.start()))
+                : StartAt.offset(reading.position());
     }
 
     static ExplicitPartition partition(PartitionReading reading, StartAt start) {

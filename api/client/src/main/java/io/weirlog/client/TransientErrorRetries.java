@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 
 /// Schedules the retries of partitions with transient errors.
 final class TransientErrorRetries {
@@ -50,7 +51,7 @@ final class TransientErrorRetries {
         return due;
     }
 
-    void forgetAll() {
-        resumeAtNanos.clear();
+    void forget(Predicate<PartitionReading> which) {
+        resumeAtNanos.keySet().removeIf(which);
     }
 }

@@ -160,7 +160,7 @@ public final class WeirlogClient implements AutoCloseable {
     }
 
     public Consumer consumer(ConsumerOptions options) {
-        var consumer = new RoutedConsumer(options, admin, connections, consumers::remove);
+        var consumer = new StreamConsumer(options, new ConsumeSession(options, connections), admin, consumers::remove);
         consumers.add(consumer);
         return consumer;
     }
@@ -174,14 +174,16 @@ public final class WeirlogClient implements AutoCloseable {
 
     /// Creates a group consumer, which joins its group at the first poll.
     public GroupConsumer groupConsumer(GroupOptions options) {
-        var consumer = new StreamGroupConsumer(options, admin, calls, consumers::remove);
+        var consumer =
+                new StreamGroupConsumer(options, new GroupSession(options, connections), admin, consumers::remove);
         consumers.add(consumer);
         return consumer;
     }
 
     /// Starts a group consumer that passes its records to `handler` on a dedicated thread until it is closed.
     public GroupProcessor process(GroupOptions options, RecordsHandler handler) {
-        var consumer = new StreamGroupConsumer(options, admin, calls, consumers::remove);
+        var consumer =
+                new StreamGroupConsumer(options, new GroupSession(options, connections), admin, consumers::remove);
         var processor = new GroupProcessor(options.groupId(), consumer, handler, processors::remove);
         processors.add(processor);
         processor.start();

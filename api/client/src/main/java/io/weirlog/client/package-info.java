@@ -16,7 +16,7 @@
 /// |---|---|---|
 /// | [WeirlogClient] | `Connections` | `UnaryCalls`, `RetryPolicy`, `MetadataCache`, `ClientLogin` |
 /// | [Producer] | `StreamProducer` | `RecordAccumulator`, `Sender`, `SendWindow`, `ProduceStream` |
-/// | [Consumer] | `RoutedConsumer` | `StreamConsumer`, `ConsumeSession`, `PartitionReader`, `ReconnectingStream` |
+/// | [Consumer] | `StreamConsumer` | `ConsumeSession`, `PartitionRoutes`, `PartitionReader`, `ReconnectingStream` |
 /// | [GroupConsumer] | `StreamGroupConsumer` | `GroupSession`, `GroupAssignments`, `GroupCommitter` |
 /// | [TransactionalProducer] | `TransactionSession` | `TransactionCoordinator`, `OpenTransaction` |
 /// | [Admin], [Groups], [Access] | `UnaryCalls` | `LeaderCalls`, `ToProto`, `FromProto` |

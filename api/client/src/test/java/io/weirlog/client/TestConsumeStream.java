@@ -98,8 +98,8 @@ final class TestConsumeStream implements StreamObserver<ConsumeRequest> {
                     request.getAssign().getPartitionsList().forEach(this::assign);
                     tellAssigned(readings.subList(before, readings.size()));
                 }
-                case COMMIT, REVOKED, UNASSIGN, REQUEST_NOT_SET ->
-                    throw new IllegalStateException("unexpected " + request);
+                case UNASSIGN -> request.getUnassign().getAssignmentsList().forEach(a -> readings.get(a).paused = true);
+                case COMMIT, REVOKED, REQUEST_NOT_SET -> throw new IllegalStateException("unexpected " + request);
             }
             pump();
         }

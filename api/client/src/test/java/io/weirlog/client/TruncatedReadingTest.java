@@ -57,9 +57,7 @@ class TruncatedReadingTest {
         reading.returned(10, OptionalInt.of(5));
         reading.returned(11, OptionalInt.of(5));
         reading.returned(12, OptionalInt.of(5));
-        assertEquals(
-                10,
-                Subscription.partition(reading.handedOver(), StartAt.offset(13)).getEpochReadFrom());
+        assertEquals(10, Subscription.partition(reading, StartAt.offset(13)).getEpochReadFrom());
 
         reading.rewound(11);
         assertEquals(10, reading.takeSeek().orElseThrow().getEpochReadFrom());

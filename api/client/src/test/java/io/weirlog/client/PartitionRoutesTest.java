@@ -3,13 +3,12 @@ package io.weirlog.client;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.google.protobuf.ByteString;
-import io.weirlog.v1.ConsumeInitial;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-class GroupRoutesTest {
+class PartitionRoutesTest {
     @Test
     void theFirstSourceLeavesCreditForThoseThatConnectLater() throws Exception {
         var options = GroupOptions.builder("g").topic("t").bufferBytes(1000).build();
@@ -26,13 +25,11 @@ class GroupRoutesTest {
                         Optional.empty(),
                         Optional.empty(),
                         Tracing.OFF))) {
-            var home = new ReconnectingStream(
-                    connections, connections::any, new GroupSession(options, new UnaryCalls(connections)));
-            var routes = new GroupRoutes(options, connections, home, ConsumeInitial::getDefaultInstance, () -> {});
+            var routes = new GroupSession(options, connections).routes;
             Await.until("the first source is connected", () -> connections.connect(Address.parse(first.address())));
             routes.renew(Duration.ofHours(1).toNanos());
-            routes.moved(served(1), first.address());
-            routes.moved(served(2), later.address());
+            routes.offer(served(1), first.address());
+            routes.offer(served(2), later.address());
 
             routes.update();
 

@@ -1,0 +1,341 @@
+package io.weirlog.client;
+
+import io.grpc.Status;
+import io.weirlog.common.Backoff;
+import io.weirlog.v1.ConsumeRequest;
+import io.weirlog.v1.ConsumeResponse;
+import io.weirlog.v1.ErrorReason;
+import io.weirlog.v1.Pause;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/// Decides on which stream a consumer reads each partition. Its *home* stream leads to any broker and has all
+/// partitions. Only [#renew] and [#close] may be called from outside the consumer's thread.
+///
+/// | State | Read on | Leaves when |
+/// |---|---|---|
+/// | home | the home stream | it is redirected; or it was served there, and its offered source is connected |
+/// | parked | none | it is not paused: to its source if that can be used, and otherwise home |
+/// | direct | a [DirectStream] | a seek, a pause, a failure, a retry, a new source or the lease's end parks it |
+///
+/// A group's broker *offers* sources (`Sources` in `consumer.proto`) and forwards the other reads, so a member that
+/// reaches one broker reads everything through it. A consumer without a group is *redirected*: to a leader, and from
+/// there to a follower in its rack (KIP-392). A redirect holds until it fails, and then the home stream is asked again.
+final class PartitionRoutes {
+    private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final long CONNECTING_LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
+    /// How long a new partition waits for the connection to its source.
+    private static final long CONNECT_NANOS = TimeUnit.SECONDS.toNanos(1);
+    /// How long a partition stays home after its offered source has failed.
+    private static final Backoff RETRY = new Backoff(250, 60_000);
+    /// How long a partition stays with its leader after a follower failed to serve it.
+    private static final long LEADER_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+    private final Connections connections;
+    private final ReconnectingStream home;
+    private final Owner owner;
+    /// The partitions that ever had another source.
+    private final Map<PartitionReading, Route> routes = new LinkedHashMap<>();
+
+    private final List<DirectStream> streams = new CopyOnWriteArrayList<>();
+    private long sourceCount;
+    private boolean changed;
+    /// The error that the next [#update] throws.
+    private @Nullable WeirlogException unserved;
+    private long lookNanos = System.nanoTime();
+    private volatile long leaseEndNanos = System.nanoTime();
+    private volatile boolean closed;
+
+    /// The session whose partitions are routed.
+    interface Owner extends DirectStream.Owner {
+        /// Resizes the credit of one of so many direct streams to its share of the buffer.
+        void shareBuffer(CreditWindow direct, long sources);
+
+        /// Takes a partition that has returned to the home stream, where it waits to be resumed.
+        void cameHome(PartitionReading reading);
+    }
+
+    private enum SourceKind {
+        OFFERED,
+        LEADER,
+        FOLLOWER
+    }
+
+    private static final class Route {
+        private final PartitionReading reading;
+        private final long createdNanos = System.nanoTime();
+        private Optional<Address> source = Optional.empty();
+        private SourceKind kind = SourceKind.OFFERED;
+        private boolean isHome = true;
+        private @Nullable DirectStream stream;
+        private int failures;
+        /// The time from which an offered source or a follower may be tried.
+        private long retryNanos = createdNanos;
+        /// The start of the current run of redirects that served nothing.
+        private OptionalLong unservedSinceNanos = OptionalLong.empty();
+
+        Route(PartitionReading reading) {
+            this.reading = reading;
+        }
+
+        void detach() {
+            if (stream != null) {
+                stream.remove(reading);
+                stream = null;
+            }
+        }
+    }
+
+    PartitionRoutes(Connections connections, ReconnectingStream home, Owner owner) {
+        this.connections = connections;
+        this.home = home;
+        this.owner = owner;
+    }
+
+    /// Takes a new partition that the group's stream does not send, because it has another source.
+    void beginAt(PartitionReading reading, String address) {
+        route(reading).isHome = false;
+        offer(reading, address);
+    }
+
+    /// @param address empty for the group's stream
+    void offer(PartitionReading reading, String address) {
+        var route = route(reading);
+        route.detach();
+        route.source = Address.tryParse(address);
+        route.failures = 0;
+        route.retryNanos = System.nanoTime();
+        changed = true;
+    }
+
+    void redirectToLeader(PartitionReading reading, Address leader) {
+        redirect(route(reading), SourceKind.LEADER, leader);
+    }
+
+    /// Does nothing if the partition is paused, has a follower already, or has recently lost one.
+    void redirectToFollower(PartitionReading reading, Address follower) {
+        var route = route(reading);
+        var hasFollower = route.kind == SourceKind.FOLLOWER && route.source.isPresent();
+        if (!reading.isPaused() && !hasFollower && System.nanoTime() - route.retryNanos >= 0) {
+            redirect(route, SourceKind.FOLLOWER, follower);
+        }
+    }
+
+    private void redirect(Route route, SourceKind kind, Address source) {
+        if (route.reading.isServed()) {
+            route.unservedSinceNanos = OptionalLong.empty();
+        }
+        route.kind = kind;
+        route.source = Optional.of(source);
+        route.reading.rerouted();
+        leaveHome(route);
+        park(route.reading);
+    }
+
+    private Route route(PartitionReading reading) {
+        return routes.computeIfAbsent(reading, Route::new);
+    }
+
+    /// Takes a partition that its direct stream cannot read.
+    void failed(PartitionReading reading) {
+        park(reading);
+        var route = route(reading);
+        var nowNanos = System.nanoTime();
+        if (route.kind == SourceKind.OFFERED) {
+            route.retryNanos = nowNanos + TimeUnit.MILLISECONDS.toNanos(RETRY.millis(route.failures++));
+            return;
+        }
+        if (route.kind == SourceKind.FOLLOWER) {
+            route.retryNanos = nowNanos + LEADER_NANOS;
+        }
+        checkServed(route, nowNanos);
+        route.source = Optional.empty();
+        reading.interrupted();
+    }
+
+    /// Detects a partition that is never read, because its redirects name a broker that this client cannot reach.
+    private void checkServed(Route route, long nowNanos) {
+        var sinceNanos = route.unservedSinceNanos.orElse(nowNanos);
+        route.unservedSinceNanos = OptionalLong.empty();
+        if (route.reading.isServed() || route.reading.isPaused()) {
+            return;
+        }
+        var patience = connections.config().requestTimeout();
+        if (nowNanos - sinceNanos < patience.toNanos()) {
+            route.unservedSinceNanos = OptionalLong.of(sinceNanos);
+            return;
+        }
+        unserved = WeirlogException.local(
+                Status.Code.UNAVAILABLE,
+                ErrorReason.ERROR_REASON_UNSPECIFIED,
+                route.reading.partition() + " could not be read for " + patience.toMillis()
+                        + " ms: the cluster says that " + route.source.orElseThrow()
+                        + " leads it, which does not serve this client");
+    }
+
+    void renew(long leaseNanos) {
+        leaseEndNanos = System.nanoTime() + leaseNanos;
+    }
+
+    boolean isHome(PartitionReading reading) {
+        var route = routes.get(reading);
+        return route == null || route.isHome;
+    }
+
+    /// Returns false for a message of the home stream about a partition that has left it. A partition whose start is
+    /// unknown returns instead if it is served there, because no seek could ask for that message again.
+    boolean admitFromHome(PartitionReading reading, ConsumeResponse message) {
+        if (reading.isStartUnknown() && (message.hasBatch() || message.hasEndOfPartition()) && park(reading)) {
+            route(reading).source = Optional.empty();
+            goHome(route(reading));
+        }
+        return isHome(reading);
+    }
+
+    /// Makes the next [#update] place the partition anew, at its position. Returns false if it is home.
+    boolean park(PartitionReading reading) {
+        var route = routes.get(reading);
+        if (route == null || route.isHome) {
+            return false;
+        }
+        route.detach();
+        changed = true;
+        return true;
+    }
+
+    void remove(PartitionReading reading) {
+        park(reading);
+        routes.remove(reading);
+    }
+
+    /// Stops all direct reads, because the membership has ended.
+    void ended() {
+        routes.clear();
+        streams.forEach(DirectStream::close);
+        streams.clear();
+    }
+
+    boolean isEmpty() {
+        return routes.isEmpty();
+    }
+
+    /// Returns whether [#update] must run before anything more is read.
+    boolean hasChanged() {
+        return changed;
+    }
+
+    long updateInNanos() {
+        return lookNanos - System.nanoTime();
+    }
+
+    List<DirectStream> streams() {
+        return streams;
+    }
+
+    long sourceCount() {
+        return sourceCount;
+    }
+
+    /// Moves the partitions to where they belong now.
+    ///
+    /// @throws WeirlogException if a partition's redirects have served nothing for the request timeout
+    void update() {
+        var nowNanos = System.nanoTime();
+        var isLeased = nowNanos - leaseEndNanos < 0;
+        if (!changed && nowNanos - lookNanos < 0 && (isLeased || streams.isEmpty())) {
+            return;
+        }
+        changed = false;
+        lookNanos = nowNanos + LOOK_NANOS;
+        for (var route : routes.values()) {
+            // A paused partition still needs its start, because the latest offset moves on.
+            var isWanted = !route.reading.isPaused() || route.reading.isStartUnknown();
+            if (!isLeased || !isWanted) {
+                route.detach();
+            }
+            if (route.stream == null && isWanted && (!route.isHome || route.reading.isServed())) {
+                place(route, isLeased, nowNanos);
+            }
+        }
+        for (var stream : List.copyOf(streams)) {
+            if (closed || !isLeased || (stream.isEmpty() && !isSource(stream))) {
+                stream.close();
+                streams.remove(stream);
+            }
+        }
+        // Sources that have no stream yet count too, because credit that was granted cannot be withdrawn.
+        var sources = routes.values().stream().flatMap(route -> route.source.stream());
+        sourceCount = Math.max(streams.size(), sources.distinct().count());
+        streams.forEach(stream -> owner.shareBuffer(stream.credit(), sourceCount));
+        var thrown = unserved;
+        unserved = null;
+        if (thrown != null) {
+            throw thrown;
+        }
+    }
+
+    /// A source keeps its stream while its partitions are paused, because some programs pause after each poll.
+    private boolean isSource(DirectStream stream) {
+        return routes.values().stream().flatMap(route -> route.source.stream()).anyMatch(stream::leadsTo);
+    }
+
+    private void place(Route route, boolean isLeased, long nowNanos) {
+        if (route.kind != SourceKind.OFFERED && route.source.isPresent()) {
+            goDirect(route, route.source.get());
+            return;
+        }
+        var source = route.source.filter(
+                address -> isLeased && nowNanos - route.retryNanos >= 0 && connections.isWorthTrying(address));
+        if (source.isPresent() && connections.connect(source.get())) {
+            goDirect(route, source.get());
+        } else if (source.isPresent() && nowNanos - route.createdNanos < CONNECT_NANOS) {
+            lookNanos = nowNanos + CONNECTING_LOOK_NANOS;
+        } else if (!route.isHome) {
+            goHome(route);
+        }
+    }
+
+    private void leaveHome(Route route) {
+        if (route.isHome) {
+            route.isHome = false;
+            home.send(ConsumeRequest.newBuilder()
+                    .setPause(Pause.newBuilder().addAssignments(route.reading.assignment())));
+        }
+    }
+
+    private void goDirect(Route route, Address source) {
+        leaveHome(route);
+        var stream =
+                streams.stream().filter(open -> open.leadsTo(source)).findAny().orElse(null);
+        if (stream == null) {
+            stream = new DirectStream(source, connections, owner, this::failed);
+            streams.add(stream);
+        }
+        stream.add(route.reading);
+        route.stream = stream;
+    }
+
+    private void goHome(Route route) {
+        var reading = route.reading;
+        route.isHome = true;
+        reading.rerouted();
+        // An untouched start needs no seek. After one, [GroupResets] would not wait for a leader that lags behind it.
+        if (reading.isLocated()) {
+            reading.readAgain();
+        }
+        reading.takeSeek()
+                .ifPresent(seek -> home.send(ConsumeRequest.newBuilder().setSeek(seek)));
+        owner.cameHome(reading);
+    }
+
+    void close() {
+        closed = true;
+        streams.forEach(DirectStream::close);
+    }
+}
