@@ -11,7 +11,7 @@ final class Checks {
 
     static Duration positive(String name, Duration value) {
         if (value.isZero()) {
-            throw new IllegalArgumentException(name + " must be positive");
+            throw new IllegalArgumentException(name + " must be positive, it is " + value);
         }
         return notNegative(name, value);
     }

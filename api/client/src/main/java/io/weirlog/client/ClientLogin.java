@@ -47,7 +47,8 @@ record ClientLogin(Supplier<ClientInterceptor> perChannel) {
 
     static ClientLogin password(String user, char[] password) {
         if (user.isEmpty() || password.length == 0) {
-            throw new IllegalArgumentException("a login needs a user and a password");
+            throw new IllegalArgumentException("a login needs a user and a password, but the "
+                    + (user.isEmpty() ? "user" : "password") + " is empty");
         }
         var own = new ScramPassword(password.clone());
         var mechanism = new AtomicReference<>(PasswordMechanism.PASSWORD_MECHANISM_SCRAM_SHA_256);

@@ -134,9 +134,10 @@ public final class GroupOptions extends ReadOptions {
 
         /// @throws IllegalArgumentException if `start` is a fixed offset, which could be outside the log again
         public Builder start(StartAt start) {
-            if (start instanceof StartAt.AtOffset) {
+            if (start instanceof StartAt.AtOffset at) {
                 throw new IllegalArgumentException(
-                        "a group begins at the earliest or latest offset or at a time; seek to begin at an offset");
+                        "a group begins at the earliest or latest offset or at a time, not at offset " + at.offset()
+                                + "; seek to begin at an offset");
             }
             this.start = Optional.of(start);
             return this;
@@ -218,10 +219,11 @@ public final class GroupOptions extends ReadOptions {
         /// @throws IllegalArgumentException if the group has no name, or there is nothing to read
         public GroupOptions build() {
             if (groupId.isBlank()) {
-                throw new IllegalArgumentException("a group needs a name");
+                throw new IllegalArgumentException("a group needs a name, not \"" + groupId + "\"");
             }
             if (topics.isEmpty() && topicPattern.isEmpty()) {
-                throw new IllegalArgumentException("a group consumer needs a topic or a pattern");
+                throw new IllegalArgumentException(
+                        "a group consumer needs a topic or a pattern, and that of " + groupId + " has neither");
             }
             return new GroupOptions(this);
         }

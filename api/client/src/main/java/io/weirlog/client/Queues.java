@@ -214,8 +214,12 @@ public final class Queues {
     private void callPut(List<ProducerRecord> jobs, PutRequest.Builder request) {
         var groups = QueueProtos.grouped(jobs);
         if (groups.size() > 1) {
+            var targets = groups.stream()
+                    .map(group -> group.getTopic() + (group.hasPartition() ? "-" + group.getPartition() : ""))
+                    .toList();
             throw new IllegalArgumentException(
-                    "the jobs of one put must have the same topic, and the same partition or none");
+                    "the jobs of one put must have the same topic, and the same partition or none, they have "
+                            + targets);
         }
         for (var group : groups) {
             request.setTopic(group.getTopic())
@@ -260,8 +264,9 @@ public final class Queues {
         if (jobs.isEmpty() && result.records().isEmpty()) {
             return;
         }
-        if (jobs.stream().map(Job::queue).distinct().count() != 1) {
-            throw new IllegalArgumentException("name the jobs of exactly one queue");
+        var queues = jobs.stream().map(Job::queue).distinct().toList();
+        if (queues.size() != 1) {
+            throw new IllegalArgumentException("name the jobs of exactly one queue, not of " + queues);
         }
         var queue = jobs.get(0).queue();
         var receipts = jobs.stream().map(Job::receipt).toList();

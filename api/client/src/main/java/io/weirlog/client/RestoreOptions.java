@@ -13,8 +13,10 @@ public record RestoreOptions(
         Optional<String> backup, Optional<String> topic, Optional<String> newName, boolean offsets) {
     public RestoreOptions {
         // Reject empty names, because the protocol reads an empty topic as the whole cluster.
-        if (List.of(backup, topic, newName).contains(Optional.of(""))) {
-            throw new IllegalArgumentException("the name of a backup or a topic cannot be empty");
+        var empty = List.of(backup, topic, newName).indexOf(Optional.of(""));
+        if (empty >= 0) {
+            throw new IllegalArgumentException("the name of a backup or a topic cannot be empty, but "
+                    + List.of("backup", "topic", "newName").get(empty) + " is");
         }
     }
 

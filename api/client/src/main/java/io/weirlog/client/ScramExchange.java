@@ -44,8 +44,12 @@ final class ScramExchange {
         var attributes = attributes(server);
         var theirs = attributes.getOrDefault("r", "");
         int iterations = Integer.parseInt(attributes.getOrDefault("i", "0"));
-        if (!theirs.startsWith(nonce) || iterations < ITERATIONS_MIN || iterations > ITERATIONS_MAX) {
-            throw new IllegalArgumentException("the broker's SCRAM challenge is invalid");
+        if (!theirs.startsWith(nonce)) {
+            throw new IllegalArgumentException("the broker's SCRAM challenge is invalid: it has another nonce");
+        }
+        if (iterations < ITERATIONS_MIN || iterations > ITERATIONS_MAX) {
+            throw new IllegalArgumentException("the broker's SCRAM challenge is invalid: it asks for " + iterations
+                    + " iterations, not " + ITERATIONS_MIN + " to " + ITERATIONS_MAX);
         }
         var salted = password.salted(keys, Base64.getDecoder().decode(attributes.getOrDefault("s", "")), iterations);
         var withoutProof = "c=biws,r=" + theirs;

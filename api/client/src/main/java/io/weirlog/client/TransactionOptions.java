@@ -57,7 +57,9 @@ public final class TransactionOptions {
         ///     duplicate records
         public Builder records(ProducerOptions options) {
             if (options.acks() != Acks.ALL || !options.isIdempotent()) {
-                throw new IllegalArgumentException("records of a transaction need acks(ALL) and idempotent(true)");
+                throw new IllegalArgumentException(
+                        "records of a transaction need acks(ALL) and idempotent(true), not acks(" + options.acks()
+                                + ") and idempotent(" + options.isIdempotent() + ")");
             }
             this.records = options;
             return this;
@@ -66,7 +68,8 @@ public final class TransactionOptions {
         /// @throws IllegalArgumentException if the transactional id is blank
         public TransactionOptions build() {
             if (transactionalId.isBlank()) {
-                throw new IllegalArgumentException("a transactional producer needs a name");
+                throw new IllegalArgumentException(
+                        "a transactional producer needs a name, not \"" + transactionalId + "\"");
             }
             return new TransactionOptions(this);
         }

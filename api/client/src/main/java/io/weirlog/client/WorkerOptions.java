@@ -77,7 +77,8 @@ public final class WorkerOptions {
         /// @throws IllegalArgumentException if concurrency and prefetch add up to more than 10,000
         public WorkerOptions build() {
             if (prefetch > JOBS_MAX - concurrency) {
-                throw new IllegalArgumentException("concurrency and prefetch must add up to at most " + JOBS_MAX);
+                throw new IllegalArgumentException("concurrency and prefetch must add up to at most " + JOBS_MAX
+                        + ", they are " + concurrency + " and " + prefetch);
             }
             return new WorkerOptions(this);
         }
