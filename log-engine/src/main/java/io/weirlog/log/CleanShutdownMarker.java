@@ -16,7 +16,7 @@ import java.util.Optional;
 /// <bytes>      size of the last segment
 /// ```
 ///
-/// `clean-shutdown.deleted` reveals a lost segment. A log with one segment does not need it.
+/// `segment-count` reveals a lost segment. A log with one segment does not need it.
 ///
 /// ```
 /// 0            version
@@ -24,7 +24,7 @@ import java.util.Optional;
 /// ```
 ///
 /// The count has its own file because version 0.1.0 accepts only a three-line marker. With any other, a downgrade would
-/// scan each log's last segment. That version deletes the second file as a leftover when it opens the log. The file
+/// scan each log's last segment. That version deletes the second file under its legacy name, as a leftover. The file
 /// need not be durable: without it the check is skipped.
 final class CleanShutdownMarker {
     private static final String VERSION = "0";
@@ -40,31 +40,31 @@ final class CleanShutdownMarker {
         }
     }
 
-    static void write(Storage storage, Path directory, End end) throws IOException {
-        writeSegments(storage, directory, end);
-        SmallFiles.replace(storage, directory.resolve(LogFileNames.CLEAN_SHUTDOWN), text(end));
+    static void write(LogContext context, End end) throws IOException {
+        writeSegments(context, end);
+        SmallFiles.replace(context.storage(), context.file(LogFileNames.CLEAN_SHUTDOWN), text(end));
     }
 
     /// Writes the marker under its temporary name. The caller syncs it before [#install] (L7).
-    static void stage(Storage storage, Path directory, End end) throws IOException {
-        writeSegments(storage, directory, end);
-        SmallFiles.stage(storage, directory.resolve(LogFileNames.CLEAN_SHUTDOWN), text(end), false);
+    static void stage(LogContext context, End end) throws IOException {
+        writeSegments(context, end);
+        SmallFiles.stage(context.storage(), context.file(LogFileNames.CLEAN_SHUTDOWN), text(end), false);
     }
 
-    static void install(Storage storage, Path directory, End end) throws IOException {
-        SmallFiles.install(storage, directory.resolve(LogFileNames.CLEAN_SHUTDOWN), text(end));
+    static void install(LogContext context, End end) throws IOException {
+        SmallFiles.install(context.storage(), context.file(LogFileNames.CLEAN_SHUTDOWN), text(end));
     }
 
     private static String text(End end) {
         return VERSION + "\n" + end.offset() + "\n" + end.activeBytes() + "\n";
     }
 
-    private static void writeSegments(Storage storage, Path directory, End end) throws IOException {
-        var segments = directory.resolve(LogFileNames.CLOSED_SEGMENTS);
+    private static void writeSegments(LogContext context, End end) throws IOException {
+        var segments = context.file(LogFileNames.CLOSED_SEGMENTS);
         if (end.segments() > 1) {
-            SmallFiles.writeUnsynced(storage, segments, VERSION + "\n" + end.segments() + "\n");
+            SmallFiles.writeUnsynced(context.storage(), segments, VERSION + "\n" + end.segments() + "\n");
         } else {
-            storage.delete(segments);
+            context.storage().delete(segments);
         }
     }
 
@@ -88,17 +88,21 @@ final class CleanShutdownMarker {
     }
 
     private static int segments(Storage storage, Path directory) throws IOException {
-        List<String> lines = SmallFiles.readLines(storage, directory.resolve(LogFileNames.CLOSED_SEGMENTS))
-                .orElse(List.of());
+        List<String> lines =
+                SmallFiles.readLines(storage, segmentsFile(storage, directory)).orElse(List.of());
         return lines.size() >= 2 && lines.get(0).equals(VERSION) && lines.get(1).matches("\\d{1,9}")
                 ? Integer.parseInt(lines.get(1))
                 : UNKNOWN;
     }
 
+    private static Path segmentsFile(Storage storage, Path directory) {
+        return LiveFileNames.find(storage, directory.resolve(LogFileNames.CLOSED_SEGMENTS));
+    }
+
     static void delete(Storage storage, Path directory) throws IOException {
         storage.delete(directory.resolve(LogFileNames.CLEAN_SHUTDOWN));
         storage.delete(SmallFiles.temporary(directory.resolve(LogFileNames.CLEAN_SHUTDOWN)));
-        storage.delete(directory.resolve(LogFileNames.CLOSED_SEGMENTS));
+        storage.delete(segmentsFile(storage, directory));
         storage.syncDirectory(directory);
     }
 }

@@ -1,6 +1,7 @@
 package io.weirlog.log;
 
 import io.weirlog.common.Offset;
+import io.weirlog.log.storage.SmallFiles;
 import java.io.IOException;
 
 /// The offset up to which compaction has dropped tombstones and transaction markers, from this log or from the log that
@@ -9,7 +10,7 @@ import java.io.IOException;
 /// A replica that ends before this offset may still hold the deleted records and would never learn of their deletion,
 /// so it must copy the log from the start. The offset is therefore durable before any such delete is dropped.
 ///
-/// The file is `cleaner-offset.deleted` ([OffsetFile]). Older versions delete a file of that name when they open the
+/// The file is `dropped-deletes` ([OffsetFile]). Older versions delete it under its legacy name when they open the
 /// log. That is intended: they drop deletes without recording it, so the file would become stale. Without the file, any
 /// committed delete may be missing.
 public final class DroppedDeletes {
@@ -60,7 +61,8 @@ public final class DroppedDeletes {
     private void write(long offset) throws IOException {
         state.checkWritable();
         try {
-            OffsetFile.DROPPED_DELETES.write(context.storage(), context.directory(), offset);
+            SmallFiles.replace(
+                    context.storage(), context.file(LogFileNames.DROPPED_DELETES), OffsetFile.content(offset));
         } catch (IOException e) {
             throw state.failed(e);
         }

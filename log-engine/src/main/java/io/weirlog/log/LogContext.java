@@ -22,6 +22,8 @@ final class LogContext {
     /// The extra suffix of segment files: empty, or [LogFileNames#CLEANED] for segments that will replace others.
     private final String stage;
 
+    private volatile boolean createsPlainNames;
+
     /// @param later runs delayed work, such as the deletion of files
     LogContext(Storage storage, Path directory, PartitionIdentity identity, LogConfig config, DelayedTasks later) {
         this(storage, directory, identity, config, later, "");
@@ -99,12 +101,18 @@ final class LogContext {
         }
     }
 
+    /// Lets new files have the plain one of their [LiveFileNames].
+    void createPlainNames() {
+        createsPlainNames = true;
+    }
+
     Path file(String name) {
-        return directory.resolve(name);
+        return LiveFileNames.find(storage, directory.resolve(name), createsPlainNames);
     }
 
     Path segmentFile(long baseOffset, String suffix) {
-        return LogFileNames.segmentFile(directory, baseOffset, suffix + stage);
+        var file = LogFileNames.segmentFile(directory, baseOffset, suffix + stage);
+        return LiveFileNames.find(storage, file, createsPlainNames);
     }
 
     /// Whether the log is compacted, or was under an earlier configuration.

@@ -212,7 +212,7 @@ public final class LogCopy {
     }
 
     private String name(Segment segment, String suffix) {
-        return String.valueOf(
-                LogFileNames.segmentFile(source, segment.baseOffset(), suffix).getFileName());
+        var file = LogFileNames.segmentFile(source, segment.baseOffset(), suffix);
+        return String.valueOf(LiveFileNames.find(storage, file).getFileName());
     }
 }

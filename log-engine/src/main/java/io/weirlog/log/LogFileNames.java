@@ -8,6 +8,7 @@ import java.util.OptionalLong;
 import java.util.regex.Pattern;
 
 /// The names in a partition's directory. A segment's files are named after its base offset, in 20 digits.
+/// Live files that are named like leftovers have a second name ([LiveFileNames]).
 final class LogFileNames {
     static final String LOG = ".log";
     static final String OFFSET_INDEX = ".index";
@@ -52,7 +53,7 @@ final class LogFileNames {
     static final List<String> TEXT_FILES = List.of(
             EPOCHS, METADATA, LOG_START, CLEAN_SHUTDOWN, CLEANER_OFFSET, DROPPED_DELETES, TRANSACTION_CHECKSUMS);
 
-    private static final int DIGITS = 20;
+    static final int DIGITS = 20;
 
     private static final Pattern SEGMENT_FILE = Pattern.compile(
             "(\\d{20})(\\.log|\\.index|\\.timeindex|\\.txnindex|\\.snapshot(?:\\.cleaned|\\.deleted)?|\\.scan)");
@@ -118,14 +119,20 @@ final class LogFileNames {
 
     /// Whether a file is the copy of a text file among `names`.
     static boolean isCopy(String name, List<String> names) {
-        return TEXT_FILES.stream().anyMatch(text -> name.equals(text + SmallFiles.TEMPORARY) && names.contains(text));
+        var text = name.replace(SmallFiles.TEMPORARY, "");
+        return name.equals(text + SmallFiles.TEMPORARY) && isText(text) && names.contains(text);
+    }
+
+    static boolean isText(String name) {
+        return TEXT_FILES.contains(LiveFileNames.legacy(name));
     }
 
     private static boolean isOursWith(String suffix, String name) {
         return name.endsWith(suffix) && isOurs(name.substring(0, name.length() - suffix.length()));
     }
 
-    static boolean isOurs(String name) {
+    static boolean isOurs(String eitherName) {
+        var name = LiveFileNames.legacy(eitherName);
         return baseOffset(name, LOG).isPresent()
                 || baseOffset(name, OFFSET_INDEX).isPresent()
                 || baseOffset(name, TIME_INDEX).isPresent()

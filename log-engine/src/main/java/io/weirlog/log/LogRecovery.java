@@ -86,9 +86,7 @@ final class LogRecovery {
         if (newLog.isToBeMade(names)) {
             return empty(newLog.make(names, hints.firstEpoch()));
         }
-        LogFileNames.TEXT_FILES.stream()
-                .filter(names::contains)
-                .forEach(name -> SmallFiles.mend(storage, context.file(name)));
+        names.stream().filter(LogFileNames::isText).forEach(name -> SmallFiles.mend(storage, context.file(name)));
         checkIdentity();
         checksums.load();
         var start = OffsetFile.LOG_START.read(storage, context.directory());
@@ -171,7 +169,9 @@ final class LogRecovery {
         }
         snapshots = new ProducerSnapshots(context, names);
         for (var name : names) {
-            if (LogFileNames.isOurs(name)) {
+            if (LiveFileNames.isShadowed(name, names)) {
+                storage.delete(context.file(name));
+            } else if (LogFileNames.isOurs(name)) {
                 if (isOrphanIndex(name, bases)) {
                     storage.delete(context.file(name));
                 }

@@ -49,13 +49,13 @@ public final class LogShutdown {
     public void recordEnd() throws IOException {
         step(() -> {
             syncer.closeSynced();
-            CleanShutdownMarker.stage(context.storage(), context.directory(), extent());
+            CleanShutdownMarker.stage(context, extent());
         });
     }
 
     /// The next file system sync makes the marker durable.
     public void mark() throws IOException {
-        step(() -> CleanShutdownMarker.install(context.storage(), context.directory(), extent()));
+        step(() -> CleanShutdownMarker.install(context, extent()));
         end();
     }
 
@@ -63,7 +63,7 @@ public final class LogShutdown {
     public void finishAlone() throws IOException {
         step(() -> {
             syncer.closeClean();
-            CleanShutdownMarker.write(context.storage(), context.directory(), extent());
+            CleanShutdownMarker.write(context, extent());
         });
         end();
     }

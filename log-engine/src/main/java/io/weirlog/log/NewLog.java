@@ -55,7 +55,7 @@ final class NewLog {
         if (LogFileNames.baseOffset(name, LogFileNames.LOG).isPresent()) {
             return isOfFirstSegment(name) && hasNoBatch(context.file(name));
         }
-        return MADE.contains(name) || isOfFirstSegment(name);
+        return MADE.contains(LiveFileNames.legacy(name)) || isOfFirstSegment(name);
     }
 
     /// A file that was preallocated has zeros, and no batch has a length of zero.

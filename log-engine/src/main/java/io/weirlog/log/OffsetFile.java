@@ -32,7 +32,7 @@ enum OffsetFile {
     }
 
     void write(Storage storage, Path directory, long offset) throws IOException {
-        SmallFiles.replace(storage, directory.resolve(fileName), content(offset));
+        SmallFiles.replace(storage, LiveFileNames.find(storage, directory.resolve(fileName)), content(offset));
     }
 
     static String content(long offset) {
@@ -43,7 +43,7 @@ enum OffsetFile {
     ///
     /// @throws LogOpenException if a newer program wrote it
     OptionalLong read(Storage storage, Path directory) throws IOException {
-        var file = directory.resolve(fileName);
+        var file = LiveFileNames.find(storage, directory.resolve(fileName));
         List<String> lines = SmallFiles.readLines(storage, file).orElse(List.of());
         if (lines.size() != 2 || !lines.get(1).matches("\\d{1,18}")) {
             return OptionalLong.empty();

@@ -36,6 +36,7 @@ public final class PartitionLog implements AutoCloseable {
     private final LogCompaction compaction;
     private final LogRepair repair;
     private final LogReader reader;
+    private final LiveFileRenamer renamer;
     private final RecoveryReport recovery;
 
     private PartitionLog(LogContext context, LogRecovery.Recovered recovered) throws IOException {
@@ -50,6 +51,7 @@ public final class PartitionLog implements AutoCloseable {
         this.retention = new LogRetention(context, state, syncer, appender, producers, tier);
         this.truncator = new LogTruncator(context, state, syncer, producers);
         this.compaction = new LogCompaction(context, state, syncer, producers, reader);
+        this.renamer = new LiveFileRenamer(context, state, producers);
         this.repair =
                 new LogRepair(context, state, new OpenRepairTarget(state, syncer, appender, compaction, producers));
     }
@@ -115,6 +117,12 @@ public final class PartitionLog implements AutoCloseable {
     /// Lets the log save recovery points while the condition holds, which must not block. Owner thread only.
     public void allowRecoveryPoints(BooleanSupplier condition) {
         appender.points().allow(condition);
+    }
+
+    /// Gives the log's files their plain names once the condition holds, which must not block. It is checked now and in
+    /// each [#applyRetention]. Versions before 0.5.0 must not open the log afterwards. Owner thread only.
+    public void allowPlainFileNames(BooleanSupplier condition) {
+        renamer.allow(condition);
     }
 
     public Path directory() {
@@ -218,6 +226,7 @@ public final class PartitionLog implements AutoCloseable {
     /// @param highWatermark only segments wholly before it and before the first open transaction are deleted (T1)
     /// @throws LogPoisonedException if a write failed; after any other exception the log is as it was
     public RetentionResult applyRetention(long nowMillis, long trustedMillis, Offset highWatermark) throws IOException {
+        renamer.renameIfDue();
         return retention.apply(nowMillis, Math.min(nowMillis, trustedMillis), highWatermark);
     }
 

@@ -47,7 +47,8 @@ final class ProducerSnapshots {
     ProducerSnapshots(LogContext context, List<String> names) {
         this.context = context;
         this.unsynced = new UnsyncedFiles(context.storage());
-        for (var name : names) {
+        for (var eitherName : names) {
+            var name = LiveFileNames.legacy(eitherName);
             LogFileNames.baseOffset(name, LogFileNames.SNAPSHOT).ifPresent(offsets::add);
             LogFileNames.baseOffset(name, LogFileNames.SNAPSHOT_COPY).ifPresent(copied::add);
             LogFileNames.baseOffset(name, LogFileNames.EARLIER_BATCHES).ifPresent(withEarlier::add);

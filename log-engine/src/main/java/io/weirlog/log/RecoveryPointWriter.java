@@ -21,7 +21,6 @@ final class RecoveryPointWriter {
 
     private final LogContext context;
     private final LogProducers producers;
-    private final RecoveryPoints file;
     private BooleanSupplier isAllowed = () -> false;
 
     /// The indexes that the file continues. A roll, a truncation and a rebuild replace them.
@@ -37,7 +36,6 @@ final class RecoveryPointWriter {
     RecoveryPointWriter(LogContext context, LogProducers producers) {
         this.context = context;
         this.producers = producers;
-        this.file = new RecoveryPoints(context);
     }
 
     void allow(BooleanSupplier condition) {
@@ -82,6 +80,7 @@ final class RecoveryPointWriter {
 
     private void write(LogView view, SegmentIndexes current, int lastPosition, RecoveryPoint.Producers encoded)
             throws IOException {
+        var file = new RecoveryPoints(context);
         // Another size means other points, a failed write, or a deletion.
         var isContinued = file.sizeBytes() == saved.fileBytes();
         var from = isContinued ? saved : Saved.NOTHING;

@@ -13,7 +13,7 @@ import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// `synced-offset.cleaned`: the recovery points of one segment, from its first byte on and without a gap.
+/// `recovery-points`: the recovery points of one segment, from its first byte on and without a gap.
 ///
 /// A point says what was written, not what is durable, and needs no sync. Recovery uses only the points up to the
 /// synced offset. A lost or damaged point costs a longer scan. A point is removed before its bytes change (L11):
@@ -23,7 +23,9 @@ import org.slf4j.LoggerFactory;
 /// | recovery | those up to the synced offset, because later batches may be cut and replaced |
 /// | the replay of a journal | those within the former synced offset and size, so that the scan finds a hole |
 /// | a truncation; compaction or a repair of the segment | none |
-/// | an older version opens the log | none: the name makes the file a leftover |
+/// | an older version opens the log | none: the legacy name makes the file a leftover |
+///
+/// An instance must not be kept, because the file may be renamed ([LiveFileNames]).
 final class RecoveryPoints {
     private static final Logger LOG = LoggerFactory.getLogger(RecoveryPoints.class);
     private static final int BYTES_MAX = 64 << 20;
@@ -40,11 +42,12 @@ final class RecoveryPoints {
 
     RecoveryPoints(Storage storage, Path directory) {
         this.storage = storage;
-        this.file = directory.resolve(LogFileNames.RECOVERY_POINTS);
+        this.file = LiveFileNames.find(storage, directory.resolve(LogFileNames.RECOVERY_POINTS));
     }
 
     RecoveryPoints(LogContext context) {
-        this(context.storage(), context.directory());
+        this.storage = context.storage();
+        this.file = context.file(LogFileNames.RECOVERY_POINTS);
     }
 
     long sizeBytes() throws IOException {
@@ -62,8 +65,11 @@ final class RecoveryPoints {
 
     /// The caller syncs the directory before it replaces any bytes of the segment.
     void delete() throws IOException {
-        if (storage.exists(file)) {
-            storage.delete(file);
+        // A journal is replayed before recovery deletes a shadowed file, which must not take this one's place.
+        for (var each : List.of(LiveFileNames.plain(file), file)) {
+            if (storage.exists(each)) {
+                storage.delete(each);
+            }
         }
     }
 
@@ -145,7 +151,7 @@ final class RecoveryPoints {
     }
 
     private void deleteDurably() throws IOException {
-        storage.delete(file);
+        delete();
         storage.syncDirectory(SmallFiles.directoryOf(file));
     }
 

@@ -2,6 +2,7 @@ package io.weirlog.log;
 
 import io.weirlog.log.storage.DiskFull;
 import io.weirlog.log.storage.IoAction;
+import io.weirlog.log.storage.IoCall;
 import io.weirlog.log.storage.SmallFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -15,7 +16,7 @@ import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
-/// `synced-offset.deleted`: a checksum of each transaction index. The public layout of an index has none, and a
+/// `transaction-checksums`: a checksum of each transaction index. The public layout of an index has none, and a
 /// lost index looks like a segment without aborts: aborted records would be read as committed (P3).
 /// Only the owner may use it, except for [#storeDue], [#stageDue] and [#install].
 ///
@@ -25,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 /// ```
 ///
 /// The file may lag: an outdated checksum only costs a rebuild. It is stored whenever a segment stops changing.
-/// A start after a crash scans the active segment anyway. Version 0.1.0 deletes the file because of its name.
+/// A start after a crash scans the active segment anyway. Version 0.1.0 deletes the file under its legacy name.
 final class TransactionChecksums {
     private static final String VERSION = "0";
     private static final Pattern LINE = Pattern.compile("(\\d{1,18}) (\\d{1,18})");
@@ -127,6 +128,12 @@ final class TransactionChecksums {
         } else {
             storeDue();
         }
+    }
+
+    /// Runs a step that may rename the file. A staged replacement is written again afterwards.
+    synchronized <T> T withoutWriters(IoCall<T> step) throws IOException {
+        staged = null;
+        return step.run();
     }
 
     private Path file() {

@@ -39,6 +39,7 @@ final class LogOpener {
     private final DiskThreads threads;
     private final DelayedTasks later;
     private final BooleanSupplier recoveryPointsAllowed;
+    private final BooleanSupplier plainFileNamesAllowed;
 
     sealed interface Result {}
 
@@ -62,6 +63,7 @@ final class LogOpener {
         this.threads = threads;
         this.later = later;
         this.recoveryPointsAllowed = disks::allowsRecoveryPoints;
+        this.plainFileNamesAllowed = disks::allowsPlainFileNames;
     }
 
     /// Asks the host for its assignment at each step, because the metadata may change while a log is recovered.
@@ -142,6 +144,7 @@ final class LogOpener {
                 shortLogs.hints(
                         directory, assignment, firstEpoch, host.diskFailures().formerLogEnd()));
         log.allowRecoveryPoints(recoveryPointsAllowed);
+        log.allowPlainFileNames(plainFileNamesAllowed);
         var found = log.recovery();
         if (!found.foreignFiles().isEmpty()) {
             LOG.warn("{}: ignoring files that do not belong to its log: {}", directory, found.foreignFiles());

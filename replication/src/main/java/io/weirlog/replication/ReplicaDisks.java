@@ -56,6 +56,7 @@ public final class ReplicaDisks {
     private final HistoryMarks marks;
     private final ReplicaManagerConfig config;
     private volatile BooleanSupplier recoveryPointsAllowed = () -> false;
+    private volatile BooleanSupplier plainFileNamesAllowed = () -> false;
 
     /// @param hosts a live view of all hosted partitions
     /// @param allGone called when the last data directory has failed
@@ -121,6 +122,15 @@ public final class ReplicaDisks {
 
     boolean allowsRecoveryPoints() {
         return recoveryPointsAllowed.getAsBoolean();
+    }
+
+    /// @param isSupported whether the cluster's feature level has the plain names of live files; must not block
+    public void allowPlainFileNames(BooleanSupplier isSupported) {
+        plainFileNamesAllowed = isSupported;
+    }
+
+    boolean allowsPlainFileNames() {
+        return plainFileNamesAllowed.getAsBoolean();
     }
 
     /// Returns the data directories, each with the reason why it is offline, if it is.

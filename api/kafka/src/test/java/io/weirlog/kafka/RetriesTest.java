@@ -118,7 +118,7 @@ class RetriesTest {
     }
 
     private void leaveTheFilesOfAReleasedVersion() throws IOException {
-        try (var files = Files.find(folder, 9, (file, _) -> file.toString().endsWith(".snapshot.deleted"))) {
+        try (var files = Files.find(folder, 9, (file, _) -> file.toString().endsWith(".earlier-batches"))) {
             for (var file : files.toList()) {
                 Files.delete(file);
             }

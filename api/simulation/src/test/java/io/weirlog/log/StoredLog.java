@@ -30,11 +30,11 @@ public record StoredLog(FaultyStorage disk, Path directory) {
 
     /// Whether this is a text file that has a copy, or that copy.
     public static boolean isText(Path file) {
-        var name = original(file).getFileName().toString();
+        var name = LiveFileNames.legacy(original(file).getFileName().toString());
         return !Character.isDigit(name.charAt(0))
                 && !name.equals(Journal.FILE)
                 && !name.equals(LogFileNames.SYNCED_OFFSET)
-                && !name.equals(LogFileNames.CLEAN_SHUTDOWN + ".deleted");
+                && !name.equals(LogFileNames.CLOSED_SEGMENTS);
     }
 
     private static Path original(Path file) {
@@ -129,13 +129,14 @@ public record StoredLog(FaultyStorage disk, Path directory) {
     /// Whether this is a snapshot of producers, or its copy.
     public static boolean isSnapshot(Path file) {
         return file.toString().endsWith(LogFileNames.SNAPSHOT)
-                || file.toString().endsWith(LogFileNames.SNAPSHOT_COPY);
+                || LiveFileNames.legacy(file.getFileName().toString()).endsWith(LogFileNames.SNAPSHOT_COPY);
     }
 
     /// Whether a snapshot and its copy are equal.
     public static boolean hasSoundTwin(FaultyStorage disk, Path either) throws IOException {
-        var file = Path.of(either.toString().replace(LogFileNames.CLEANED, ""));
-        var copy = Path.of(file + LogFileNames.CLEANED);
+        var name = LiveFileNames.legacy(either.getFileName().toString());
+        var file = either.resolveSibling(name.replace(LogFileNames.CLEANED, ""));
+        var copy = LiveFileNames.find(disk, Path.of(file + LogFileNames.CLEANED));
         return disk.exists(file) && disk.exists(copy) && Arrays.equals(disk.content(file), disk.content(copy));
     }
 
@@ -156,7 +157,8 @@ public record StoredLog(FaultyStorage disk, Path directory) {
     }
 
     private boolean hasChecksum(long baseOffset) throws IOException {
-        return SmallFiles.readLines(disk, directory.resolve(LogFileNames.TRANSACTION_CHECKSUMS)).stream()
+        var file = LiveFileNames.find(disk, directory.resolve(LogFileNames.TRANSACTION_CHECKSUMS));
+        return SmallFiles.readLines(disk, file).stream()
                 .flatMap(List::stream)
                 .anyMatch(line -> line.startsWith(baseOffset + " "));
     }

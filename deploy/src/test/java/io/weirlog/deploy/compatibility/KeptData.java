@@ -188,8 +188,8 @@ final class KeptData {
     }
 
     /// A start then takes the indexes and the producers of a segment's first part from that file.
-    static void assertHasRecoveryPoints(Path node) {
-        var points = firstSegment(node, ORDERS).resolveSibling("synced-offset.cleaned");
+    static void assertHasRecoveryPoints(Path node, String fileName) {
+        var points = firstSegment(node, ORDERS).resolveSibling(fileName);
         assertTrue(points.toFile().length() > 0, points::toString);
     }
 

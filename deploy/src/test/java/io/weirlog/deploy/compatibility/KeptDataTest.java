@@ -99,7 +99,8 @@ class KeptDataTest {
             }
         }
         if (has(Feature.RECOVERY_POINTS)) {
-            nodeFolders().forEach(KeptData::assertHasRecoveryPoints);
+            var name = has(Feature.PLAIN_FILE_NAMES) ? "recovery-points" : "synced-offset.cleaned";
+            nodeFolders().forEach(node -> KeptData.assertHasRecoveryPoints(node, name));
         }
         if (count == 1 && has(Feature.ARCHIVE)) {
             restoreIntoNewCluster();

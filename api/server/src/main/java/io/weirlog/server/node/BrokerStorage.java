@@ -128,19 +128,18 @@ final class BrokerStorage implements AutoCloseable {
                 .reports()
                 .begin(new MetadataDirectories(
                         self, epoch, devices.directoryIds(), metadata.client(), metadata.feed()::image));
-        partitions
-                .disks()
-                .allowJournals(
-                        () -> Feature.JOURNAL.isIn(metadata.feed().image().featureLevel()));
-        partitions
-                .disks()
-                .allowRecoveryPoints(() ->
-                        Feature.RECOVERY_POINTS.isIn(metadata.feed().image().featureLevel()));
+        partitions.disks().allowJournals(() -> has(Feature.JOURNAL));
+        partitions.disks().allowRecoveryPoints(() -> has(Feature.RECOVERY_POINTS));
+        partitions.disks().allowPlainFileNames(() -> has(Feature.PLAIN_FILE_NAMES));
         partitions
                 .disks()
                 .generations()
                 .begin(new MetadataGenerations(
                         self, epoch, devices.directoryIds(), metadata.client(), metadata.feed()::image));
+    }
+
+    private boolean has(Feature feature) {
+        return feature.isIn(metadata.feed().image().featureLevel());
     }
 
     @Override
