@@ -1,5 +1,7 @@
 package io.weirlog.log;
 
+import io.weirlog.log.storage.IoCall;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -29,5 +31,15 @@ final class DamageReports {
         listener = newListener;
         early.forEach(newListener);
         early.clear();
+    }
+
+    /// Runs a read, and reports the damage that fails it.
+    <T> T reporting(IoCall<T> read) throws IOException {
+        try {
+            return read.run();
+        } catch (DamagedLogException e) {
+            report(e);
+            throw e;
+        }
     }
 }

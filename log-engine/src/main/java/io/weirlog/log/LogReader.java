@@ -2,24 +2,19 @@ package io.weirlog.log;
 
 import io.weirlog.common.Offset;
 import io.weirlog.record.BatchFormat;
-import io.weirlog.record.MalformedBatchException;
 import io.weirlog.record.RecordBatch;
-import io.weirlog.record.RecordReader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 
-/// Serves reads and lookups on any thread. Each call uses the current view and retains every segment that it opens. No
+/// Serves reads on any thread. Each call uses the current view and retains every segment that it opens. No
 /// call waits for the owner.
 final class LogReader {
-    private final LogContext context;
     private final LogState state;
 
-    LogReader(LogContext context, LogState state) {
-        this.context = context;
+    LogReader(LogState state) {
         this.state = state;
     }
 
@@ -162,116 +157,5 @@ final class LogReader {
             }
         }
         return true;
-    }
-
-    /// The first record before `upTo` that is not earlier than the time.
-    Optional<TimestampAndOffset> findByTimestamp(long timestampMillis, Offset upTo) throws IOException {
-        while (true) {
-            var search = search(state.view(), timestampMillis, upTo);
-            if (search.isPresent()) {
-                return search.get().found();
-            }
-            // A segment was deleted after the view was taken. Retry with the next view.
-            state.checkOpen();
-        }
-    }
-
-    private record Search(Optional<TimestampAndOffset> found) {}
-
-    /// Empty if a segment of this view is gone.
-    private Optional<Search> search(LogView view, long timestampMillis, Offset upTo) throws IOException {
-        for (var index = 0; index < view.segmentCount(); index++) {
-            var segment = view.segment(index);
-            if (segment.baseOffset() >= upTo.value()) {
-                break;
-            }
-            if (!segment.retain()) {
-                return Optional.empty();
-            }
-            try {
-                var found = findInSegment(view, index, timestampMillis);
-                if (found.isPresent()) {
-                    return Optional.of(
-                            new Search(found.filter(place -> place.offset().isBefore(upTo))));
-                }
-            } finally {
-                segment.release();
-            }
-        }
-        return Optional.of(new Search(Optional.empty()));
-    }
-
-    /// See [PartitionLog#findLatest]. Both steps use one view: in a later one compaction may have removed the record
-    /// with that time.
-    Optional<TimestampAndOffset> findLatest(Offset upTo) throws IOException {
-        while (true) {
-            var view = state.view();
-            var latest = latestTime(view, upTo.value());
-            if (latest.isPresent()) {
-                var search = latest.getAsLong() == LatestTime.NONE
-                        ? Optional.of(new Search(Optional.empty()))
-                        : search(view, latest.getAsLong(), upTo);
-                if (search.isPresent()) {
-                    return search.get().found();
-                }
-            }
-            // A segment was deleted after the view was taken. Retry with the next view.
-            state.checkOpen();
-        }
-    }
-
-    /// Empty if a segment of this view is gone.
-    private OptionalLong latestTime(LogView view, long upTo) throws IOException {
-        var search = new LatestTime(view, upTo, context.config().decompressedBytesMax());
-        var latest = LatestTime.NONE;
-        for (var index = 0; index < view.segmentCount() && view.segment(index).baseOffset() < upTo; index++) {
-            if (!view.segment(index).retain()) {
-                return OptionalLong.empty();
-            }
-            try {
-                latest = Math.max(latest, search.ofSegment(index));
-            } finally {
-                view.segment(index).release();
-            }
-        }
-        return OptionalLong.of(latest);
-    }
-
-    private Optional<TimestampAndOffset> findInSegment(LogView view, int index, long timestampMillis)
-            throws IOException {
-        var lookup = SegmentLookup.in(view, index);
-        var isCompleted = index < view.segmentCount() - 1;
-        if (isCompleted && lookup.latestTimestampMillis().orElse(-1) < timestampMillis) {
-            return Optional.empty();
-        }
-        try (var headers = lookup.walkFromTime(timestampMillis)) {
-            while (headers.next()) {
-                if (headers.header().maxTimestamp() < timestampMillis) {
-                    headers.validateCrc(); // A damaged time would hide the record that is searched for.
-                    continue;
-                }
-                var found = findInBatch(headers, timestampMillis, view.logStartOffset());
-                if (found.isPresent()) {
-                    return found;
-                }
-            }
-        }
-        return Optional.empty();
-    }
-
-    private Optional<TimestampAndOffset> findInBatch(HeaderCursor headers, long timestampMillis, long logStartOffset)
-            throws IOException {
-        try {
-            var records =
-                    RecordReader.open(headers.readBatch(), context.config().decompressedBytesMax());
-            while (records.next()) {
-                if (records.timestampMillis() >= timestampMillis && records.offset() >= logStartOffset) {
-                    return Optional.of(new TimestampAndOffset(records.timestampMillis(), new Offset(records.offset())));
-                }
-            }
-            return Optional.empty();
-        } catch (MalformedBatchException e) {
-            throw headers.corrupt(e);
-        }
     }
 }

@@ -1,6 +1,8 @@
 package io.weirlog.log;
 
+import io.weirlog.log.storage.DeletedDirectory;
 import io.weirlog.log.storage.IoAction;
+import io.weirlog.log.storage.SmallFiles;
 import java.io.IOException;
 
 /// Closes a log in steps, so that many logs can share the syncs between them. One thread at a time may use it.
@@ -107,8 +109,23 @@ public final class LogShutdown {
         }
     }
 
+    /// See [PartitionLog#delete].
+    void delete() throws IOException {
+        state.close();
+        var view = state.view();
+        for (var i = 0; i < view.segmentCount(); i++) {
+            view.segment(i).keepReaderOpen();
+        }
+        release();
+        var storage = context.storage();
+        var aside = DeletedDirectory.of(context.directory());
+        storage.rename(context.directory(), aside);
+        storage.syncDirectory(SmallFiles.directoryOf(aside));
+        DeletedDirectory.delete(storage, aside);
+    }
+
     /// Closes the files that no reader uses.
-    void release() throws IOException {
+    private void release() throws IOException {
         syncer.release();
         var view = state.view();
         for (var i = 0; i < view.segmentCount(); i++) {

@@ -49,7 +49,7 @@ final class LogTruncator {
         return new Offset(Math.min(unfinishedCutEnd, state.view().logEndOffset()));
     }
 
-    /// See [PartitionLog#truncateTo].
+    /// See [LogCuts#truncateTo].
     void truncateTo(Offset offset) throws IOException {
         state.checkWritable();
         var view = state.view();
@@ -78,7 +78,7 @@ final class LogTruncator {
         });
     }
 
-    /// See [PartitionLog#truncateFullyAndStartAt].
+    /// See [LogCuts#truncateFullyAndStartAt].
     void truncateFullyAndStartAt(Offset start) throws IOException {
         state.checkWritable();
         poisonIfItFails(0, () -> startAnew(start));

@@ -2,8 +2,6 @@ package io.weirlog.log;
 
 import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.Offset;
-import io.weirlog.log.storage.DeletedDirectory;
-import io.weirlog.log.storage.SmallFiles;
 import io.weirlog.log.storage.Storage;
 import io.weirlog.record.MalformedBatchException;
 import java.io.IOException;
@@ -34,6 +32,7 @@ public final class PartitionLog implements AutoCloseable {
     private final LogRetention retention;
     private final LogTruncator truncator;
     private final LogCompaction compaction;
+    private final LogCuts cuts;
     private final LogRepair repair;
     private final LogReader reader;
     private final LiveFileRenamer renamer;
@@ -45,13 +44,14 @@ public final class PartitionLog implements AutoCloseable {
         this.state = new LogState(context.identity(), recovered.view());
         this.syncer = new LogSyncer(context, state, recovered);
         this.producers = recovered.producers();
-        this.reader = new LogReader(context, state);
+        this.reader = new LogReader(state);
         this.appender = new LogAppender(context, state, syncer, producers);
         this.tier = new LogTier(context, state);
         this.retention = new LogRetention(context, state, syncer, appender, producers, tier);
         this.truncator = new LogTruncator(context, state, syncer, producers);
         this.compaction = new LogCompaction(context, state, syncer, producers, reader);
         this.renamer = new LiveFileRenamer(context, state, producers);
+        this.cuts = new LogCuts(state, truncator, appender, retention, compaction, tier);
         this.repair =
                 new LogRepair(context, state, new OpenRepairTarget(state, syncer, appender, compaction, producers));
     }
@@ -91,8 +91,9 @@ public final class PartitionLog implements AutoCloseable {
             var log = new PartitionLog(context, recovered);
             isTaken = true;
             if (recovered.logStartOffset().isPresent()) {
-                log.truncateFullyAndStartAt(
-                        new Offset(recovered.logStartOffset().getAsLong()));
+                log.cuts()
+                        .truncateFullyAndStartAt(
+                                new Offset(recovered.logStartOffset().getAsLong()));
             }
             return log;
         } catch (InternalError e) {
@@ -178,13 +179,10 @@ public final class PartitionLog implements AutoCloseable {
     /// The producers as they were at a boundary between batches. It reads batch headers, unless that is the log's
     /// end or the base of a segment.
     public List<ProducerTable.Entry> producersAt(Offset offset) throws IOException {
-        try {
-            return offset.equals(logEndOffset())
-                    ? producers()
-                    : producers.tableAt(state.view(), offset.value()).entries();
-        } catch (DamagedLogException e) {
-            throw reported(e);
-        }
+        return context.damage()
+                .reporting(() -> offset.equals(logEndOffset())
+                        ? producers()
+                        : producers.tableAt(state.view(), offset.value()).entries());
     }
 
     /// Durably installs the leader's producer state and open transactions at the end offset of this empty log.
@@ -253,78 +251,15 @@ public final class PartitionLog implements AutoCloseable {
         LogTail.copy(context, state.view(), from.value(), directory);
     }
 
-    /// Removes every batch with a record at or after the offset, and the epochs that start there or later, even empty
-    /// ones (KAFKA-10706). The truncation is durable on return (L5). Open slices are unaffected. An offset at or
-    /// before the log start empties the log, which then starts there. An offset beyond the log end changes nothing.
-    ///
-    /// The log is also emptied if it would end before a tombstone or marker that compaction has dropped. Otherwise
-    /// it would lack the deleted records with no trace of their deletion.
-    ///
-    /// @return the log's new end, before the offset if a batch reached across it
-    public Offset truncateTo(Offset offset) throws IOException {
-        if ((offset.isBefore(compaction.deletes().end()) && offset.isBefore(logEndOffset()))
-                || (tier.isEnabled() && offset.equals(logStartOffset()))) {
-            truncateFullyAndStartAt(offset.isBefore(logStartOffset()) ? offset : logStartOffset());
-            return logEndOffset();
-        }
-        compaction.beforeTruncation(offset);
-        truncator.truncateTo(offset);
-        state.marks().cutTo(logEndOffset());
-        compaction.deletes().forgetIfEmpty();
-        appender.activeReplaced();
-        return logEndOffset();
+    /// The truncations of the log.
+    public LogCuts cuts() {
+        return cuts;
     }
 
     /// Returns the log end, or the target of a truncation that failed halfway. The batches after that target may have
     /// lost their epochs, so the next opening must cut them and not have them repaired.
     public Offset keptEndOffset() {
         return truncator.keptEnd();
-    }
-
-    /// Removes all batches and epochs, and restarts the log at `start`, which may be any offset. A replica needs this
-    /// when its leader's log starts beyond its own end. Durable on return; open slices are unaffected.
-    ///
-    /// A tiered log that reaches `start` keeps the producers that it had there. Its replica may be in sync, and
-    /// have all its committed records in the archive.
-    public void truncateFullyAndStartAt(Offset start) throws IOException {
-        if (tier.isEnabled() && !start.isBefore(logStartOffset()) && !start.isAfter(logEndOffset())) {
-            compaction.beforeTruncation(Offset.ZERO);
-            truncator.cutExactlyAt(start);
-            if (start.equals(logEndOffset())) {
-                retention.deleteAll();
-                truncator.forgetEpochs();
-                emptied();
-            } else {
-                discardAndStartAt(start);
-            }
-        } else {
-            startAnew(start);
-        }
-    }
-
-    /// Works like [#truncateFullyAndStartAt], for a log that has diverged from the archive. No crash leaves its later
-    /// records or its producer state at `start`, where they would seem to continue the archive (A5).
-    public void discardAndStartAt(Offset start) throws IOException {
-        if (sizeBytes() > 0) {
-            startAnew(logStartOffset());
-        }
-        startAnew(start);
-    }
-
-    private void startAnew(Offset start) throws IOException {
-        compaction.beforeTruncation(Offset.ZERO);
-        if (start.isBefore(logEndOffset())) {
-            // Otherwise a crash could leave an empty log at the old start, before committed offsets (R2).
-            retention.deleteRecordsBefore(start);
-        }
-        truncator.truncateFullyAndStartAt(start);
-        emptied();
-    }
-
-    private void emptied() throws IOException {
-        state.marks().cutTo(Offset.ZERO);
-        compaction.deletes().forgetIfEmpty();
-        appender.activeReplaced();
     }
 
     /// Closes the log. Unless it is poisoned, everything is durable then and the next opening needs no scan.
@@ -344,17 +279,7 @@ public final class PartitionLog implements AutoCloseable {
     /// Closes the log and deletes its directory, renamed first so that a crash leaves nothing that looks like a
     /// log. Slices that are still open stay readable.
     public void delete() throws IOException {
-        state.close();
-        var view = state.view();
-        for (var i = 0; i < view.segmentCount(); i++) {
-            view.segment(i).keepReaderOpen();
-        }
-        shutdown().release();
-        var storage = context.storage();
-        var aside = DeletedDirectory.of(context.directory());
-        storage.rename(context.directory(), aside);
-        storage.syncDirectory(SmallFiles.directoryOf(aside));
-        DeletedDirectory.delete(storage, aside);
+        shutdown().delete();
     }
 
     /// Poisons the log (L6) because a mapped page could not be read or written. The log's methods handle this error
@@ -457,27 +382,14 @@ public final class PartitionLog implements AutoCloseable {
     ///     CRCs
     public ReadResult read(Offset from, int maxBytes, Offset upTo) throws IOException {
         state.checkOpen();
-        try {
-            return reader.read(from, maxBytes, upTo);
-        } catch (DamagedLogException e) {
-            throw reported(e);
-        }
-    }
-
-    private DamagedLogException reported(DamagedLogException damage) {
-        context.damage().report(damage);
-        return damage;
+        return context.damage().reporting(() -> reader.read(from, maxBytes, upTo));
     }
 
     /// Whether the log has this batch at the offset. Compares only the size and the CRC, not the fields that a leader
     /// stamps outside the CRC.
     public boolean holds(ByteBuffer batch, Offset at) throws IOException {
         state.checkOpen();
-        try {
-            return reader.holds(batch, at);
-        } catch (DamagedLogException e) {
-            throw reported(e);
-        }
+        return context.damage().reporting(() -> reader.holds(batch, at));
     }
 
     /// Reads like [#read], but only up to the last stable offset, and also returns the aborted transactions (P3).
@@ -485,31 +397,12 @@ public final class PartitionLog implements AutoCloseable {
     /// @param highWatermark the high watermark that bounds this read
     public CommittedRead readCommitted(Offset from, int maxBytes, Offset highWatermark) throws IOException {
         state.checkOpen();
-        try {
-            return reader.readCommitted(from, maxBytes, highWatermark);
-        } catch (DamagedLogException e) {
-            throw reported(e);
-        }
+        return context.damage().reporting(() -> reader.readCommitted(from, maxBytes, highWatermark));
     }
 
-    /// Returns the offset and timestamp of the first record before `upTo` with at least the given timestamp, if any.
-    public Optional<TimestampAndOffset> findByTimestamp(long timestampMillis, Offset upTo) throws IOException {
-        state.checkOpen();
-        try {
-            return reader.findByTimestamp(timestampMillis, upTo);
-        } catch (DamagedLogException e) {
-            throw reported(e);
-        }
-    }
-
-    /// Returns the first record with the largest timestamp before `upTo` (KIP-734); empty if none has a timestamp.
-    public Optional<TimestampAndOffset> findLatest(Offset upTo) throws IOException {
-        state.checkOpen();
-        try {
-            return reader.findLatest(upTo);
-        } catch (DamagedLogException e) {
-            throw reported(e);
-        }
+    /// The searches for records by their timestamps.
+    public LogTimes times() {
+        return new LogTimes(context, state);
     }
 
     /// Returns the last stable offset (P3): all earlier records are below the high watermark and in no open

@@ -9,9 +9,9 @@
 /// | segments, indexes | [Segment] | [LiveIndexes], [SegmentIndexes], [SegmentLookup], [LogFileNames] |
 /// | appending | [LogAppender] | [BatchValidator], [WriteGroup] |
 /// | syncing | [LogSyncer] | [SharedSync], [SyncedOffsetFile] |
-/// | reading | [LogReader] | [SliceSearch], [LogSlice] |
+/// | reading | [LogReader] | [SliceSearch], [LogSlice], [LogTimes] |
 /// | opening, recovery | [LogRecovery] | [NewLog], [UncleanStart], [CleanShutdownMarker] |
-/// | epochs, truncation | [EpochHistory] | [LogTruncator] |
+/// | epochs, truncation | [EpochHistory] | [LogCuts], [LogTruncator] |
 /// | producers, transactions | [LogProducers] | [ProducerTable], [ProducerAdmission], [TransactionIndex] |
 /// | retention | [LogRetention] | [RetentionPolicy], [RetentionClock] |
 /// | compaction | [LogCompaction] | [LogCleaner], [Compactor], [BatchFilter], [SegmentSwap] |

@@ -214,7 +214,7 @@ class CompactionModelTest {
             var end = log.logEndOffset().value();
             var at = Math.max(logStart, end - random.nextInt(30));
             trace.add("truncate to " + at);
-            var newEnd = log.truncateTo(new Offset(at)).value();
+            var newEnd = log.cuts().truncateTo(new Offset(at)).value();
             assertTrue(newEnd <= Math.max(at, 0) && newEnd >= logStart, "ends at " + newEnd);
             records.removeIf(record -> record.offset() >= newEnd);
             horizons.keySet().removeIf(offset -> offset >= newEnd);
@@ -245,7 +245,7 @@ class CompactionModelTest {
                             .findFirst()
                             .map(record ->
                                     new TimestampAndOffset(record.timestampMillis(), new Offset(record.offset()))),
-                    log.findByTimestamp(time, log.logEndOffset()));
+                    log.times().findByTimestamp(time, log.logEndOffset()));
         }
     }
 }

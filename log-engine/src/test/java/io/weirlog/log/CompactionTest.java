@@ -298,7 +298,7 @@ class CompactionTest {
             var overtaken = log.compaction()
                     .clean(
                             step -> {
-                                log.truncateTo(new Offset(1));
+                                log.cuts().truncateTo(new Offset(1));
                                 step.run();
                             },
                             MEMORY,
@@ -312,7 +312,7 @@ class CompactionTest {
             log.roll();
             clean(log, TestLogs.NOW);
             assertEquals(List.of("1:a=3", "2:b=1"), contents(log));
-            log.truncateTo(new Offset(2));
+            log.cuts().truncateTo(new Offset(2));
             assertEquals(
                     0, OffsetFile.FIRST_DIRTY.read(new FileStorage(), directory).orElse(0));
             append(log, "a=4");

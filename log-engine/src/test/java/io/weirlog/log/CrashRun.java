@@ -240,7 +240,7 @@ final class CrashRun {
 
     /// Cuts the log at the end of a batch of its latest epoch.
     static Step truncate(long end) {
-        return run -> run.change(run.before.crashed(end), log -> log.truncateTo(new Offset(end)));
+        return run -> run.change(run.before.crashed(end), log -> log.cuts().truncateTo(new Offset(end)));
     }
 
     /// A cleaning: each step of the owner is a change of its own.

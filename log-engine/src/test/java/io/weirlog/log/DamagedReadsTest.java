@@ -73,8 +73,8 @@ class DamagedReadsTest {
             last.append(TestLogs.NOW, null, new byte[1], List.of());
             log.append(List.of(last.build()), TestLogs.EPOCH, TestLogs.NOW);
             disk.flipBit(SEGMENT, 8L * (BatchFormat.PRODUCER_ID_AT + Long.BYTES - 1));
-            var failure =
-                    assertThrows(IOException.class, () -> log.truncateTo(new Offset(2)), () -> "" + log.producers());
+            var failure = assertThrows(
+                    IOException.class, () -> log.cuts().truncateTo(new Offset(2)), () -> "" + log.producers());
             assertTrue(DamagedLogException.isCauseOf(failure), failure::toString);
         }
     }
@@ -94,8 +94,8 @@ class DamagedReadsTest {
                 log.append(List.of(batch.build()), TestLogs.EPOCH, TestLogs.NOW);
             }
             disk.flipBit(SEGMENT, 8 * (log.sizeBytes() / 3 + at));
-            var failure =
-                    assertThrows(IOException.class, () -> log.truncateTo(new Offset(2)), () -> "" + log.producers());
+            var failure = assertThrows(
+                    IOException.class, () -> log.cuts().truncateTo(new Offset(2)), () -> "" + log.producers());
             assertTrue(DamagedLogException.isCauseOf(failure), failure::toString);
         }
     }
@@ -175,7 +175,7 @@ class DamagedReadsTest {
             assertNone(wrongAnswers(
                     BatchFormat.HEADER_BYTES + 4,
                     offset -> Optional.of(
-                            String.valueOf(log.findByTimestamp(TestLogs.NOW + offset, log.logEndOffset())))));
+                            String.valueOf(log.times().findByTimestamp(TestLogs.NOW + offset, log.logEndOffset())))));
         }
     }
 

@@ -77,7 +77,7 @@ class DeletedDamageTest {
             damageMarker(disk);
             repair(log.repair(), source);
 
-            log.truncateTo(new Offset(4));
+            log.cuts().truncateTo(new Offset(4));
 
             assertEquals(new Offset(4), log.lastStableOffset(new Offset(4)));
         }

@@ -121,7 +121,8 @@ class ImportedLogTest {
                     .orElseThrow();
             assertEquals(
                     new TimestampAndOffset(first.timestampMillis(), new Offset(first.offset())),
-                    log.findByTimestamp(record.timestampMillis(), log.logEndOffset())
+                    log.times()
+                            .findByTimestamp(record.timestampMillis(), log.logEndOffset())
                             .orElseThrow());
         }
     }
@@ -133,7 +134,7 @@ class ImportedLogTest {
             leader.beginEpoch(TestLogs.EPOCH);
             beginAt(leader, START);
             var kept = fill(leader, new Random(1));
-            follower.truncateFullyAndStartAt(new Offset(START));
+            follower.cuts().truncateFullyAndStartAt(new Offset(START));
             while (follower.logEndOffset().isBefore(leader.logEndOffset())) {
                 try (var slice = TestLogs.slice(leader, follower.logEndOffset(), 500, leader.logEndOffset())) {
                     follower.appendAsFollower(TestLogs.bytes(slice));

@@ -41,8 +41,10 @@ class IndexFlipTest {
     }
 
     private interface Lookup {
-        Object run(LogReader reader) throws Exception;
+        Object run(Reader reader) throws Exception;
     }
+
+    private record Reader(LogReader batches, LogTimes times) {}
 
     /// Reads from every offset, up to some bytes and some offset; and searches for every time.
     private static List<Lookup> lookups(long endOffset) {
@@ -51,12 +53,12 @@ class IndexFlipTest {
             var start = new Offset(from);
             for (var upTo : List.of(endOffset, Math.min(endOffset, from + 9))) {
                 var limit = new Offset(upTo);
-                lookups.add(reader -> place(reader.read(start, (int) (start.value() * 37 % 1500), limit)));
+                lookups.add(reader -> place(reader.batches().read(start, (int) (start.value() * 37 % 1500), limit)));
             }
         }
         for (var i = -1; i < TIMES; i++) {
             var time = TestLogs.NOW + i;
-            lookups.add(reader -> reader.findByTimestamp(time, new Offset(endOffset)));
+            lookups.add(reader -> reader.times().findByTimestamp(time, new Offset(endOffset)));
         }
         return lookups;
     }
@@ -70,7 +72,7 @@ class IndexFlipTest {
         }
     }
 
-    private static List<Object> answers(LogReader reader, List<Lookup> lookups) throws Exception {
+    private static List<Object> answers(Reader reader, List<Lookup> lookups) throws Exception {
         var answers = new ArrayList<>();
         for (var lookup : lookups) {
             answers.add(lookup.run(reader));
@@ -83,7 +85,7 @@ class IndexFlipTest {
     }
 
     /// A reader of completed segments that have not been opened yet.
-    private static LogReader coldReader(FaultyStorage disk, List<Long> bases) throws Exception {
+    private static Reader coldReader(FaultyStorage disk, List<Long> bases) throws Exception {
         var context = context(disk);
         var segments = new Segment[bases.size()];
         for (var i = 0; i < segments.length - 1; i++) {
@@ -93,7 +95,8 @@ class IndexFlipTest {
         var last = bases.getLast();
         segments[segments.length - 1] = Segment.active(context, last, SegmentIndexes.inMemory(context, last, 0));
         var view = LogView.of(segments, last, 0, EpochHistory.EMPTY);
-        return new LogReader(context, new LogState(TestLogs.IDENTITY, view));
+        var state = new LogState(TestLogs.IDENTITY, view);
+        return new Reader(new LogReader(state), new LogTimes(context, state));
     }
 
     private static List<Long> bases(FaultyStorage disk) throws Exception {
@@ -167,7 +170,7 @@ class IndexFlipTest {
                 try (var sound = CrashRun.open(left.recoverAs(LossMode.ALL_KEPT, 0), CONFIG);
                         var flipped = CrashRun.open(before, CONFIG);
                         var flippedLater = CrashRun.open(whileOpen, CONFIG)) {
-                    var _ = flippedLater.findByTimestamp(TestLogs.NOW + TIMES, sound.logEndOffset());
+                    var _ = flippedLater.times().findByTimestamp(TestLogs.NOW + TIMES, sound.logEndOffset());
                     whileOpen.flipBit(file, bit);
                     for (var round = 0; round < 2; round++) {
                         var place = "bit " + bit + " of " + file + ", round " + round;
@@ -196,8 +199,8 @@ class IndexFlipTest {
         var end = sound.logEndOffset();
         for (var i = -1; i < TIMES; i += 3) {
             assertEquals(
-                    sound.findByTimestamp(TestLogs.NOW + i, end),
-                    flipped.findByTimestamp(TestLogs.NOW + i, end),
+                    sound.times().findByTimestamp(TestLogs.NOW + i, end),
+                    flipped.times().findByTimestamp(TestLogs.NOW + i, end),
                     place);
         }
         for (var from = new Offset(active); from.isBefore(end); from = from.plus(3)) {

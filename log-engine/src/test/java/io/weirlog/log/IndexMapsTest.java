@@ -87,7 +87,7 @@ class IndexMapsTest {
             var all = TestLogs.readAll(log);
             loseIndexPages(600);
             assertEquals(all, TestLogs.readAll(log));
-            var found = log.findByTimestamp(TestLogs.NOW + 900, log.logEndOffset());
+            var found = log.times().findByTimestamp(TestLogs.NOW + 900, log.logEndOffset());
             assertEquals(900, found.orElseThrow().offset().value());
         }
     }
@@ -130,7 +130,7 @@ class IndexMapsTest {
 
     private static void assertFindsEachOf(PartitionLog log, long from) throws Exception {
         for (var offset = from; offset < from + 60; offset++) {
-            var found = log.findByTimestamp(TestLogs.NOW + offset, log.logEndOffset());
+            var found = log.times().findByTimestamp(TestLogs.NOW + offset, log.logEndOffset());
             assertEquals(offset, found.orElseThrow().offset().value());
         }
     }

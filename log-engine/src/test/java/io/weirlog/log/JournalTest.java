@@ -249,7 +249,7 @@ class JournalTest {
         var crashes = new ArrayList<FaultyStorage>();
         disk.faults().onBoundary(_ -> crashes.add(disk.recoverAs(LossMode.ALL_LOST, 0)));
 
-        log.truncateTo(new Offset(1));
+        log.cuts().truncateTo(new Offset(1));
 
         for (var left : crashes) {
             JournalReplay.run(left, FOLDER, true);
@@ -377,7 +377,7 @@ class JournalTest {
     void aTruncationDuringTheWriteVoidsIt() throws IOException {
         journal(3);
         var covered = log.syncer().beginJournaled(journal, new Waiter(log, failed));
-        log.truncateTo(new Offset(2));
+        log.cuts().truncateTo(new Offset(2));
 
         assertFalse(log.syncer().endJournaled(covered.orElseThrow()));
         assertEquals(2, endAfterCrash());

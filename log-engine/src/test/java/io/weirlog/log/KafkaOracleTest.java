@@ -154,7 +154,7 @@ class KafkaOracleTest {
         }
         try (var log = TestLogs.open(place, config)) {
             assertFalse(log.recovery().clean());
-            log.findByTimestamp(0, log.logEndOffset());
+            log.times().findByTimestamp(0, log.logEndOffset());
             for (var at = log.logStartOffset(); at.isBefore(log.logEndOffset()); ) {
                 try (var slice = TestLogs.slice(log, at, 1, log.logEndOffset())) {
                     at = slice.nextOffset();

@@ -87,10 +87,10 @@ class LatestTimeTest {
             log.roll();
             append(log, TestLogs.NOW + 1, 3);
             var before = new TimestampAndOffset(TestLogs.NOW + 9, Offset.ZERO);
-            assertEquals(Optional.of(before), log.findLatest(log.logEndOffset()));
+            assertEquals(Optional.of(before), log.times().findLatest(log.logEndOffset()));
             readsBefore = reads;
             meanwhile = Optional.of(() -> CompactionTest.clean(log, TestLogs.NOW));
-            var found = log.findLatest(log.logEndOffset()).orElseThrow();
+            var found = log.times().findLatest(log.logEndOffset()).orElseThrow();
             assertEquals(Optional.empty(), meanwhile);
             assertTrue(
                     List.of(before, new TimestampAndOffset(TestLogs.NOW + 5, new Offset(2)))

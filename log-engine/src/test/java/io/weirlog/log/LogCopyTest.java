@@ -58,7 +58,7 @@ class LogCopyTest {
             var within = new Offset(random.nextLong(
                     log.logStartOffset().value(), log.logEndOffset().value() + 1));
             switch (random.nextInt(25)) {
-                case 0 -> log.truncateTo(within);
+                case 0 -> log.cuts().truncateTo(within);
                 case 1 -> log.deleteRecordsBefore(within);
                 case 2 -> log.compaction().clean(OwnerThread.Step::run, memory, _ -> {}, log.logEndOffset(), 1_000);
                 case 3, 4, 5, 6, 7, 8, 9 -> copy.advance(1 + random.nextInt(9_000));

@@ -461,7 +461,7 @@ class LogRepairTest {
             disk.flipBit(FIRST, log.sizeBytes() * Byte.SIZE / 2 - 1);
             var verification = log.repair().verify(EVERYTHING);
             verification.step(1);
-            log.truncateTo(new Offset(6));
+            log.cuts().truncateTo(new Offset(6));
             finish(verification);
             assertEquals(List.of(OffsetRange.of(2, 4)), log.repair().damaged());
         }

@@ -172,11 +172,11 @@ class LogScrubTest {
             out.truncate(TimeIndex.ENTRY_BYTES);
         }
         try (var log = CrashRun.open(disk, CONFIG)) {
-            assertEquals(Optional.empty(), log.findByTimestamp(latest, log.logEndOffset()));
+            assertEquals(Optional.empty(), log.times().findByTimestamp(latest, log.logEndOffset()));
             assertEquals(List.of(INDEX), kinds(log));
             assertEquals(
                     Optional.of(new TimestampAndOffset(latest, new Offset(4))),
-                    log.findByTimestamp(latest, log.logEndOffset()));
+                    log.times().findByTimestamp(latest, log.logEndOffset()));
         }
     }
 
@@ -195,8 +195,8 @@ class LogScrubTest {
             switch (change) {
                 case "retention" -> log.deleteRecordsBefore(log.logEndOffset());
                 case "compaction" -> compact(log);
-                case "truncation" -> log.truncateTo(new Offset(ACTIVE_BASE + 1));
-                case "restart" -> log.truncateFullyAndStartAt(new Offset(ACTIVE_BASE));
+                case "truncation" -> log.cuts().truncateTo(new Offset(ACTIVE_BASE + 1));
+                case "restart" -> log.cuts().truncateFullyAndStartAt(new Offset(ACTIVE_BASE));
                 case "roll" -> log.roll();
                 default -> log.delete();
             }
@@ -229,7 +229,7 @@ class LogScrubTest {
             switch (change) {
                 case "retention" -> log.deleteRecordsBefore(new Offset(ACTIVE_BASE));
                 case "compaction" -> compact(log);
-                default -> log.truncateTo(new Offset(1));
+                default -> log.cuts().truncateTo(new Offset(1));
             }
             disk.faults().onBoundary(_ -> {});
             assertEquals(List.of(), findings);

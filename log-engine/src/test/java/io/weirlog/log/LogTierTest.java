@@ -209,7 +209,7 @@ class LogTierTest {
     @Test
     void aCopyBringsNoDiscardedProducersBack() throws Exception {
         try (var log = filled(false)) {
-            log.discardAndStartAt(new Offset(4));
+            log.cuts().discardAndStartAt(new Offset(4));
             for (var crashed : crashesOf(() -> {})) {
                 try (var replica = CrashRun.open(crashed, KEEPS_NOTHING)) {
                     assertEquals(List.of(), replica.producers());
@@ -223,7 +223,7 @@ class LogTierTest {
         var start = new Offset(6);
         try (var log = filled(true)) {
             var producers = log.producersAt(start);
-            log.discardAndStartAt(start);
+            log.cuts().discardAndStartAt(start);
             log.restoreProducers(producers);
             for (var crashed : crashesOf(() -> {})) {
                 try (var replica = CrashRun.open(crashed, KEEPS_NOTHING)) {
@@ -247,7 +247,7 @@ class LogTierTest {
         try (var log = filled(true)) {
             var producers = log.producersAt(start);
             log.deleteRecordsBefore(new Offset(localStart));
-            for (var crashed : crashesOf(() -> log.truncateFullyAndStartAt(start))) {
+            for (var crashed : crashesOf(() -> log.cuts().truncateFullyAndStartAt(start))) {
                 try (var recovered = CrashRun.open(crashed, KEEPS_NOTHING)) {
                     assertFalse(recovered.logEndOffset().isBefore(start));
                     assertEquals(producers, recovered.producersAt(start));
@@ -263,7 +263,7 @@ class LogTierTest {
     @Tag("slow")
     void noCrashLetsAnotherHistoryContinueTheArchive() throws Exception {
         try (var log = filled(true)) {
-            for (var crashed : crashesOf(() -> log.discardAndStartAt(new Offset(4)))) {
+            for (var crashed : crashesOf(() -> log.cuts().discardAndStartAt(new Offset(4)))) {
                 try (var recovered = CrashRun.open(crashed, KEEPS_NOTHING)) {
                     archive(recovered, 4, 1);
                     var hasNewStart = recovered.logStartOffset().value() == 4;

@@ -45,14 +45,14 @@ class LostIndexOnFullDiskTest {
         var whole = disk.content(file);
         disk.flipBit(file, 7 * Byte.SIZE); // In the time of the only entry.
         try (var log = PartitionLog.open(disk, DIRECTORY, TestLogs.IDENTITY, LogConfig.defaults())) {
-            var first = log.findByTimestamp(TestLogs.NOW, log.logEndOffset());
+            var first = log.times().findByTimestamp(TestLogs.NOW, log.logEndOffset());
             assertEquals(Offset.ZERO, first.orElseThrow().offset());
 
             disk.faults().limitGrowth(0);
             log.applyRetention(TestLogs.NOW, log.logEndOffset());
             assertFalse(log.isPoisoned());
             assertFalse(disk.exists(file));
-            assertEquals(first, log.findByTimestamp(TestLogs.NOW, log.logEndOffset()));
+            assertEquals(first, log.times().findByTimestamp(TestLogs.NOW, log.logEndOffset()));
 
             disk.faults().calm();
             log.applyRetention(TestLogs.NOW, log.logEndOffset());
@@ -77,7 +77,9 @@ class LostIndexOnFullDiskTest {
         var disk = new FaultyStorage(1);
         closeWithDamagedTimeIndex(disk);
         try (var log = PartitionLog.open(disk, DIRECTORY, TestLogs.IDENTITY, LogConfig.defaults())) {
-            assertTrue(log.findByTimestamp(TestLogs.NOW, log.logEndOffset()).isPresent());
+            assertTrue(log.times()
+                    .findByTimestamp(TestLogs.NOW, log.logEndOffset())
+                    .isPresent());
             disk.faults().limitGrowth(0);
             var before = disk.faults().calls(Operation.READ);
             log.applyRetention(TestLogs.NOW, log.logEndOffset());
@@ -95,7 +97,9 @@ class LostIndexOnFullDiskTest {
         closeWithDamagedTimeIndex(disk);
         var wholeBytes = disk.sizeBytes(offsetIndex);
         try (var log = PartitionLog.open(disk, DIRECTORY, TestLogs.IDENTITY, LogConfig.defaults())) {
-            assertTrue(log.findByTimestamp(TestLogs.NOW, log.logEndOffset()).isPresent());
+            assertTrue(log.times()
+                    .findByTimestamp(TestLogs.NOW, log.logEndOffset())
+                    .isPresent());
             disk.faults().limitGrowth(4096);
             log.applyRetention(TestLogs.NOW, log.logEndOffset());
             disk.faults().calm();

@@ -290,7 +290,7 @@ class LostTransactionIndexTest {
         try (var log = CrashRun.open(disk, LogConfig.defaults())) {
             log.beginEpoch(TestLogs.EPOCH);
             writeTwoSegments(log);
-            log.truncateTo(new Offset(end));
+            log.cuts().truncateTo(new Offset(end));
             log.beginEpoch(TestLogs.EPOCH);
             while (log.logEndOffset().value() < SECOND_BASE) {
                 log.append(List.of(TestLogs.batch(1, 1)), TestLogs.EPOCH, TestLogs.NOW);

@@ -106,7 +106,7 @@ class NewLogTest {
     void aLogWithAPastIsNoNewOneThoughItIsEmpty() throws Exception {
         var disk = newDisk();
         try (var log = open(disk)) {
-            log.truncateFullyAndStartAt(new Offset(40));
+            log.cuts().truncateFullyAndStartAt(new Offset(40));
         }
         disk.delete(CrashRun.DIRECTORY.resolve(LogFileNames.METADATA));
         var e = assertThrows(LogOpenException.class, () -> open(disk));

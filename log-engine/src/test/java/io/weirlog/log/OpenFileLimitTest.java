@@ -64,7 +64,7 @@ class OpenFileLimitTest {
             life -> life.log.deleteRecordsBefore(new Offset(9)),
             life -> life.log.applyRetention(TestLogs.NOW, life.log.logEndOffset()),
             life -> life.reopen(),
-            life -> life.log.truncateTo(new Offset(30)),
+            life -> life.log.cuts().truncateTo(new Offset(30)),
             life -> life.log.beginEpoch(NEXT),
             life -> life.append(NEXT, batches(12)),
             life -> life.log.sync());

@@ -191,7 +191,7 @@ class PartitionLogModelTest {
             if (start > 0 && random.nextInt(8) == 0) {
                 offset = random.nextLong(start);
             }
-            var end = log.truncateTo(new Offset(offset));
+            var end = log.cuts().truncateTo(new Offset(offset));
             var cutAt = offset;
             if (cutAt < start) {
                 start = cutAt;
@@ -220,7 +220,7 @@ class PartitionLogModelTest {
         private void truncateFully() throws Exception {
             start = random.nextLong(2 * end() + 2);
             model.clear();
-            log.truncateFullyAndStartAt(new Offset(start));
+            log.cuts().truncateFullyAndStartAt(new Offset(start));
             assertEquals(new Offset(start), log.logStartOffset());
             assertEquals(new Offset(start), log.syncedOffset());
             assertEquals(Optional.empty(), log.latestEpoch());
@@ -290,14 +290,14 @@ class PartitionLogModelTest {
                     .findFirst()
                     .filter(record -> record.offset() < upTo)
                     .map(record -> new TimestampAndOffset(record.timestampMillis(), new Offset(record.offset())));
-            assertEquals(expected, log.findByTimestamp(timestamp, new Offset(upTo)));
+            assertEquals(expected, log.times().findByTimestamp(timestamp, new Offset(upTo)));
             // Of those that are equally late, the first.
             var latest = allRecords().stream()
                     .filter(record -> record.offset() < upTo)
                     .max(Comparator.comparingLong(Record::timestampMillis)
                             .thenComparing(Record::offset, Comparator.reverseOrder()))
                     .map(record -> new TimestampAndOffset(record.timestampMillis(), new Offset(record.offset())));
-            assertEquals(latest, log.findLatest(new Offset(upTo)));
+            assertEquals(latest, log.times().findLatest(new Offset(upTo)));
         }
 
         private void checkEpochs() {

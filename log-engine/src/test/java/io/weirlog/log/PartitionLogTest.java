@@ -43,7 +43,7 @@ class PartitionLogTest {
             assertEquals(Offset.ZERO, log.syncedOffset());
             assertEquals(0, log.sizeBytes());
             assertEquals(Optional.empty(), log.latestEpoch());
-            assertEquals(Optional.empty(), log.findByTimestamp(0, Offset.ZERO));
+            assertEquals(Optional.empty(), log.times().findByTimestamp(0, Offset.ZERO));
             assertEquals(new EpochEnd(new LeaderEpoch(4), Offset.ZERO), log.endOffsetForEpoch(new LeaderEpoch(4)));
             assertTrue(TestLogs.slice(log, Offset.ZERO, 100, Offset.ZERO).isEmpty());
             assertEquals(

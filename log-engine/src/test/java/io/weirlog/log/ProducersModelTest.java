@@ -209,13 +209,13 @@ class ProducersModelTest {
             var offset = start + 1 + random.nextLong(end() - start + 1);
             catchUp();
             var before = end();
-            log.truncateTo(new Offset(offset));
+            log.cuts().truncateTo(new Offset(offset));
             batches.removeIf(batch -> batch.nextOffset() > offset);
             if (offset < before && log.logEndOffset().equals(log.logStartOffset())) {
                 batches.clear();
-                follower.truncateFullyAndStartAt(log.logStartOffset());
+                follower.cuts().truncateFullyAndStartAt(log.logStartOffset());
             } else {
-                follower.truncateTo(new Offset(offset));
+                follower.cuts().truncateTo(new Offset(offset));
             }
             check(follower);
             log.beginEpoch(TestLogs.EPOCH);

@@ -45,7 +45,9 @@ class QuietLogTest {
             var now = System.currentTimeMillis();
             assertEquals(
                     new TimestampAndOffset(-DAY_MILLIS, Offset.ZERO),
-                    log.findByTimestamp(-2 * DAY_MILLIS, log.logEndOffset()).orElseThrow());
+                    log.times()
+                            .findByTimestamp(-2 * DAY_MILLIS, log.logEndOffset())
+                            .orElseThrow());
 
             assertEquals(0, log.applyRetention(now, log.logEndOffset()).segments());
             assertEquals(

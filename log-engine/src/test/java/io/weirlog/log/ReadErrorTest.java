@@ -50,7 +50,7 @@ class ReadErrorTest {
             }
             case COMPACTION -> CompactionTest.clean(log, TestLogs.NOW);
             case DELETION -> log.deleteRecordsBefore(new Offset(4));
-            case TRUNCATION -> log.truncateTo(new Offset(5));
+            case TRUNCATION -> log.cuts().truncateTo(new Offset(5));
             case REPAIR -> LogRepairTest.repair(log.repair(), source);
         }
     }

@@ -74,8 +74,9 @@ class RebuiltTransactionIndexTest {
         } else {
             var first = Math.max(cleanedEnd, log.logStartOffset().value()) + 1;
             if (first < log.logEndOffset().value()) {
-                var end = log.truncateTo(
-                        new Offset(random.nextLong(first, log.logEndOffset().value())));
+                var end = log.cuts()
+                        .truncateTo(new Offset(
+                                random.nextLong(first, log.logEndOffset().value())));
                 history.removeIf(written -> written.offset() >= end.value());
             }
         }

@@ -299,7 +299,7 @@ class RecoveryTest {
                 }
                 assertEquals(
                         Optional.of(new TimestampAndOffset(TestLogs.NOW + 1, new Offset(1))),
-                        log.findByTimestamp(TestLogs.NOW + 1, log.logEndOffset()),
+                        log.times().findByTimestamp(TestLogs.NOW + 1, log.logEndOffset()),
                         "damage " + kind);
             }
         }

@@ -123,7 +123,7 @@ class RepeatedBatchesTest {
         log.sync();
         var states = new ArrayList<FaultyStorage>();
         disk.faults().onBoundary(_ -> states.add(disk.recoverAs(LossMode.TORN, states.size())));
-        log.truncateTo(new Offset(20));
+        log.cuts().truncateTo(new Offset(20));
         log.roll();
         log.close();
         assertTrue(states.size() > 20);

@@ -66,7 +66,7 @@ class RetentionTest {
                 assertEquals(records.subList(start, records.size()), TestLogs.readAll(log));
                 assertEquals(
                         new TimestampAndOffset(records.get(start).timestampMillis(), log.logStartOffset()),
-                        log.findByTimestamp(0, log.logEndOffset()).orElseThrow());
+                        log.times().findByTimestamp(0, log.logEndOffset()).orElseThrow());
                 assertEquals(
                         new EpochEnd(new LeaderEpoch(3), new Offset(24)), log.endOffsetForEpoch(new LeaderEpoch(3)));
                 assertEquals(0, deleted(place));

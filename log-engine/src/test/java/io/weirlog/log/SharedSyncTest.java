@@ -120,7 +120,7 @@ class SharedSyncTest {
             if (next == Operation.SYNC_FILE_SYSTEM) {
                 disk.faults().onBoundary(other -> {});
                 try {
-                    log.truncateTo(new Offset(2));
+                    log.cuts().truncateTo(new Offset(2));
                 } catch (IOException e) {
                     throw new AssertionError(e);
                 }

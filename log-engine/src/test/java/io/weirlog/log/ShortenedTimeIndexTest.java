@@ -61,7 +61,7 @@ class ShortenedTimeIndexTest {
             log.roll();
             assertEquals(
                     Optional.of(new TimestampAndOffset(LATEST, new Offset(3))),
-                    log.findByTimestamp(LATEST, log.logEndOffset()));
+                    log.times().findByTimestamp(LATEST, log.logEndOffset()));
         }
     }
 
@@ -110,13 +110,13 @@ class ShortenedTimeIndexTest {
     void aSegmentThatIsCompletedAnewHasItsNewTime() throws IOException {
         write(true);
         try (var log = CrashRun.open(disk, CONFIG)) {
-            assertTrue(log.findByTimestamp(LATEST, log.logEndOffset()).isPresent());
-            log.truncateTo(new Offset(3));
+            assertTrue(log.times().findByTimestamp(LATEST, log.logEndOffset()).isPresent());
+            log.cuts().truncateTo(new Offset(3));
             append(log, LATEST + 1);
             log.roll();
             assertEquals(
                     Optional.of(new TimestampAndOffset(LATEST + 1, new Offset(3))),
-                    log.findByTimestamp(LATEST + 1, log.logEndOffset()));
+                    log.times().findByTimestamp(LATEST + 1, log.logEndOffset()));
         }
     }
 

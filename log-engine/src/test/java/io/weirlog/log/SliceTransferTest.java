@@ -75,7 +75,7 @@ class SliceTransferTest {
     @Test
     void truncationsDoNotChangeBytesThatWaitInASocket() throws Exception {
         slice.close();
-        log.truncateTo(new Offset(3));
+        log.cuts().truncateTo(new Offset(3));
         log.append(List.of(TestLogs.batch(1, 500), TestLogs.batch(1, 500)), TestLogs.EPOCH, TestLogs.NOW);
         slice = TestLogs.slice(log, Offset.ZERO, Integer.MAX_VALUE, new Offset(4));
         var sent = TestLogs.bytes(slice);
@@ -85,8 +85,8 @@ class SliceTransferTest {
                 var receiver = listening.accept()) {
             sendAll(slice, sender);
             slice.close();
-            log.truncateTo(new Offset(4));
-            log.truncateTo(new Offset(3));
+            log.cuts().truncateTo(new Offset(4));
+            log.cuts().truncateTo(new Offset(3));
             log.append(List.of(TestLogs.batch(2, 400)), TestLogs.EPOCH, TestLogs.NOW);
             assertEquals(sent, read(receiver, sent.remaining()));
         }

@@ -35,7 +35,7 @@ class StartOverCrashTest {
                     crashes.add(disk.recoverAs(mode, crashes.size()));
                 }
             });
-            log.truncateFullyAndStartAt(new Offset(start));
+            log.cuts().truncateFullyAndStartAt(new Offset(start));
             disk.faults().onBoundary(_ -> {});
         }
         assertFalse(crashes.isEmpty());

@@ -66,7 +66,7 @@ class TruncationTest {
         for (var changes = 0; !finished; changes++, states++) {
             var place = directory.resolve("dies-" + changes);
             TestLogs.copyDirectory(origin, place);
-            finished = dies(place, changes, log -> log.truncateTo(new Offset(offset)));
+            finished = dies(place, changes, log -> log.cuts().truncateTo(new Offset(offset)));
             try (var log = TestLogs.openUnsynced(place, CONFIG)) {
                 var end = log.logEndOffset().value();
                 assertTrue(end >= kept && end <= records.size(), "ends at " + end + " after " + changes);
@@ -75,7 +75,7 @@ class TruncationTest {
                     assertEquals(kept, end);
                 }
                 checkEpochs(log, end);
-                log.truncateTo(new Offset(offset));
+                log.cuts().truncateTo(new Offset(offset));
                 log.beginEpoch(new LeaderEpoch(50));
                 log.append(List.of(TestLogs.batch(1, 5)), new LeaderEpoch(50), 0);
                 assertEquals(kept + 1, log.logEndOffset().value());
@@ -114,7 +114,7 @@ class TruncationTest {
         for (var changes = 0; !finished; changes++) {
             var place = directory.resolve("dies-" + changes);
             TestLogs.copyDirectory(origin, place);
-            finished = dies(place, changes, log -> log.truncateFullyAndStartAt(new Offset(start)));
+            finished = dies(place, changes, log -> log.cuts().truncateFullyAndStartAt(new Offset(start)));
             try (var log = TestLogs.openUnsynced(place, CONFIG)) {
                 var found = TestLogs.readAll(log);
                 if (finished || (found.isEmpty() && start > 0)) {
@@ -128,7 +128,7 @@ class TruncationTest {
                     assertTrue(first == 0 || first == start, "begins at " + first + " after " + changes);
                     assertEquals(records.subList(first, first + found.size()), found, "after " + changes);
                 }
-                log.truncateFullyAndStartAt(new Offset(start));
+                log.cuts().truncateFullyAndStartAt(new Offset(start));
                 log.beginEpoch(new LeaderEpoch(3));
                 log.append(List.of(TestLogs.batch(2, 5)), new LeaderEpoch(3), 0);
                 assertEquals(new Offset(start + 2), log.logEndOffset());
@@ -151,7 +151,7 @@ class TruncationTest {
             use.apply(log);
             return true;
         } catch (LogPoisonedException e) {
-            assertThrows(LogPoisonedException.class, () -> log.truncateTo(Offset.ZERO));
+            assertThrows(LogPoisonedException.class, () -> log.cuts().truncateTo(Offset.ZERO));
             return false;
         } finally {
             storage.changesLeft.set(Integer.MAX_VALUE);
@@ -166,8 +166,8 @@ class TruncationTest {
             var first = TestLogs.slice(log, new Offset(0), 1 << 20, log.logEndOffset());
             var middle = TestLogs.slice(log, new Offset(20), 1 << 20, log.logEndOffset());
             var end = TestLogs.slice(log, new Offset(41), 1 << 20, log.logEndOffset());
-            log.truncateTo(new Offset(22));
-            log.truncateTo(new Offset(3));
+            log.cuts().truncateTo(new Offset(22));
+            log.cuts().truncateTo(new Offset(3));
             log.beginEpoch(new LeaderEpoch(20));
             for (var i = 0; i < BATCHES; i++) {
                 log.append(List.of(TestLogs.batch(2, 90)), new LeaderEpoch(20), 0);
@@ -190,9 +190,9 @@ class TruncationTest {
         try (var log = TestLogs.open(directory, CONFIG)) {
             var end = log.logEndOffset();
             log.beginEpoch(new LeaderEpoch(30));
-            log.truncateTo(end.plus(5));
+            log.cuts().truncateTo(end.plus(5));
             assertEquals(Optional.of(new LeaderEpoch(30)), log.latestEpoch());
-            log.truncateTo(end);
+            log.cuts().truncateTo(end);
             assertEquals(Optional.of(new LeaderEpoch(BATCHES / 2 - 1)), log.latestEpoch());
             assertEquals(end, log.logEndOffset());
         }
@@ -215,7 +215,7 @@ class TruncationTest {
             var segments = files(LogFileNames.LOG);
             assertTrue(segments >= 200, segments + " segments");
             storage.directorySyncs.set(0);
-            log.truncateFullyAndStartAt(new Offset(5000));
+            log.cuts().truncateFullyAndStartAt(new Offset(5000));
             assertTrue(storage.directorySyncs.get() <= 10, storage.directorySyncs + " syncs of the directory");
             assertEquals(1, files(LogFileNames.LOG));
             assertEquals(

@@ -103,7 +103,7 @@ final class SimComparisons {
         try {
             JournalReplay.run(disk, folder, false);
             try (var log = PartitionLog.open(disk, former.directory(), identity, former.config())) {
-                log.truncateTo(end);
+                log.cuts().truncateTo(end);
             }
             for (var each : replica.node().folders()) {
                 HighWatermarkCheckpoint.write(disk, each, Map.of());

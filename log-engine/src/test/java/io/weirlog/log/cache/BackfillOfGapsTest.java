@@ -61,7 +61,7 @@ class BackfillOfGapsTest {
         try (var cache = archive.cache(1 << 20, 1 << 20, 0);
                 var log = PartitionLog.open(archive.disk, Path.of("/data/t-0"), identity, config)) {
             var source = archive.log(cache, start.value());
-            log.truncateFullyAndStartAt(end);
+            log.cuts().truncateFullyAndStartAt(end);
             log.tier()
                     .setHead(Optional.of(new ArchiveHead(
                             start,

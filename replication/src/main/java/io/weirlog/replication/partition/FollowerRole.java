@@ -273,7 +273,7 @@ public final class FollowerRole implements PartitionRole, LeaderLink.User {
         var from = isWhole ? log.logStartOffset() : end;
         cut("truncate its log", from, riskOfCut(from), () -> {
             LOG.info("{}: truncating its log from {} to {}", host.name(), log.logEndOffset(), end);
-            log.truncateTo(end);
+            log.cuts().truncateTo(end);
             return afterCut();
         });
     }
@@ -300,7 +300,7 @@ public final class FollowerRole implements PartitionRole, LeaderLink.User {
                     log.logStartOffset(),
                     log.logEndOffset(),
                     start);
-            log.truncateFullyAndStartAt(start);
+            log.cuts().truncateFullyAndStartAt(start);
             return afterCut();
         });
     }

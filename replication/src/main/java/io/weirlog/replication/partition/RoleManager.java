@@ -214,7 +214,7 @@ final class RoleManager implements RoleContext {
         }
         // Lower the saved watermark first. After a crash the old value would mark the emptied log as damaged.
         services.watermarks().beforeCut(promoted.id(), openLog, openLog.logStartOffset());
-        openLog.discardAndStartAt(promoted.archivedEnd());
+        openLog.cuts().discardAndStartAt(promoted.archivedEnd());
     }
 
     /// Begins the leader epoch durably (R4). Runs off the owner thread.

@@ -88,11 +88,11 @@ final class CompactedReplicas {
                 case FollowerEffect.Send(FollowerMessage.Open open) ->
                     effects.addAll(role.step(new FollowerEvent.Received(answer(LogOutline.of(leader), open))));
                 case FollowerEffect.CutLog(var end) -> {
-                    follower.truncateTo(end);
+                    follower.cuts().truncateTo(end);
                     effects.addAll(role.step(new FollowerEvent.LogCut()));
                 }
                 case FollowerEffect.StartLogAt(var start) -> {
-                    follower.truncateFullyAndStartAt(start);
+                    follower.cuts().truncateFullyAndStartAt(start);
                     effects.addAll(role.step(new FollowerEvent.LogCut()));
                 }
                 case FollowerEffect.NoteDroppedDeletes(var end) ->

@@ -97,13 +97,13 @@ class KnownWatermarksTest {
         assertEquals(Optional.empty(), known.ofFormerLife(ID, log.directory()));
         known.cut(ID, log);
         assertEquals(Map.of(ID, new Offset(20)), onDisk());
-        log.truncateTo(new Offset(15));
+        log.cuts().truncateTo(new Offset(15));
         known.cut(ID, log);
         assertEquals(Map.of(ID, new Offset(15)), onDisk());
-        log.truncateFullyAndStartAt(new Offset(4));
+        log.cuts().truncateFullyAndStartAt(new Offset(4));
         known.cut(ID, log);
         assertEquals(Map.of(ID, new Offset(4)), onDisk());
-        log.truncateFullyAndStartAt(new Offset(50));
+        log.cuts().truncateFullyAndStartAt(new Offset(50));
         known.cut(ID, log);
         assertEquals(Map.of(ID, new Offset(4)), onDisk(), "what was committed below is so still");
         assertEquals(new Offset(50), known.opened(ID, log), "KAFKA-9491");
@@ -120,7 +120,7 @@ class KnownWatermarksTest {
         known.opened(ID, log);
         known.write(folder, Map.of(ID, () -> following(20)));
         assertEquals(Map.of(ID, new Offset(20)), onDisk());
-        log.truncateTo(new Offset(15));
+        log.cuts().truncateTo(new Offset(15));
         failing.fail(folder);
         assertThrows(IOException.class, () -> known.cut(ID, log));
         assertThrows(IOException.class, () -> known.write(folder, Map.of(ID, () -> following(15))));
@@ -150,7 +150,7 @@ class KnownWatermarksTest {
         var known = take(Map.of(ID, new Offset(99)));
         known.opened(ID, log);
         known.write(folder, Map.of());
-        log.truncateTo(new Offset(15));
+        log.cuts().truncateTo(new Offset(15));
         assertEquals(new Offset(15), known.opened(ID, log));
         known.cut(ID, log);
         assertEquals(Map.of(ID, new Offset(15)), onDisk());

@@ -279,11 +279,11 @@ final class ScenarioNode {
             switch (effect) {
                 case FollowerEffect.Send(var message) -> cluster.send(number, self.followed, message);
                 case FollowerEffect.CutLog(var end) -> {
-                    self.log.truncateTo(end);
+                    self.log.cuts().truncateTo(end);
                     follow(new FollowerEvent.LogCut());
                 }
                 case FollowerEffect.StartLogAt(var start) -> {
-                    self.log.truncateFullyAndStartAt(start);
+                    self.log.cuts().truncateFullyAndStartAt(start);
                     follow(new FollowerEvent.LogCut());
                 }
                 case FollowerEffect.RestoreProducers(var producers, var done) -> {

@@ -165,7 +165,7 @@ record TieredLog(TopicPartition id, LeaderEpoch epoch, PartitionLog local, Optio
     }
 
     Optional<TimestampAndOffset> findByTimestamp(long millis, Offset upTo) throws IOException {
-        var inLog = local.findByTimestamp(millis, upTo);
+        var inLog = local.times().findByTimestamp(millis, upTo);
         var localStart = local.logStartOffset();
         var head = headBefore(localStart);
         if (head.isEmpty()) {
@@ -181,7 +181,7 @@ record TieredLog(TopicPartition id, LeaderEpoch epoch, PartitionLog local, Optio
     }
 
     Optional<TimestampAndOffset> findLatest(Offset upTo) throws IOException {
-        var inLog = local.findLatest(upTo);
+        var inLog = local.times().findLatest(upTo);
         var localStart = local.logStartOffset();
         var head = headBefore(localStart);
         if (head.isEmpty()) {

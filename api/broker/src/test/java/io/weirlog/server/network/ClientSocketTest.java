@@ -246,7 +246,7 @@ class ClientSocketTest {
         respond(300_000, 300_000);
         try (var client = call(LARGE_FRAMES)) {
             client.receive(1_000);
-            log.truncateTo(new Offset(1));
+            log.cuts().truncateTo(new Offset(1));
             append(400_000);
             log.delete();
             receiveRest(client);

@@ -62,7 +62,7 @@ class TieredLogTest {
     TieredLogTest() throws Exception {
         upload("o", "m");
         var local = PartitionLog.open(disk, Path.of("/data/t-0"), new PartitionIdentity("t", ID), LogConfig.defaults());
-        local.truncateFullyAndStartAt(LOCAL_START);
+        local.cuts().truncateFullyAndStartAt(LOCAL_START);
         local.beginEpoch(CURRENT);
         local.append(List.of(batch(30)), CURRENT, 30);
         var contents = new ArchiveHead.Contents("m", 1, 0, LOCAL_START, 1, 0);
@@ -120,7 +120,7 @@ class TieredLogTest {
         assertThrows(NotCachedException.class, () -> read(log, 1));
         var later = new Offset(30);
         var contents = new ArchiveHead.Contents("newer", 2, 0, LOCAL_START, 1, 0);
-        log.local().truncateFullyAndStartAt(later);
+        log.local().cuts().truncateFullyAndStartAt(later);
         log.local()
                 .tier()
                 .setHead(Optional.of(
@@ -212,7 +212,7 @@ class TieredLogTest {
     @Test
     void theArchiveServesADamagedBatchUntilItIsRepaired() throws Exception {
         var local = log.local();
-        local.truncateFullyAndStartAt(Offset.ZERO);
+        local.cuts().truncateFullyAndStartAt(Offset.ZERO);
         local.beginEpoch(ARCHIVED);
         local.append(Collections.nCopies(21, batch(10)), ARCHIVED, 10);
         disk.flipBit(local.directory().resolve("0".repeat(20) + ".log"), 8L * BatchFormat.MAGIC_AT);

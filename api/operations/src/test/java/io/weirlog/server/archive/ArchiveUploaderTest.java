@@ -163,7 +163,7 @@ class ArchiveUploaderTest {
     void aLogOfAnotherLineageIsNotAppendedToTheArchive() throws Exception {
         var scene = UploadScene.of();
         scene.archive("a", "b");
-        scene.log().truncateTo(new Offset(1));
+        scene.log().cuts().truncateTo(new Offset(1));
         scene.restart();
         scene.archive("x", "y");
         scene.assertArchived("a", "b");
@@ -175,7 +175,7 @@ class ArchiveUploaderTest {
         for (boolean byOperator : new boolean[] {true, false}) {
             var scene = UploadScene.of("retention.ms=" + 10 * INTERVAL);
             scene.archive("a");
-            scene.log().truncateFullyAndStartAt(new Offset(5));
+            scene.log().cuts().truncateFullyAndStartAt(new Offset(5));
             scene.restart();
             scene.pass(5 * INTERVAL);
             scene.archive("b");
@@ -301,7 +301,7 @@ class ArchiveUploaderTest {
         var scene = UploadScene.of("cleanup.policy=compact");
         var large = "k=" + "x".repeat(2_000);
         scene.archive(large, "a=1");
-        scene.log().truncateTo(new Offset(1));
+        scene.log().cuts().truncateTo(new Offset(1));
         scene.restart();
         scene.archive("b=1");
         scene.assertArchived(large, "b=1");
@@ -312,7 +312,7 @@ class ArchiveUploaderTest {
         var scene = UploadScene.of("cleanup.policy=compact");
         scene.archive("a=" + "x".repeat(2_000));
         var backup = scene.head();
-        scene.log().truncateFullyAndStartAt(Offset.ZERO);
+        scene.log().cuts().truncateFullyAndStartAt(Offset.ZERO);
         scene.restart();
         scene.upload();
         scene.archive("b=1", "c=1");

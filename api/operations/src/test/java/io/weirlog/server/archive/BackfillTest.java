@@ -163,7 +163,7 @@ class BackfillTest {
     /// Copies the log as a new follower does.
     private PartitionLog replica() throws Exception {
         var copy = PartitionLog.open(FaultyStorage.ofOneThread(2), log.directory(), identity(), log.config());
-        copy.truncateFullyAndStartAt(log.logStartOffset());
+        copy.cuts().truncateFullyAndStartAt(log.logStartOffset());
         copy.restoreProducers(log.producersAt(log.logStartOffset()));
         while (copy.logEndOffset().isBefore(log.logEndOffset())) {
             copy.appendAsFollower(batchAt(log, copy.logEndOffset().value()));
@@ -224,7 +224,7 @@ class BackfillTest {
         end(3, TransactionMarker.Outcome.COMMIT);
         end(4, TransactionMarker.Outcome.ABORT);
         upload();
-        log.discardAndStartAt(scene.head().end());
+        log.cuts().discardAndStartAt(scene.head().end());
         scene.restart();
         write("c", 1, true);
         write("W", 2, true);

@@ -1,0 +1,130 @@
+package io.weirlog.log;
+
+import io.weirlog.common.Offset;
+import io.weirlog.record.MalformedBatchException;
+import io.weirlog.record.RecordReader;
+import java.io.IOException;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/// Finds records by their timestamps. Like [LogReader], it serves any thread from the current view.
+public final class LogTimes {
+    private final LogContext context;
+    private final LogState state;
+
+    LogTimes(LogContext context, LogState state) {
+        this.context = context;
+        this.state = state;
+    }
+
+    /// Returns the offset and timestamp of the first record before `upTo` with at least the given timestamp, if any.
+    public Optional<TimestampAndOffset> findByTimestamp(long timestampMillis, Offset upTo) throws IOException {
+        while (true) {
+            state.checkOpen();
+            var search = context.damage().reporting(() -> search(state.view(), timestampMillis, upTo));
+            if (search.isPresent()) {
+                return search.get().found();
+            }
+            // A segment was deleted after the view was taken. Retry with the next view.
+        }
+    }
+
+    private record Search(Optional<TimestampAndOffset> found) {}
+
+    /// Empty if a segment of this view is gone.
+    private Optional<Search> search(LogView view, long timestampMillis, Offset upTo) throws IOException {
+        for (var index = 0; index < view.segmentCount(); index++) {
+            var segment = view.segment(index);
+            if (segment.baseOffset() >= upTo.value()) {
+                break;
+            }
+            if (!segment.retain()) {
+                return Optional.empty();
+            }
+            try {
+                var found = findInSegment(view, index, timestampMillis);
+                if (found.isPresent()) {
+                    return Optional.of(
+                            new Search(found.filter(place -> place.offset().isBefore(upTo))));
+                }
+            } finally {
+                segment.release();
+            }
+        }
+        return Optional.of(new Search(Optional.empty()));
+    }
+
+    /// Returns the first record with the largest timestamp before `upTo` (KIP-734); empty if none has a timestamp.
+    /// Both steps use one view: in a later one compaction may have removed the record with that time.
+    public Optional<TimestampAndOffset> findLatest(Offset upTo) throws IOException {
+        while (true) {
+            state.checkOpen();
+            var view = state.view();
+            var latest = context.damage().reporting(() -> latestTime(view, upTo.value()));
+            if (latest.isPresent()) {
+                var search = latest.getAsLong() == LatestTime.NONE
+                        ? Optional.of(new Search(Optional.empty()))
+                        : context.damage().reporting(() -> search(view, latest.getAsLong(), upTo));
+                if (search.isPresent()) {
+                    return search.get().found();
+                }
+            }
+            // A segment was deleted after the view was taken. Retry with the next view.
+        }
+    }
+
+    /// Empty if a segment of this view is gone.
+    private OptionalLong latestTime(LogView view, long upTo) throws IOException {
+        var search = new LatestTime(view, upTo, context.config().decompressedBytesMax());
+        var latest = LatestTime.NONE;
+        for (var index = 0; index < view.segmentCount() && view.segment(index).baseOffset() < upTo; index++) {
+            if (!view.segment(index).retain()) {
+                return OptionalLong.empty();
+            }
+            try {
+                latest = Math.max(latest, search.ofSegment(index));
+            } finally {
+                view.segment(index).release();
+            }
+        }
+        return OptionalLong.of(latest);
+    }
+
+    private Optional<TimestampAndOffset> findInSegment(LogView view, int index, long timestampMillis)
+            throws IOException {
+        var lookup = SegmentLookup.in(view, index);
+        var isCompleted = index < view.segmentCount() - 1;
+        if (isCompleted && lookup.latestTimestampMillis().orElse(-1) < timestampMillis) {
+            return Optional.empty();
+        }
+        try (var headers = lookup.walkFromTime(timestampMillis)) {
+            while (headers.next()) {
+                if (headers.header().maxTimestamp() < timestampMillis) {
+                    headers.validateCrc(); // A damaged time would hide the record that is searched for.
+                    continue;
+                }
+                var found = findInBatch(headers, timestampMillis, view.logStartOffset());
+                if (found.isPresent()) {
+                    return found;
+                }
+            }
+        }
+        return Optional.empty();
+    }
+
+    private Optional<TimestampAndOffset> findInBatch(HeaderCursor headers, long timestampMillis, long logStartOffset)
+            throws IOException {
+        try {
+            var records =
+                    RecordReader.open(headers.readBatch(), context.config().decompressedBytesMax());
+            while (records.next()) {
+                if (records.timestampMillis() >= timestampMillis && records.offset() >= logStartOffset) {
+                    return Optional.of(new TimestampAndOffset(records.timestampMillis(), new Offset(records.offset())));
+                }
+            }
+            return Optional.empty();
+        } catch (MalformedBatchException e) {
+            throw headers.corrupt(e);
+        }
+    }
+}
