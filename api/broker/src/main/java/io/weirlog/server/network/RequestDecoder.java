@@ -77,6 +77,9 @@ public final class RequestDecoder {
                                 } catch (StatusRuntimeException e) {
                                     refuse(e);
                                     return null;
+                                } catch (OutOfMemoryError e) {
+                                    refuse(e);
+                                    return null;
                                 }
                             }
                         },
@@ -94,6 +97,16 @@ public final class RequestDecoder {
                 ? e.getStatus().getDescription()
                 : e.getCause().getMessage();
         call.refuse(ServerProblems.invalidRequest("the request cannot be read: " + why));
+    }
+
+    /// The pools do not count the allocator's gaps, nor the copy of a message while it is parsed. gRPC would reset the
+    /// stream with an error that no client retries.
+    private static void refuse(OutOfMemoryError e) {
+        var call = InboundRequest.KEY.get();
+        if (call == null) {
+            throw e;
+        }
+        call.refuse(ServerProblems.overloaded("memory for parsing requests"));
     }
 
     /// Hides an unreadable message from the service, along with later messages and the half-close.
