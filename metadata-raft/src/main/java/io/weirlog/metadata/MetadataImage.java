@@ -212,17 +212,7 @@ public final class MetadataImage {
         return StopCheck.minInSync(state, topic, partition);
     }
 
-    /// Plans the reassignments that spread the topic's partitions over exactly these brokers.
-    public ReassignmentPlan planSpread(TopicImage topic, List<BrokerId> brokers) {
-        return ReassignmentPlan.spread(state, topic, brokers);
-    }
 
-    /// Plans the reassignments that move all replicas off a broker.
-    ///
-    /// @param growing see [ReassignmentPlan#evacuation]
-    public ReassignmentPlan planEvacuation(BrokerId broker, Predicate<TopicImage> growing) {
-        return ReassignmentPlan.evacuation(state, broker, growing);
-    }
 
     public MetadataState state() {
         return state;

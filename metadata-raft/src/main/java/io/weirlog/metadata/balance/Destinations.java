@@ -22,14 +22,26 @@ final class Destinations {
     /// Returns the least loaded broker in the racks with the fewest replicas of the partition. Load means mostly bytes
     /// for a large replica, and mostly the replica count for a small one.
     OptionalInt best(Replica replica, IntPredicate allowed) {
+        return leastLoaded(
+                replica, broker -> keepsRacks(replica, broker) && replica.fits(broker) && allowed.test(broker));
+    }
+
+    /// As [#best], but accepts fewer racks or a full disk if it must. Racks count before space, because a disk above
+    /// the planner's limit usually still has room.
+    OptionalInt bestAvailable(Replica replica) {
+        var any = leastLoaded(replica, _ -> true);
+        var fitting = leastLoaded(replica, replica::fits);
+        return fitting.isPresent() && replica.inRackOf(fitting.getAsInt()) == replica.inRackOf(any.orElseThrow())
+                ? fitting
+                : any;
+    }
+
+    private OptionalInt leastLoaded(Replica replica, IntPredicate allowed) {
         var best = OptionalInt.empty();
         int bestInRack = Integer.MAX_VALUE;
         double bestLoad = 0;
         for (int broker = 0; broker < layout.nodes.length; broker++) {
-            if (replica.isVacant(broker)
-                    && keepsRacks(replica, broker)
-                    && replica.fits(broker)
-                    && allowed.test(broker)) {
+            if (replica.isVacant(broker) && allowed.test(broker)) {
                 var node = layout.nodes[broker];
                 int inRack = replica.inRackOf(broker);
                 double loaded =

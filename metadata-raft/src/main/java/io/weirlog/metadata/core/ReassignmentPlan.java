@@ -9,6 +9,7 @@ import io.weirlog.metadata.image.TopicImage;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -66,7 +67,12 @@ public sealed interface ReassignmentPlan {
     /// @param growing selects the topics that get a replica on each broker of a small cluster ([#growth]). If such
     ///     a partition is on all brokers, the replica is dropped instead of moved. That happens only once the
     ///     broker is cordoned or stopped, because the replica would otherwise be added again
-    static ReassignmentPlan evacuation(MetadataState state, BrokerId evacuated, Predicate<TopicImage> growing) {
+    /// @param targets the choices of `EvacuationPlanner`
+    static ReassignmentPlan evacuation(
+            MetadataState state,
+            BrokerId evacuated,
+            Predicate<TopicImage> growing,
+            Map<TopicPartition, List<BrokerId>> targets) {
         if (!state.brokers().containsKey(evacuated)) {
             return new Refused(RejectReason.BROKER_NOT_FOUND, "there is no broker " + evacuated);
         }
@@ -76,9 +82,6 @@ public sealed interface ReassignmentPlan {
                 .filter(broker -> !broker.isCordoned())
                 .map(BrokerImage::id)
                 .toList();
-        var spread = new ReplicaSpread(candidates, broker -> rack(state, broker));
-        var partitions = new ArrayList<PartitionImage>();
-        var topics = new ArrayList<TopicImage>();
         var problems = new CommandProblems();
         var moves = new ArrayList<Move>();
         for (var topic : state.topics().byNames()) {
@@ -97,26 +100,19 @@ public sealed interface ReassignmentPlan {
                     }
                     continue;
                 }
-                if (candidates.stream().allMatch(one -> partition.replicas().contains(one.id()))) {
+                var target = targets.get(new TopicPartition(topic.id(), partition.partition()));
+                if (target != null) {
+                    add(moves, topic, partition, target);
+                } else {
                     problems.add(
                             RejectReason.INVALID_REPLICATION_FACTOR,
                             "%s is on all other brokers in service already%s",
                             name(topic, partition),
                             CordonRules.hint(state));
                 }
-                topics.add(topic);
-                partitions.add(partition);
-                spread.add(partition.settledReplicas());
             }
         }
-        if (!problems.isEmpty()) {
-            return refused(problems);
-        }
-        spread.fill(evacuated);
-        for (int i = 0; i < partitions.size(); i++) {
-            add(moves, topics.get(i), partitions.get(i), spread.replicas(i));
-        }
-        return new Planned(moves);
+        return problems.isEmpty() ? new Planned(moves) : refused(problems);
     }
 
     /// More replicas, on brokers in service, for the topic's partitions that have fewer than `replicas`. Partitions

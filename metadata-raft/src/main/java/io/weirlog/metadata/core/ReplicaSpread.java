@@ -12,9 +12,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.function.Predicate;
 
-/// Redistributes the replicas of existing partitions over candidate brokers. Moving a replica copies all its records
+/// Redistributes the replicas of one topic over candidate brokers. Moving a replica copies all its records
 /// over the network, so each step moves as few as it can:
 ///
 /// 1. A replica on a broker that is not a candidate moves to the least loaded candidate in the rack with the fewest
@@ -51,26 +50,12 @@ final class ReplicaSpread {
         return List.copyOf(partitions.get(partition));
     }
 
-    /// Moves all replicas off the brokers that are not candidates. The partitions must belong to one topic.
+    /// Moves all replicas off the brokers that are not candidates.
     void fill() {
-        fill(replica -> !ids.contains(replica), emptiestFirst());
-    }
-
-    private Comparator<Candidate> emptiestFirst() {
-        return Comparator.<Candidate>comparingInt(candidate -> count(candidate.id()))
-                .thenComparingInt(this::load);
-    }
-
-    /// Moves all replicas off one broker, which is not a candidate. The partitions may belong to many topics.
-    void fill(BrokerId replaced) {
-        fill(replaced::equals, Comparator.comparingInt(this::load));
-    }
-
-    private void fill(Predicate<BrokerId> replaced, Comparator<Candidate> order) {
         for (var replicas : partitions) {
             for (int i = 0; i < replicas.size(); i++) {
-                if (replaced.test(replicas.get(i))) {
-                    replace(replicas, i, best(replicas, i, order));
+                if (!ids.contains(replicas.get(i))) {
+                    replace(replicas, i, best(replicas, i));
                 }
             }
         }
@@ -79,10 +64,9 @@ final class ReplicaSpread {
     /// Adds replicas until each partition has `count` or is on all candidates, and evens out the preferred leaders. No
     /// existing replica moves.
     void grow(int count) {
-        var order = emptiestFirst();
         for (var replicas : partitions) {
             while (replicas.size() < count && !replicas.containsAll(ids)) {
-                var added = best(replicas, replicas.size(), order);
+                var added = best(replicas, replicas.size());
                 replicas.add(added);
                 holds.merge(added, 1, Integer::sum);
                 gains.merge(added, 1, Integer::sum);
@@ -112,11 +96,12 @@ final class ReplicaSpread {
         return candidate.load() + gains.getOrDefault(candidate.id(), 0);
     }
 
-    private BrokerId best(List<BrokerId> replicas, int replaced, Comparator<Candidate> order) {
+    private BrokerId best(List<BrokerId> replicas, int replaced) {
         return candidates.stream()
                 .filter(candidate -> !replicas.contains(candidate.id()))
                 .min(Comparator.<Candidate>comparingLong(candidate -> sameRack(replicas, replaced, candidate.id()))
-                        .thenComparing(order))
+                        .thenComparingInt(candidate -> count(candidate.id()))
+                        .thenComparingInt(this::load))
                 .map(Candidate::id)
                 .orElseThrow();
     }
@@ -133,7 +118,7 @@ final class ReplicaSpread {
     private void useFreeRacks(List<BrokerId> replicas) {
         for (int i = replicas.size() - 1; i > 0 && !replicas.containsAll(ids); i--) {
             if (sameRack(replicas, i, replicas.get(i)) > 0) {
-                var to = best(replicas, i, emptiestFirst());
+                var to = best(replicas, i);
                 if (sameRack(replicas, i, to) == 0) {
                     replace(replicas, i, to);
                 }

@@ -9,6 +9,9 @@ import io.weirlog.common.BrokerId;
 import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.metadata.Commands;
+import io.weirlog.metadata.MetadataImage;
+import io.weirlog.metadata.balance.EvacuationPlanner;
+import io.weirlog.metadata.balance.Survey;
 import io.weirlog.metadata.command.Election;
 import io.weirlog.metadata.command.IsrChange;
 import io.weirlog.metadata.command.MetadataCommand;
@@ -24,6 +27,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.UUID;
+import java.util.function.Predicate;
 
 /// A machine at work, and the short words of a test for what is done to it.
 final class Cluster {
@@ -147,5 +151,10 @@ final class Cluster {
                                 partition.partitionEpoch(),
                                 partition.inSyncReplicas(),
                                 partition.eligibleLeaderReplicas()));
+    }
+
+    ReassignmentPlan evacuation(BrokerId broker, Survey survey, Predicate<TopicImage> growing) {
+        var targets = EvacuationPlanner.targets(MetadataImage.of(state()), broker, survey, 100);
+        return ReassignmentPlan.evacuation(state(), broker, growing, targets);
     }
 }

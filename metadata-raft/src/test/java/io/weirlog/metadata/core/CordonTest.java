@@ -9,6 +9,7 @@ import io.weirlog.common.BrokerId;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.metadata.Commands;
 import io.weirlog.metadata.MetadataImage;
+import io.weirlog.metadata.balance.Survey;
 import io.weirlog.metadata.codec.SnapshotCodec;
 import io.weirlog.metadata.command.CordonAction;
 import io.weirlog.metadata.command.MetadataCommand;
@@ -127,7 +128,7 @@ class CordonTest {
         assertEquals(0, state.load(ONE).replicas());
         assertEquals(List.of(), ReassignmentPlan.growth(state, topic, 3));
         assertSays("cordoned brokers [1]", cluster.rejection(Commands.create("u", 1, 3)));
-        assertSays("cordoned brokers [1]", ReassignmentPlan.evacuation(state, two, _ -> false));
+        assertSays("cordoned brokers [1]", cluster.evacuation(two, Survey.NONE, _ -> false));
         assertSays("cordoned brokers [1]", ReassignmentPlan.resize(state, topic, 3));
         assertSays("1 is cordoned", ReassignmentPlan.spread(state, topic, List.of(ONE, two)));
         assertSays(
@@ -148,7 +149,7 @@ class CordonTest {
         assertEquals(Optional.of(ONE), cluster.partition().leader());
         assertEquals(
                 "[2, 3]",
-                moves(ReassignmentPlan.evacuation(cluster.state(), ONE, _ -> true))
+                moves(cluster.evacuation(ONE, Survey.NONE, _ -> true))
                         .getFirst()
                         .target()
                         .toString());

@@ -8,6 +8,7 @@ import io.weirlog.common.BrokerId;
 import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.metadata.Commands;
+import io.weirlog.metadata.balance.Survey;
 import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.command.NewTopic;
 import io.weirlog.metadata.command.RejectReason;
@@ -23,6 +24,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Random;
+import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -30,6 +32,7 @@ import org.junit.jupiter.api.Test;
 
 class ReassignmentPlanTest {
     private final Cluster cluster = new Cluster();
+    private final Map<BrokerId, Survey.Report> reports = new HashMap<>();
 
     @Test
     void whatIsSpreadEvenlyStays() {
@@ -96,6 +99,32 @@ class ReassignmentPlanTest {
         assertEquals("s-0: [1, 2] -> [3, 2]", evacuation(1), "the rest is on its way");
     }
 
+    @Test
+    void anEvacuationPrefersRacksAndThenFreeSpaceButNeedsNeither() {
+        register(1, "a");
+        register(2, "b");
+        register(3, "a");
+        register(4, "a");
+        register(5, "b");
+        create("t", List.of(List.of(1, 2)));
+        report(2, 0, Map.of(id("t", 0), new Survey.Replica(100, "/data")));
+        report(4, 100, Map.of());
+        report(5, 100, Map.of());
+        assertEquals("t-0: [1, 2] -> [3, 2]", evacuation(1), "3 is silent, so only counts matter");
+        report(3, 99, Map.of());
+        assertEquals("t-0: [1, 2] -> [4, 2]", evacuation(1), "3 has no room");
+        cluster.fence(4);
+        assertEquals("t-0: [1, 2] -> [3, 2]", evacuation(1), "only 3 keeps both racks");
+        cluster.fence(3);
+        assertEquals("t-0: [1, 2] -> [5, 2]", evacuation(1));
+    }
+
+    private void report(int broker, long freeBytes, Map<TopicPartition, Survey.Replica> replicas) {
+        var disks = List.of(new Survey.Disk("/data", 1_000, freeBytes, false, false, false));
+        var none = OptionalLong.empty();
+        reports.put(new BrokerId(broker), new Survey.Report(disks, replicas, Map.of(), none, none, none, Set.of()));
+    }
+
     /// The only broker is replaced by another one, and the internal topics have grown onto both.
     @Test
     void aTopicThatHasGrownOntoAllBrokersLeavesOneOnceItIsStopped() {
@@ -121,11 +150,11 @@ class ReassignmentPlanTest {
         refused(
                 RejectReason.INVALID_REPLICATION_FACTOR,
                 "t-0 is on all other brokers in service already",
-                ReassignmentPlan.evacuation(cluster.state(), new BrokerId(1), ReassignmentPlanTest::isInternal));
+                cluster.evacuation(new BrokerId(1), Survey.NONE, ReassignmentPlanTest::isInternal));
         refused(
                 RejectReason.BROKER_NOT_FOUND,
                 "there is no broker 9",
-                ReassignmentPlan.evacuation(cluster.state(), new BrokerId(9), ReassignmentPlanTest::isInternal));
+                cluster.evacuation(new BrokerId(9), Survey.NONE, ReassignmentPlanTest::isInternal));
         cluster.register(4, 5);
         cluster.fence(5);
         refused(RejectReason.INVALID_REPLICAS, "broker 5 is out of service or about to stop", spread(1, 2, 5));
@@ -268,8 +297,7 @@ class ReassignmentPlanTest {
     }
 
     private String evacuation(int broker) {
-        return planned(ReassignmentPlan.evacuation(
-                        cluster.state(), new BrokerId(broker), ReassignmentPlanTest::isInternal))
+        return planned(cluster.evacuation(new BrokerId(broker), new Survey(reports), ReassignmentPlanTest::isInternal))
                 .stream()
                 .map(move -> move.topic() + "-" + move.partition().partition() + ": " + move.current() + " -> "
                         + move.target())

@@ -5,6 +5,7 @@ import io.micrometer.core.instrument.Gauge;
 import io.weirlog.metadata.MetadataListener;
 import io.weirlog.server.NodeStartException;
 import io.weirlog.server.balance.BalanceCalls;
+import io.weirlog.server.balance.EvacuationPlans;
 import io.weirlog.server.balance.MoveRate;
 import io.weirlog.server.grpc.admin.AccessApi;
 import io.weirlog.server.grpc.admin.AdminApi;
@@ -46,7 +47,7 @@ final class AdminServices implements BrokerPart {
         var capacity = new CapacityQuotaCalls(topics, status.topicQuotas, status.observations);
         var brokers = new BalanceCalls(broker.identity, broker.fanOut);
         var own = List.of(
-                topicApi(broker, status).definition(),
+                topicApi(broker, status, brokers).definition(),
                 new BalanceApi(topics, metadata.requests(), brokers, status.reports, metadata.liveConfig(), executor)
                         .definition(),
                 new SettingsApi(topics, metadata.requests(), metadata.liveConfig(), nodes, propagation, executor)
@@ -59,7 +60,7 @@ final class AdminServices implements BrokerPart {
                 .toList();
     }
 
-    private AdminApi topicApi(BrokerContext broker, StatusServices status) {
+    private AdminApi topicApi(BrokerContext broker, StatusServices status, BalanceCalls brokers) {
         return new AdminApi(
                 broker.topics,
                 broker.metadata.requests(),
@@ -67,6 +68,7 @@ final class AdminServices implements BrokerPart {
                 status.reports,
                 status.observations,
                 broker.partitions,
+                new EvacuationPlans(brokers, broker.metadata.liveConfig(), broker.executor),
                 new DeleteRecordsCalls(broker.topics, broker.partitions, broker.executor, Optional.of(broker.relay)),
                 new RecordSkips(broker.topics, new LostOffsets(broker.identity, broker.partitions, broker.fanOut)),
                 new ArchiveWaits(broker.topics, status.flushes, status.downloads, switchOffs, broker.executor),

@@ -15,6 +15,7 @@ import io.weirlog.metadata.core.TopicConfigs;
 import io.weirlog.replication.ReplicaManager;
 import io.weirlog.server.InternalTopics;
 import io.weirlog.server.ServerProblems;
+import io.weirlog.server.balance.EvacuationPlans;
 import io.weirlog.server.config.NodeConfig;
 import io.weirlog.server.delay.DelayedTopic;
 import io.weirlog.server.partition.TopicLookup;
@@ -77,6 +78,7 @@ public final class AdminApi {
             BrokerReports reports,
             BrokerObservations observations,
             ReplicaManager partitions,
+            EvacuationPlans evacuations,
             DeleteRecordsCalls deletions,
             RecordSkips skips,
             ArchiveWaits archive,
@@ -86,7 +88,7 @@ public final class AdminApi {
         this.requests = new MetadataRequests(metadata, executor);
         this.openings = openings;
         this.descriptions = new TopicDescriptions(topics, partitions);
-        this.reassignments = new Reassignments(topics, partitions);
+        this.reassignments = new Reassignments(topics, partitions, evacuations);
         this.deletions = deletions;
         this.skips = skips;
         this.archive = archive;
@@ -109,7 +111,7 @@ public final class AdminApi {
                 .async(AdminServiceGrpc.getElectLeadersMethod(), changes::electLeaders)
                 .async(AdminServiceGrpc.getAlterReassignmentsMethod(), changes::alterReassignments)
                 .unary(AdminServiceGrpc.getListReassignmentsMethod(), _ -> reassignments.list())
-                .unary(AdminServiceGrpc.getPlanReassignmentMethod(), reassignments::plan)
+                .async(AdminServiceGrpc.getPlanReassignmentMethod(), reassignments::plan)
                 .unary(AdminServiceGrpc.getDescribeReplicasMethod(), reassignments::describeReplicas)
                 .async(AdminServiceGrpc.getDeleteRecordsMethod(), deletions::deleteRecords)
                 .async(AdminServiceGrpc.getSkipLostRecordsMethod(), skips::skip)

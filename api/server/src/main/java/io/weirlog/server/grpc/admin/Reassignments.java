@@ -10,8 +10,10 @@ import io.weirlog.replication.partition.PartitionView;
 import io.weirlog.server.InternalTopicRules;
 import io.weirlog.server.InternalTopics;
 import io.weirlog.server.ServerProblems;
+import io.weirlog.server.balance.EvacuationPlans;
 import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.server.request.ProblemException;
+import io.weirlog.server.request.ServiceBuilder;
 import io.weirlog.v1.DescribeReplicasRequest;
 import io.weirlog.v1.DescribeReplicasResponse;
 import io.weirlog.v1.ListReassignmentsResponse;
@@ -24,6 +26,7 @@ import io.weirlog.v1.PlannedMove;
 import io.weirlog.v1.Replicas;
 import io.weirlog.v1.ResizeTopic;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 
 /// Plans and lists partition reassignments, and describes this broker's replicas to show their progress.
 final class Reassignments {
@@ -31,10 +34,12 @@ final class Reassignments {
 
     private final TopicLookup topics;
     private final ReplicaManager partitions;
+    private final EvacuationPlans evacuations;
 
-    Reassignments(TopicLookup topics, ReplicaManager partitions) {
+    Reassignments(TopicLookup topics, ReplicaManager partitions, EvacuationPlans evacuations) {
         this.topics = topics;
         this.partitions = partitions;
+        this.evacuations = evacuations;
     }
 
     ListReassignmentsResponse list() {
@@ -55,7 +60,7 @@ final class Reassignments {
         return answer.build();
     }
 
-    PlanReassignmentResponse plan(PlanReassignmentRequest request) {
+    CompletableFuture<PlanReassignmentResponse> plan(PlanReassignmentRequest request) {
         var image = topics.image();
         return switch (request.getSubjectCase()) {
             case TOPIC -> {
@@ -69,15 +74,18 @@ final class Reassignments {
                         .distinct()
                         .map(BrokerId::new)
                         .toList();
-                yield answer(image.planSpread(topic, brokers), spread.getName(), image.index());
+                var plan = ReassignmentPlan.spread(image.state(), topic, brokers);
+                yield CompletableFuture.completedFuture(answer(plan, spread.getName(), image.index()));
             }
             case EVACUATED_BROKER_ID -> {
-                var plan = image.planEvacuation(
-                        Brokers.require(image, request.getEvacuatedBrokerId()).id(),
-                        topic -> InternalTopics.isInternal(topic.name(), image.featureLevel()));
-                yield answer(plan, "", image.index());
+                var broker = Brokers.require(image, request.getEvacuatedBrokerId());
+                // A silent broker must not use up the client's deadline.
+                long surveyMillisMax = ServiceBuilder.waitMillis(Integer.MAX_VALUE) / 2;
+                yield evacuations
+                        .plan(image, broker.id(), surveyMillisMax)
+                        .thenApply(plan -> answer(plan, "", image.index()));
             }
-            case RESIZED_TOPIC -> resize(image, request.getResizedTopic());
+            case RESIZED_TOPIC -> CompletableFuture.completedFuture(resize(image, request.getResizedTopic()));
             case SUBJECT_NOT_SET ->
                 throw ProblemException.invalid("name a `topic`, a `resized_topic` or an `evacuated_broker_id`");
         };
