@@ -1,21 +1,19 @@
 package io.weirlog.log;
 
+import io.weirlog.scheduler.TokenBucket;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
 
 /// Limits the combined byte rate of several threads. It reads no clock and never sleeps.
 public final class ByteThrottle {
-    private static final double NANOS_PER_SECOND = 1e9;
     /// Waits up to this long are skipped, because they cost more than they smooth.
     private static final long AHEAD_NANOS_MAX = 100_000_000;
 
-    private final long bytesPerSecondMax;
-    /// The time at which the rate covers all bytes taken so far.
-    private long paidNanos;
+    private final TokenBucket bucket;
 
     public ByteThrottle(long bytesPerSecondMax, long nowNanos) {
-        this.bytesPerSecondMax = bytesPerSecondMax;
-        this.paidNanos = nowNanos;
+        this.bucket = new TokenBucket((double) bytesPerSecondMax, Duration.ofSeconds(1), Duration.ZERO, nowNanos);
     }
 
     /// Returns a throttle if there is a rate.
@@ -26,10 +24,8 @@ public final class ByteThrottle {
     }
 
     /// Charges the bytes, and returns the nanoseconds that the caller must wait.
-    public synchronized long take(long bytes, long nowNanos) {
-        var nanos = (long) (bytes * NANOS_PER_SECOND / bytesPerSecondMax);
-        paidNanos = (paidNanos - nowNanos < 0 ? nowNanos : paidNanos) + nanos;
-        var waitNanos = paidNanos - nowNanos;
+    public long take(long bytes, long nowNanos) {
+        long waitNanos = bucket.charge(nowNanos, bytes);
         return waitNanos <= AHEAD_NANOS_MAX ? 0 : waitNanos;
     }
 }

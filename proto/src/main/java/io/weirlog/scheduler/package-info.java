@@ -1,5 +1,5 @@
-/// Runs a node's periodic tasks ([Scheduler]). The package is internal and no API for programs. It is in this module
-/// because the metadata quorum and replication share no other.
+/// Runs a node's periodic tasks ([Scheduler]) and limits rates ([TokenBucket]). The package is internal and no API for
+/// programs. It is in this module because the metadata quorum and replication share no other.
 @NullMarked
 package io.weirlog.scheduler;
 

@@ -1,9 +1,12 @@
 package io.weirlog.server.controller;
 
 import io.weirlog.metadata.command.AccessRequest;
+import io.weirlog.scheduler.TokenBucket;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 
 /// Limits how fast a user without rights can grow the metadata's log, through all brokers together. Thread-safe.
 ///
@@ -13,28 +16,32 @@ final class SelfServiceRate {
     static final int BURST = 100;
     static final long INTERVAL_MILLIS = 1_000;
 
-    /// When each token bucket is full again. Only users with a password have one, and full ones are dropped.
-    private final Map<Bucket, Long> fullAtMillis = new HashMap<>();
+    /// Only users with a password have a bucket, and full ones are dropped.
+    private final Map<Account, TokenBucket> buckets = new HashMap<>();
 
-    private record Bucket(String user, String changes) {}
+    private record Account(String user, String changes) {}
 
     /// Counts the request, or returns why it must wait.
     synchronized Optional<String> refusal(AccessRequest request, long nowMillis) {
         if (request instanceof AccessRequest.ChangeOwnPassword change) {
-            return take(new Bucket(change.user().user(), "passwords"), nowMillis);
+            return take(new Account(change.user().user(), "passwords"), nowMillis);
         }
         return request instanceof AccessRequest.CreateOwnToken create
-                ? take(new Bucket(create.token().user(), "tokens"), nowMillis)
+                ? take(new Account(create.token().user(), "tokens"), nowMillis)
                 : Optional.empty();
     }
 
-    private Optional<String> take(Bucket bucket, long nowMillis) {
-        fullAtMillis.values().removeIf(millis -> millis <= nowMillis);
-        long nextMillis = fullAtMillis.getOrDefault(bucket, nowMillis) + INTERVAL_MILLIS;
-        if (nextMillis - nowMillis > BURST * INTERVAL_MILLIS) {
-            return Optional.of("a user gets " + BURST + " new " + bucket.changes() + " at once, and then one a second");
+    private Optional<String> take(Account account, long nowMillis) {
+        long nowNanos = TimeUnit.MILLISECONDS.toNanos(nowMillis);
+        buckets.values().removeIf(bucket -> bucket.isIdle(nowNanos));
+        var interval = Duration.ofMillis(INTERVAL_MILLIS);
+        var bucket = buckets.computeIfAbsent(
+                account, _ -> new TokenBucket(1, interval, interval.multipliedBy(BURST), nowNanos));
+        if (bucket.balance(nowNanos) < 1) {
+            return Optional.of(
+                    "a user gets " + BURST + " new " + account.changes() + " at once, and then one a second");
         }
-        fullAtMillis.put(bucket, nextMillis);
+        bucket.charge(nowNanos, 1);
         return Optional.empty();
     }
 }

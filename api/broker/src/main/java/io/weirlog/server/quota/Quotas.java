@@ -8,6 +8,7 @@ import io.weirlog.metadata.MetadataListener;
 import io.weirlog.metadata.access.AccessImage;
 import io.weirlog.metadata.access.QuotaEntity;
 import io.weirlog.metadata.access.QuotaKey;
+import io.weirlog.scheduler.TokenBucket;
 import io.weirlog.server.metrics.UserMeters;
 import io.weirlog.server.request.ClientIdentity;
 import io.weirlog.server.request.RequestMemory;
@@ -24,6 +25,8 @@ import java.util.function.LongSupplier;
 
 /// Enforces the client quotas in the metadata, per broker. Without quotas a check costs one field read.
 public final class Quotas implements Throttle, MetadataListener, AutoCloseable {
+    /// Caps the debt, so that a limit mistakenly set near zero does not lock clients out for days.
+    private static final Duration DEBT_MAX = Duration.ofHours(1);
     /// Client ids are unverified, so a default quota per client id could create any number of accounts. Beyond this
     /// limit new ids share one. It covers three quotas for each connection that a node accepts by default.
     static final int RATES_MAX = 60_000;
@@ -34,7 +37,7 @@ public final class Quotas implements Throttle, MetadataListener, AutoCloseable {
     private final LongSupplier nanoTime;
     private final QuotaMeters meters;
     private final TurnQueues turns;
-    private final ConcurrentHashMap<Account, Rate> rates = new ConcurrentHashMap<>();
+    private final ConcurrentHashMap<Account, TokenBucket> rates = new ConcurrentHashMap<>();
     private final AtomicLong forgottenNanos;
     private volatile QuotaTable table = QuotaTable.EMPTY;
     private AccessImage seen = AccessImage.EMPTY;
@@ -87,7 +90,7 @@ public final class Quotas implements Throttle, MetadataListener, AutoCloseable {
         return Duration.ofNanos(account(client, key).map(turns::waitNanos).orElse(0L));
     }
 
-    private Optional<Rate> account(ClientIdentity client, QuotaKey key) {
+    private Optional<TokenBucket> account(ClientIdentity client, QuotaKey key) {
         return find(client, key).map(limit -> rate(new Account(key, limit), nanoTime.getAsLong()));
     }
 
@@ -145,7 +148,7 @@ public final class Quotas implements Throttle, MetadataListener, AutoCloseable {
         return Duration.ofNanos(owedNanos);
     }
 
-    private Rate rate(Account account, long nowNanos) {
+    private TokenBucket rate(Account account, long nowNanos) {
         var known = rates.get(account);
         if (known != null) {
             return known;
@@ -158,13 +161,14 @@ public final class Quotas implements Throttle, MetadataListener, AutoCloseable {
         return rates.computeIfAbsent(kept, _ -> begin(kept, nowNanos));
     }
 
-    private static Rate begin(Account account, long nowNanos) {
+    private static TokenBucket begin(Account account, long nowNanos) {
         var second = Duration.ofSeconds(1);
         var minute = Duration.ofMinutes(1);
         return switch (account.key) {
             case BYTES_WRITTEN_PER_SECOND, BYTES_READ_PER_SECOND, REQUESTS_PER_SECOND ->
-                new Rate(account.limit.value(), second, second, nowNanos);
-            case PARTITIONS_CREATED_PER_MINUTE -> new Rate(account.limit.value(), minute, minute, nowNanos);
+                new TokenBucket(account.limit.value(), second, second, DEBT_MAX, nowNanos);
+            case PARTITIONS_CREATED_PER_MINUTE ->
+                new TokenBucket(account.limit.value(), minute, minute, DEBT_MAX, nowNanos);
             case REQUEST_PERCENTAGE -> throw new InvariantViolation("no quota table has request_percentage");
         };
     }

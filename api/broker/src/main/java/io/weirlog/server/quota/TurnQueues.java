@@ -2,6 +2,7 @@ package io.weirlog.server.quota;
 
 import io.weirlog.metadata.access.QuotaKey;
 import io.weirlog.scheduler.Scheduler;
+import io.weirlog.scheduler.TokenBucket;
 import io.weirlog.server.Timers;
 import io.weirlog.server.request.ClientIdentity;
 import io.weirlog.server.request.MemoryBudget;
@@ -34,12 +35,12 @@ final class TurnQueues {
     /// The maximum pause, because a refund may shorten the wait, and a queue stays in memory until its next check.
     private static final long PAUSE_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
 
-    private final BiFunction<ClientIdentity, QuotaKey, Optional<Rate>> accounts;
+    private final BiFunction<ClientIdentity, QuotaKey, Optional<TokenBucket>> accounts;
     private final LongSupplier nanoTime;
     private final QuotaMeters meters;
     private final Quotas.Waiting waiting;
     private final WaitingMemory memory;
-    private final Map<Rate, Queue> queues = new ConcurrentHashMap<>();
+    private final Map<TokenBucket, Queue> queues = new ConcurrentHashMap<>();
 
     private static final class Queue {
         private final SequencedSet<Waiter> waiters = new LinkedHashSet<>();
@@ -79,7 +80,7 @@ final class TurnQueues {
 
     /// @param accounts finds the account of a client; empty if it has no such quota
     TurnQueues(
-            BiFunction<ClientIdentity, QuotaKey, Optional<Rate>> accounts,
+            BiFunction<ClientIdentity, QuotaKey, Optional<TokenBucket>> accounts,
             LongSupplier nanoTime,
             QuotaMeters meters,
             Quotas.Waiting waiting) {
@@ -123,13 +124,13 @@ final class TurnQueues {
     }
 
     /// Returns how long a request that came now would wait.
-    synchronized long waitNanos(Rate rate) {
+    synchronized long waitNanos(TokenBucket rate) {
         var queue = queues.get(rate);
         return rate.charge(nanoTime.getAsLong(), 0) + (queue == null ? 0 : rate.cost(queue.amount));
     }
 
     /// Charges the uses that need no wait. Returns the account of the first one that does.
-    private Optional<Rate> advance(Waiter waiter) {
+    private Optional<TokenBucket> advance(Waiter waiter) {
         for (; waiter.next < waiter.uses.size(); waiter.next++) {
             var rate = accounts.apply(waiter.client, waiter.use().key());
             if (rate.isPresent() && (queues.containsKey(rate.get()) || !admit(rate.get(), waiter))) {
@@ -139,7 +140,7 @@ final class TurnQueues {
         return Optional.empty();
     }
 
-    private boolean admit(Rate rate, Waiter waiter) {
+    private boolean admit(TokenBucket rate, Waiter waiter) {
         long nowNanos = nanoTime.getAsLong();
         var use = waiter.use();
         if (rate.admit(nowNanos, use.amount()) > 0) {
@@ -152,7 +153,7 @@ final class TurnQueues {
         return true;
     }
 
-    private synchronized void join(Rate rate, Waiter waiter) {
+    private synchronized void join(TokenBucket rate, Waiter waiter) {
         if (waiter.granted.isDone()) {
             return;
         }
@@ -181,7 +182,7 @@ final class TurnQueues {
         }
     }
 
-    private synchronized void checkLater(Rate rate, Queue queue) {
+    private synchronized void checkLater(TokenBucket rate, Queue queue) {
         long pauseNanos = Math.clamp(rate.charge(nanoTime.getAsLong(), 0), PAUSE_NANOS_MIN, PAUSE_NANOS_MAX);
         try {
             var step = Scheduler.step(
@@ -193,14 +194,14 @@ final class TurnQueues {
     }
 
     /// Releases the waiters whose turn has come after a refund to the account.
-    void refunded(Rate rate) {
+    void refunded(TokenBucket rate) {
         var queue = queues.get(rate);
         if (queue != null) {
             release(rate, queue).forEach(this::proceedOrGrant);
         }
     }
 
-    private synchronized List<Waiter> check(Rate rate, Queue queue) {
+    private synchronized List<Waiter> check(TokenBucket rate, Queue queue) {
         var released = release(rate, queue);
         if (!queue.waiters.isEmpty()) {
             checkLater(rate, queue);
@@ -209,7 +210,7 @@ final class TurnQueues {
     }
 
     /// Charges the requests whose turn has come, and takes them out of the queue.
-    private synchronized List<Waiter> release(Rate rate, Queue queue) {
+    private synchronized List<Waiter> release(TokenBucket rate, Queue queue) {
         var released = new ArrayList<Waiter>();
         while (!queue.waiters.isEmpty() && admit(rate, queue.waiters.getFirst())) {
             var first = queue.waiters.getFirst();

@@ -1,6 +1,8 @@
 package io.weirlog.server.security;
 
+import io.weirlog.scheduler.TokenBucket;
 import java.time.Duration;
+import java.util.concurrent.TimeUnit;
 
 /// The bytes that one user may still add to the audit trail with one kind of lines: a token bucket. A line is written
 /// while the balance is positive, so the debt is one line at most. Not thread-safe.
@@ -33,40 +35,40 @@ final class AuditBudget {
     }
 
     private final double burstBytes;
-    private final double bytesPerMilli;
-    private double balanceBytes;
+    private final TokenBucket bucket;
     private long updatedMillis;
+    /// The bucket's clock. It follows only the forward steps of the wall clock, which may be set back.
+    private long elapsedNanos;
 
     /// @param parts the number of budgets into which one user's budget is split. The burst shrinks less than the rate,
     ///     because one client may need most of it.
     AuditBudget(Kind kind, int parts, long nowMillis) {
         this.burstBytes = kind.burstKib * 1024 / Math.sqrt(parts);
-        this.bytesPerMilli = kind.kibPerHour * 1024 / HOUR_MILLIS / parts;
-        this.balanceBytes = burstBytes;
+        var refill = Duration.ofMillis(Math.round(burstBytes * parts / (kind.kibPerHour * 1024) * HOUR_MILLIS));
+        this.bucket = new TokenBucket(burstBytes, refill, refill, 0);
         this.updatedMillis = nowMillis;
     }
 
     boolean allowsNews(long nowMillis) {
-        return balance(nowMillis) > 0;
+        return bucket.balance(advance(nowMillis)) > 0;
     }
 
     /// Returns whether a repeated event may be written. Half of the burst is reserved for new events.
     boolean allowsRepetition(long nowMillis) {
-        return balance(nowMillis) > burstBytes / 2;
+        return bucket.balance(advance(nowMillis)) > burstBytes / 2;
     }
 
     boolean isFull(long nowMillis) {
-        return balance(nowMillis) >= burstBytes;
+        return bucket.isIdle(advance(nowMillis));
     }
 
     void spend(long bytes) {
-        balanceBytes -= bytes;
+        bucket.charge(elapsedNanos, bytes);
     }
 
-    private double balance(long nowMillis) {
-        // The wall clock may be set back.
-        balanceBytes = Math.min(burstBytes, balanceBytes + Math.max(0, nowMillis - updatedMillis) * bytesPerMilli);
+    private long advance(long nowMillis) {
+        elapsedNanos += TimeUnit.MILLISECONDS.toNanos(Math.max(0, nowMillis - updatedMillis));
         updatedMillis = nowMillis;
-        return balanceBytes;
+        return elapsedNanos;
     }
 }

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.weirlog.metadata.access.QuotaKey;
+import io.weirlog.scheduler.TokenBucket;
 import io.weirlog.server.Timers;
 import io.weirlog.server.metrics.UserMeters;
 import io.weirlog.server.request.ClientIdentity;
@@ -22,7 +23,7 @@ import org.junit.jupiter.api.Test;
 class TurnQueuesTest {
     @Test
     void aFailedCheckStrandsNoRequest() throws Exception {
-        var rate = new Rate(1_000, Duration.ofSeconds(1), Duration.ofSeconds(1), 0);
+        var rate = new TokenBucket(1_000, Duration.ofSeconds(1), Duration.ofSeconds(1), 0);
         rate.charge(0, 1_020);
         var nowNanos = new AtomicLong();
         var failed = new AtomicBoolean();
@@ -56,7 +57,7 @@ class TurnQueuesTest {
     /// The quota is removed after the request has found its account, and before it is in that account's queue.
     @Test
     void aRequestDoesNotWaitForAQuotaThatWasJustRemoved() {
-        var indebted = new Rate(1, Duration.ofSeconds(1), Duration.ofSeconds(1), 0);
+        var indebted = new TokenBucket(1, Duration.ofSeconds(1), Duration.ofSeconds(1), 0);
         indebted.charge(0, 3_000);
         var accounts = new ArrayDeque<>(List.of(indebted));
         var registry = new SimpleMeterRegistry();

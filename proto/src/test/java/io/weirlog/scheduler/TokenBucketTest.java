@@ -1,4 +1,4 @@
-package io.weirlog.server.quota;
+package io.weirlog.scheduler;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -8,8 +8,9 @@ import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-class RateTest {
+class TokenBucketTest {
     private static final Duration SECOND = Duration.ofSeconds(1);
+    private static final Duration DEBT_MAX = Duration.ofHours(1);
     /// Close to where the clock turns negative.
     private static final long BEGINNING_NANOS =
             Long.MAX_VALUE - Duration.ofMinutes(1).toNanos();
@@ -33,7 +34,7 @@ class RateTest {
         }
 
         void take(long amount) {
-            left = Math.max(left - amount, -limit * Rate.DEBT_NANOS_MAX / 1e9);
+            left = Math.max(left - amount, -limit * DEBT_MAX.toSeconds());
         }
 
         double owedSeconds() {
@@ -47,7 +48,7 @@ class RateTest {
             var random = new SplittableRandom(seed);
             var limit = Math.pow(10, random.nextDouble(-1, 9));
             var burst = random.nextBoolean() ? SECOND : Duration.ofMinutes(1);
-            var rate = new Rate(limit, SECOND, burst, BEGINNING_NANOS);
+            var rate = new TokenBucket(limit, SECOND, burst, DEBT_MAX, BEGINNING_NANOS);
             var bucket = new Bucket(limit, burst.toSeconds());
             var nowNanos = BEGINNING_NANOS;
             for (int step = 1; step < 300; step++) {
@@ -74,14 +75,14 @@ class RateTest {
 
     @Test
     void noUseIsLostAmongThreads() {
-        var rate = new Rate(1_000_000, SECOND, SECOND, 0);
-        IntStream.range(0, 10_000).parallel().forEach(_ -> rate.charge(0, 1_000));
+        var rate = new TokenBucket(1_000_000, SECOND, SECOND, 0);
+        IntStream.range(0, 10_000).parallel().forEach(use -> rate.charge(0, 1_000));
         assertEquals(Duration.ofSeconds(9).toNanos(), rate.charge(0, 0), "10 s were used, and one was saved");
     }
 
     @Test
     void admitsOneThatIsLargerThanWhatIsSaved() {
-        var rate = new Rate(10, Duration.ofMinutes(1), Duration.ofMinutes(1), 0);
+        var rate = new TokenBucket(10, Duration.ofMinutes(1), Duration.ofMinutes(1), 0);
         assertEquals(0, rate.admit(0, 30));
         assertEquals(Duration.ofMinutes(2).toNanos(), rate.admit(0, 1));
         assertEquals(Duration.ofMinutes(2).toNanos(), rate.admit(0, 1), "what is refused costs nothing");
@@ -90,7 +91,7 @@ class RateTest {
 
     @Test
     void isIdleOnceAllIsSavedUpAgain() {
-        var rate = new Rate(100, SECOND, SECOND, 0);
+        var rate = new TokenBucket(100, SECOND, SECOND, 0);
         assertTrue(rate.isIdle(0));
         rate.charge(0, 50);
         assertTrue(!rate.isIdle(Duration.ofMillis(499).toNanos()));

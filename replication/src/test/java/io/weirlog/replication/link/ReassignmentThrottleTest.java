@@ -1,4 +1,4 @@
-package io.weirlog.replication.core;
+package io.weirlog.replication.link;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -6,21 +6,23 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-class TokenBucketTest {
+class ReassignmentThrottleTest {
     private static final long MILLI = 1_000_000;
+
+    private long now;
 
     @Test
     void givesOutTheRateHoweverOftenItIsAsked() {
         for (int seed = 0; seed < 200; seed++) {
             var random = new Random(seed);
             long perSecond = 1_000 + random.nextLong(random.nextBoolean() ? 100 : 10_000_000_000L);
-            long now = random.nextLong(1_000_000);
+            now = random.nextLong(1_000_000);
             long begun = now;
-            var bucket = new TokenBucket(perSecond, 200, now);
+            var throttle = new ReassignmentThrottle(perSecond, () -> now);
             long given = 0;
             while (now - begun < 20_000 * MILLI) {
                 now += random.nextLong(150 * MILLI);
-                given += bucket.take(now);
+                given += throttle.take();
                 double most = perSecond * ((now - begun) / 1e9);
                 assertTrue(given <= most + 1, "seed " + seed + ": " + given + " of " + most);
                 assertTrue(given >= most * 0.999 - 50, "seed " + seed + ": " + given + " of " + most);
@@ -30,9 +32,11 @@ class TokenBucketTest {
 
     @Test
     void keepsNoMoreThanItsBound() {
-        var bucket = new TokenBucket(1_000, 200, 0);
-        assertEquals(200, bucket.take(3_600_000 * MILLI));
-        assertEquals(0, bucket.take(3_600_000 * MILLI));
-        assertEquals(100, bucket.take(3_600_100 * MILLI));
+        var throttle = new ReassignmentThrottle(1_000, () -> now);
+        now = 3_600_000 * MILLI;
+        assertEquals(200, throttle.take());
+        assertEquals(0, throttle.take());
+        now += 100 * MILLI;
+        assertEquals(100, throttle.take());
     }
 }

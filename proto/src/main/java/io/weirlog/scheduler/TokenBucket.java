@@ -1,10 +1,10 @@
-package io.weirlog.server.quota;
+package io.weirlog.scheduler;
 
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// The account of a client, or of several that share a quota: a token bucket that may be overdrawn, as the generic cell
-/// rate algorithm (ITU-T I.371). Thread-safe without a lock.
+/// A token bucket that begins full and may be overdrawn, as the generic cell rate algorithm (ITU-T I.371). It reads no
+/// clock. Thread-safe without a lock.
 ///
 /// Each use costs the time that it takes at the limit: 5 MB cost 5 s at 1 MB/s. The account is one point in time, up to
 /// which everything used so far is paid.
@@ -15,26 +15,33 @@ import java.util.concurrent.atomic.AtomicLong;
 /// ```
 /// Over any time `t` a client that waits as it is told uses no more than the limit times (`t` + burst), and its last
 /// request. The rounding takes a nanosecond of each use: at a million uses a second a thousandth of the limit.
-final class Rate {
-    /// Caps the debt, so that a limit mistakenly set near zero does not lock clients out for days.
-    static final long DEBT_NANOS_MAX = Duration.ofHours(1).toNanos();
+public final class TokenBucket {
+    /// This cap only keeps sums of nanoseconds from overflowing.
+    private static final Duration DEBT_MAX = Duration.ofDays(10_000);
 
     private final double nanosPerUnit;
     private final long burstNanos;
+    private final long debtNanosMax;
     private final AtomicLong paidNanos;
+
+    public TokenBucket(double limit, Duration period, Duration burst, long nowNanos) {
+        this(limit, period, burst, DEBT_MAX, nowNanos);
+    }
 
     /// @param limit the amount allowed in each `period`, above 0
     /// @param burst how long an idle client accumulates credit
-    Rate(double limit, Duration period, Duration burst, long nowNanos) {
+    /// @param debtMax the longest wait; debt beyond it is forgiven
+    public TokenBucket(double limit, Duration period, Duration burst, Duration debtMax, long nowNanos) {
         this.nanosPerUnit = period.toNanos() / limit;
         this.burstNanos = burst.toNanos();
+        this.debtNanosMax = debtMax.toNanos();
         this.paidNanos = new AtomicLong(nowNanos - burstNanos);
     }
 
     /// Charges a use that has happened. An amount of 0 only queries the debt, and a negative amount is a refund.
     ///
     /// @return how long until everything is paid; 0 if it is
-    long charge(long nowNanos, long amount) {
+    public long charge(long nowNanos, long amount) {
         if (amount == 0) {
             return Math.max(0, paidNanos.get() - nowNanos);
         }
@@ -47,7 +54,7 @@ final class Rate {
     /// never be admitted.
     ///
     /// @return how long until it may happen; 0 if it was counted
-    long admit(long nowNanos, long amount) {
+    public long admit(long nowNanos, long amount) {
         long cost = cost(amount);
         while (true) {
             long paid = paidNanos.get();
@@ -60,19 +67,24 @@ final class Rate {
         }
     }
 
+    /// Returns the amount that is free to use, which is negative during a debt.
+    public double balance(long nowNanos) {
+        return Math.min(burstNanos, nowNanos - paidNanos.get()) / nanosPerUnit;
+    }
+
     /// Returns the nanoseconds that an amount takes at this rate.
-    long cost(long amount) {
-        return (long) Math.clamp(Math.ceil(amount * nanosPerUnit), (double) -DEBT_NANOS_MAX, (double) DEBT_NANOS_MAX);
+    public long cost(long amount) {
+        return Math.max(-debtNanosMax, Math.min((long) Math.ceil(amount * nanosPerUnit), debtNanosMax));
     }
 
     private long pay(long paid, long nowNanos, long cost) {
         long savedSince = nowNanos - burstNanos;
         long from = paid - savedSince < 0 ? savedSince : paid;
-        return Math.min(from + cost - nowNanos, DEBT_NANOS_MAX) + nowNanos;
+        return Math.min(from + cost - nowNanos, debtNanosMax) + nowNanos;
     }
 
     /// Returns whether the bucket is full, so that a new account would behave the same.
-    boolean isIdle(long nowNanos) {
+    public boolean isIdle(long nowNanos) {
         return paidNanos.get() - (nowNanos - burstNanos) <= 0;
     }
 }
