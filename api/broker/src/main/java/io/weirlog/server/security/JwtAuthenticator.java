@@ -1,5 +1,7 @@
 package io.weirlog.server.security;
 
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
 import io.weirlog.metadata.access.AccessImage;
 import io.weirlog.server.config.OidcConfig;
 import io.weirlog.server.request.ClientIdentity.Principal;
@@ -44,7 +46,10 @@ final class JwtAuthenticator {
     private final Map<String, Issuer> issuers;
     private final Supplier<AccessImage> access;
     private final Clock clock;
-    private final LruCache<String, Verified> verified = new LruCache<>(REMEMBERED_MAX);
+    private final Cache<String, Verified> verified = CacheBuilder.newBuilder()
+            .concurrencyLevel(1)
+            .maximumSize(REMEMBERED_MAX)
+            .build();
     private final LoginLimiter work = new LoginLimiter("signed token");
 
     private record Issuer(OidcConfig config, IssuerKeys keys, ClaimedNames names) {}
@@ -65,7 +70,7 @@ final class JwtAuthenticator {
     /// @param hash the hash of the token
     Optional<Login> remembered(String hash) throws LoginRefused {
         var now = clock.instant();
-        var known = verified.get(hash)
+        var known = Optional.ofNullable(verified.getIfPresent(hash))
                 .filter(found -> Duration.between(found.at(), now).abs().compareTo(REMEMBERED_FOR) < 0
                         && found.login().expiresAt().filter(now::isBefore).isPresent());
         return known.isEmpty() ? Optional.empty() : Optional.of(admitted(known.get()));

@@ -1,5 +1,7 @@
 package io.weirlog.server.security;
 
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
 import io.weirlog.metadata.access.ScramCredential;
 import io.weirlog.metadata.access.ScramMechanism;
 import io.weirlog.metadata.access.SecretBytes;
@@ -20,9 +22,15 @@ final class PlainPasswords {
     private static final ScramKeys QUICK = new ScramKeys(ScramMechanism.SCRAM_SHA_256.keyBytes());
 
     private final KnownPasswords passwords;
-    private final LruCache<String, Proof> proofs = new LruCache<>(REMEMBERED_MAX);
+    private final Cache<String, Proof> proofs = CacheBuilder.newBuilder()
+            .concurrencyLevel(1)
+            .maximumSize(REMEMBERED_MAX)
+            .build();
     /// Wrong passwords, each with the credentials that it was checked against.
-    private final LruCache<Attempt, UserCredentials> failures = new LruCache<>(REMEMBERED_MAX);
+    private final Cache<Attempt, UserCredentials> failures = CacheBuilder.newBuilder()
+            .concurrencyLevel(1)
+            .maximumSize(REMEMBERED_MAX)
+            .build();
 
     private final byte[] secret = new byte[32];
     private final LoginLimiter work;
@@ -53,7 +61,7 @@ final class PlainPasswords {
     /// Returns the login if the password is cached as correct; empty otherwise.
     Optional<Login> remembered(String user, char[] password) {
         for (var mechanism : ScramMechanism.values()) {
-            var proof = proofs.get(key(user, mechanism));
+            var proof = Optional.ofNullable(proofs.getIfPresent(key(user, mechanism)));
             if (proof.isPresent()) {
                 var known = passwords.find(user, mechanism);
                 if (known.real()
@@ -85,7 +93,9 @@ final class PlainPasswords {
     /// Returns whether there is no such user, or [#check] has refused this password for the user's current credentials.
     boolean isKnownWrong(String user, char[] password) {
         var credentials = passwords.user(user);
-        return credentials.isEmpty() || failures.get(attempt(user, password)).equals(credentials);
+        return credentials.isEmpty()
+                || Optional.ofNullable(failures.getIfPresent(attempt(user, password)))
+                        .equals(credentials);
     }
 
     private Attempt attempt(String user, char[] password) {

@@ -1,5 +1,7 @@
 package io.weirlog.server.security;
 
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
 import io.weirlog.metadata.access.AccessImage;
 import io.weirlog.metadata.access.ScramCredential;
 import io.weirlog.metadata.access.ScramMechanism;
@@ -53,7 +55,10 @@ public final class SessionTokens {
     private final Supplier<AccessImage> access;
     private final Clock clock;
     /// The proofs of the tokens whose signature is valid, each with the key that verified it.
-    private final LruCache<SecretBytes, SessionKey> verified = new LruCache<>(VERIFIED_MAX);
+    private final Cache<SecretBytes, SessionKey> verified = CacheBuilder.newBuilder()
+            .concurrencyLevel(1)
+            .maximumSize(VERIFIED_MAX)
+            .build();
 
     private final LoginLimiter work = new LoginLimiter("session token");
 
@@ -157,7 +162,7 @@ public final class SessionTokens {
         if (!token.proof().isEqualTo(hmac) || key.isEmpty()) {
             throw invalid();
         }
-        return verified.get(token.proof()).equals(key) ? Optional.empty() : key;
+        return Optional.ofNullable(verified.getIfPresent(token.proof())).equals(key) ? Optional.empty() : key;
     }
 
     private Token parsed(String text) throws LoginRefused {
