@@ -11,13 +11,12 @@ import io.weirlog.metadata.command.MetadataReply;
 import io.weirlog.metadata.core.FeatureGate;
 import io.weirlog.metadata.core.MetadataMachine;
 import io.weirlog.metadata.core.MetadataState;
-import io.weirlog.metadata.core.ReassignmentPlan;
 import io.weirlog.metadata.core.StopCheck;
 import io.weirlog.metadata.image.BrokerImage;
 import io.weirlog.metadata.image.ControllerImage;
 import io.weirlog.metadata.image.FeatureRange;
-import io.weirlog.metadata.image.History;
 import io.weirlog.metadata.image.HistoryPosition;
+import io.weirlog.metadata.image.MetadataLineage;
 import io.weirlog.metadata.image.PartitionImage;
 import io.weirlog.metadata.image.TopicImage;
 import java.util.Collection;
@@ -50,7 +49,7 @@ public final class MetadataImage {
         return state.index();
     }
 
-    public History history() {
+    public MetadataLineage history() {
         return state.history();
     }
 
@@ -71,7 +70,7 @@ public final class MetadataImage {
                         new HistoryPosition(history().origin(), eras.getLast().id(), index()));
     }
 
-    public History.Relation relationTo(HistoryPosition position) {
+    public MetadataLineage.Relation relationTo(HistoryPosition position) {
         return history().relationTo(position, index());
     }
 
@@ -211,8 +210,6 @@ public final class MetadataImage {
     public int minInSync(TopicImage topic, PartitionImage partition) {
         return StopCheck.minInSync(state, topic, partition);
     }
-
-
 
     public MetadataState state() {
         return state;

@@ -1,8 +1,8 @@
 package io.weirlog.metadata;
 
 import io.weirlog.common.BrokerId;
-import io.weirlog.metadata.image.History;
 import io.weirlog.metadata.image.HistoryPosition;
+import io.weirlog.metadata.image.MetadataLineage;
 import java.util.List;
 
 /// The history that one voter has committed. Raft assumes that all voters share one, and would mix two (M5).
@@ -13,7 +13,7 @@ import java.util.List;
 /// @param index the voter's metadata index
 /// @param confirmed whether the voter is active, and a majority has just confirmed that it lacks nothing
 public record VoterHistory(
-        BrokerId id, long term, List<BrokerId> voters, History history, long index, boolean confirmed) {
+        BrokerId id, long term, List<BrokerId> voters, MetadataLineage history, long index, boolean confirmed) {
     /// Terms stay below 2^53 until 2090, so that JavaScript and metrics show them exactly.
     private static final long TERMS_PER_LEAP = 4_000_000;
 
@@ -51,7 +51,8 @@ public record VoterHistory(
         if (other.confirmed && !relation.isPast()) {
             return other.voters.contains(id) || wasForcedJustBefore(other) ? Verdict.SUPERSEDED : Verdict.APART;
         }
-        return relation == History.Relation.DIVERGED || other.relationIn(this) == History.Relation.DIVERGED
+        return relation == MetadataLineage.Relation.DIVERGED
+                        || other.relationIn(this) == MetadataLineage.Relation.DIVERGED
                 ? Verdict.APART
                 : Verdict.SAME;
     }
@@ -61,9 +62,9 @@ public record VoterHistory(
         return term >= TERMS_PER_LEAP && !voters.contains(other.id) && other.history.supersedes(history);
     }
 
-    private History.Relation relationIn(VoterHistory other) {
+    private MetadataLineage.Relation relationIn(VoterHistory other) {
         if (history.eras().isEmpty()) {
-            return History.Relation.CONTAINED;
+            return MetadataLineage.Relation.CONTAINED;
         }
         var position =
                 new HistoryPosition(history.origin(), history.eras().getLast().id(), index);

@@ -13,7 +13,7 @@ final class BugPatches {
     private static final String LATE_REPLICAS = "io.weirlog.metadata.controller.LateReplicas";
     private static final String CHECKED_BATCHES = "io.weirlog.record.CheckedBatches";
     private static final String RESTORED_TOPICS = "io.weirlog.server.partition.RestoredTopics";
-    private static final String BOOKS = "io.weirlog.coordinator.queue.Books";
+    private static final String JOB_COUNTS = "io.weirlog.coordinator.queue.JobCounts";
     private static final String ID_BLOCK = "io.weirlog.coordinator.schemas.IdBlock";
     private static final String LEADER_ROLE = "io.weirlog.replication.partition.LeaderRole";
     private static final String FOLLOWER_ROLE = "io.weirlog.replication.partition.FollowerRole";
@@ -84,7 +84,7 @@ final class BugPatches {
             case LATER_HISTORY_OVERRULED ->
                 List.of(new Patch.Returns("io.weirlog.metadata.controller.LogReview", "holds", true));
             case HISTORIES_JOINED ->
-                List.of(new Patch.Returns("io.weirlog.metadata.image.History$Relation", "isPast", true));
+                List.of(new Patch.Returns("io.weirlog.metadata.image.MetadataLineage$Relation", "isPast", true));
             case RETENTION_IN_RECOVERY -> List.of(new Patch.Returns("io.weirlog.log.LogConfig", "keepsAll", false));
             case REMOVED_LOG_KEPT -> List.of(new Patch.Skip("io.weirlog.replication.LeftoverLogs", "deleteRemoved"));
             case SNAPSHOT_TAKES_NOTHING_AWAY ->
@@ -114,8 +114,8 @@ final class BugPatches {
             case SLOW_ALIKE_LEAVE -> List.of(new Patch.Returns(LATE_REPLICAS, "isOutpaced", true));
             case LEASED_DURING_RESTORE -> List.of(new Patch.Returns(RESTORED_TOPICS, "isRestoring", false));
             case DELAYED_JOBS_NOT_RESTORED -> List.of(new Patch.Returns(RESTORED_TOPICS, "isRestorable", false));
-            case COMPACTED_JOBS_UNCOUNTED -> List.of(former(BOOKS, "skip", "hasControls", "isNever"));
-            case SOUGHT_JOBS_UNCOUNTED -> List.of(former(BOOKS, "sought", "hasControls", "isNever"));
+            case COMPACTED_JOBS_UNCOUNTED -> List.of(former(JOB_COUNTS, "skip", "hasControls", "isNever"));
+            case SOUGHT_JOBS_UNCOUNTED -> List.of(former(JOB_COUNTS, "sought", "hasControls", "isNever"));
             case PAUSE_IGNORED -> List.of(former("io.weirlog.coordinator.queue.Takes", "serve", "paused", "isNever"));
             case LARGE_JOB_STAYS_DYING ->
                 List.of(new Patch.Returns("io.weirlog.server.mover.DeadLetter", "jobFits", false));

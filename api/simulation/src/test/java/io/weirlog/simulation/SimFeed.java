@@ -4,7 +4,7 @@ import io.weirlog.coordinator.group.Subscription;
 import io.weirlog.metadata.MetadataFeed;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.MetadataListener;
-import io.weirlog.metadata.image.History;
+import io.weirlog.metadata.image.MetadataLineage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -70,8 +70,8 @@ final class SimFeed implements MetadataFeed {
         return isContained;
     }
 
-    History.Relation relationIn(MetadataImage other) {
-        return image().position().map(other::relationTo).orElse(History.Relation.CONTAINED);
+    MetadataLineage.Relation relationIn(MetadataImage other) {
+        return image().position().map(other::relationTo).orElse(MetadataLineage.Relation.CONTAINED);
     }
 
     /// Tells the listeners nothing until then, as if one of them were slow.

@@ -4,7 +4,7 @@ import io.weirlog.common.BrokerId;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.log.RepairAnswer;
 import io.weirlog.log.RepairRequest;
-import io.weirlog.metadata.image.History;
+import io.weirlog.metadata.image.MetadataLineage;
 import io.weirlog.replication.core.LeaderMessage;
 import io.weirlog.replication.link.FollowerStream;
 import io.weirlog.replication.link.FromLeader;
@@ -75,7 +75,7 @@ final class SimTransport implements ReplicaTransport {
                 var target = cluster.node(leader).life();
                 if (target.isEmpty()
                         || !target.get().isServing()
-                        || life.feed().relationIn(target.get().feed().image()) == History.Relation.DIVERGED) {
+                        || life.feed().relationIn(target.get().feed().image()) == MetadataLineage.Relation.DIVERGED) {
                     connection.breakNow(2_000);
                     return;
                 }

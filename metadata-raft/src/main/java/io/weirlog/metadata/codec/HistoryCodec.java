@@ -3,8 +3,8 @@ package io.weirlog.metadata.codec;
 import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.metadata.command.HistoryRequest;
-import io.weirlog.metadata.image.History;
 import io.weirlog.metadata.image.HistoryPosition;
+import io.weirlog.metadata.image.MetadataLineage;
 import io.weirlog.metadata.image.PartitionReview;
 import io.weirlog.metadata.image.Recovery;
 import io.weirlog.storage.v1.AlterHistoryRecord;
@@ -24,7 +24,7 @@ public final class HistoryCodec {
 
     private HistoryCodec() {}
 
-    public static HistoryRecord encoded(History history) {
+    public static HistoryRecord encoded(MetadataLineage history) {
         var record = HistoryRecord.newBuilder().setOrigin(history.origin()).setSkipped(history.skipped());
         history.eras().forEach(era -> record.addErasBuilder().setId(era.id()).setAfterIndex(era.afterIndex()));
         var recovery = history.recovery();
@@ -44,7 +44,7 @@ public final class HistoryCodec {
         return record.build();
     }
 
-    public static History decoded(HistoryRecord record) throws MalformedRecordException {
+    public static MetadataLineage decoded(HistoryRecord record) throws MalformedRecordException {
         var stored = record.getRecovery();
         var partitions = Fields.list(stored.getAdoptedPartitionsList(), HistoryCodec::decoded);
         var topics = Fields.uuids(stored.getAdoptedTopicsList()).stream().map(TopicId::new);
@@ -59,8 +59,8 @@ public final class HistoryCodec {
                 Fields.brokers(stored.getAwaitedList()),
                 Fields.brokers(stored.getExcusedList()),
                 new Recovery.Adopted(topics.toList(), partitions, stored.getAdoptedLogs()));
-        var eras = record.getErasList().stream().map(era -> new History.Era(era.getId(), era.getAfterIndex()));
-        return new History(record.getOrigin(), eras.toList(), record.getSkipped(), recovery);
+        var eras = record.getErasList().stream().map(era -> new MetadataLineage.Era(era.getId(), era.getAfterIndex()));
+        return new MetadataLineage(record.getOrigin(), eras.toList(), record.getSkipped(), recovery);
     }
 
     static PartitionReviewRecord encoded(PartitionReview review) {

@@ -9,7 +9,7 @@ import io.weirlog.metadata.command.MetadataEvent;
 import io.weirlog.metadata.core.MetadataState;
 import io.weirlog.metadata.core.RequestLog;
 import io.weirlog.metadata.image.FeatureRange;
-import io.weirlog.metadata.image.History;
+import io.weirlog.metadata.image.MetadataLineage;
 import io.weirlog.storage.v1.AnswerRecord;
 import io.weirlog.storage.v1.SnapshotRecord;
 import java.nio.ByteBuffer;
@@ -97,7 +97,7 @@ public final class SnapshotCodec {
                 .forEach((broker, known) -> record.addReplicaDirectories(DirectoryCodec.encoded(broker, known)));
         state.topics().deleted().forEach(id -> record.addDeletedTopics(Fields.bytes(id.value())));
         state.rebalance().map(RebalanceCodec::encoded).ifPresent(record::setRebalance);
-        if (!state.history().equals(History.NONE)) {
+        if (!state.history().equals(MetadataLineage.NONE)) {
             record.setHistory(HistoryCodec.encoded(state.history()));
         }
         ArchiveCodec.addTable(state.archives(), record);

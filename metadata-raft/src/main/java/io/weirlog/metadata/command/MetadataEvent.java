@@ -7,7 +7,7 @@ import io.weirlog.common.TopicPartition;
 import io.weirlog.metadata.access.AccessEvent;
 import io.weirlog.metadata.image.BrokerImage;
 import io.weirlog.metadata.image.ControllerImage;
-import io.weirlog.metadata.image.History;
+import io.weirlog.metadata.image.MetadataLineage;
 import io.weirlog.metadata.image.PartitionImage;
 import io.weirlog.metadata.image.RebalanceImage;
 import io.weirlog.metadata.image.SettingImage;
@@ -73,7 +73,7 @@ public sealed interface MetadataEvent {
         }
     }
 
-    record HistoryChanged(History history) implements MetadataEvent {}
+    record HistoryChanged(MetadataLineage history) implements MetadataEvent {}
 
     record RebalanceChanged(RebalanceImage rebalance) implements MetadataEvent {}
 

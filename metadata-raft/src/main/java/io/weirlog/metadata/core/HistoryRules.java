@@ -11,8 +11,8 @@ import io.weirlog.metadata.command.RejectReason;
 import io.weirlog.metadata.command.RequestId;
 import io.weirlog.metadata.image.BrokerImage;
 import io.weirlog.metadata.image.BrokerLists;
-import io.weirlog.metadata.image.History;
 import io.weirlog.metadata.image.HistoryPosition;
+import io.weirlog.metadata.image.MetadataLineage;
 import io.weirlog.metadata.image.PartitionImage;
 import io.weirlog.metadata.image.PartitionReview;
 import io.weirlog.metadata.image.Recovery;
@@ -60,12 +60,12 @@ final class HistoryRules {
         };
     }
 
-    static History.Era era(RequestId request, long afterIndex) {
-        return new History.Era(
+    static MetadataLineage.Era era(RequestId request, long afterIndex) {
+        return new MetadataLineage.Era(
                 request.value().getMostSignificantBits() ^ request.value().getLeastSignificantBits(), afterIndex);
     }
 
-    private static Decision open(MetadataState state, HistoryRequest.Open request, History.Era era) {
+    private static Decision open(MetadataState state, HistoryRequest.Open request, MetadataLineage.Era era) {
         var history = state.history();
         if (request.seen()
                 .filter(seen -> history.relationTo(seen, era.afterIndex()).isPast())
@@ -111,7 +111,7 @@ final class HistoryRules {
 
     /// Moves the counters past any values that the lost history may have used. The index's jump also covers broker
     /// epochs and archive head versions, which are indexes, and the indexes that coordinators and clients wait for.
-    private static Decision jump(MetadataState state, History.Era era, Recovery recovery) {
+    private static Decision jump(MetadataState state, MetadataLineage.Era era, Recovery recovery) {
         var cause = recovery.cause();
         long index = idAfter(Math.max(state.index(), cause.seenIndex()), cause);
         var events = new ArrayList<MetadataEvent>();
@@ -129,7 +129,7 @@ final class HistoryRules {
     }
 
     /// With a wrong clock, all recoveries of one copy would jump to the same producer id, so a random offset is added.
-    private static long producerIdAfter(long known, Recovery.Cause cause, History.Era era) {
+    private static long producerIdAfter(long known, Recovery.Cause cause, MetadataLineage.Era era) {
         long id = idAfter(known, cause);
         boolean isByClock = id / IDS_PER_MILLI == cause.atMillis();
         return isByClock ? id : id + Math.floorMod(era.id(), PRODUCER_ID_RANGES) * PRODUCER_IDS_PER_RANGE;
@@ -221,7 +221,7 @@ final class HistoryRules {
     }
 
     /// A broker is excused for one absence only: until it reports its logs or, after the recovery, is unfenced.
-    static History afterChangeOf(BrokerImage broker, History history) {
+    static MetadataLineage afterChangeOf(BrokerImage broker, MetadataLineage history) {
         var recovery = history.recovery();
         return broker.fenced() || recovery.open() || !recovery.excused().contains(broker.id())
                 ? history

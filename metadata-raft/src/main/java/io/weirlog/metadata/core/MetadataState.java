@@ -11,7 +11,7 @@ import io.weirlog.metadata.command.RestoreStep;
 import io.weirlog.metadata.core.BrokerLoads.BrokerLoad;
 import io.weirlog.metadata.image.BrokerImage;
 import io.weirlog.metadata.image.ControllerImage;
-import io.weirlog.metadata.image.History;
+import io.weirlog.metadata.image.MetadataLineage;
 import io.weirlog.metadata.image.RebalanceImage;
 import io.weirlog.metadata.image.ReplicaDirectories;
 import io.weirlog.metadata.image.SettingImage;
@@ -81,7 +81,7 @@ public final class MetadataState {
         return index - history().skipped();
     }
 
-    public History history() {
+    public MetadataLineage history() {
         return nodes.history();
     }
 

@@ -5,7 +5,7 @@ import io.weirlog.common.Invariant;
 import io.weirlog.metadata.image.BrokerImage;
 import io.weirlog.metadata.image.ControllerImage;
 import io.weirlog.metadata.image.FeatureRange;
-import io.weirlog.metadata.image.History;
+import io.weirlog.metadata.image.MetadataLineage;
 import io.weirlog.metadata.image.RebalanceImage;
 import io.weirlog.metadata.image.ReplicaDirectories;
 import io.weirlog.metadata.image.SettingImage;
@@ -25,7 +25,7 @@ record Nodes(
         List<SettingImage> settings,
         Optional<RebalanceImage> rebalance,
         ArchiveTable archives,
-        History history) {
+        MetadataLineage history) {
     static final Nodes NONE = new Nodes(
             TreePMap.empty(),
             TreePMap.empty(),
@@ -35,7 +35,7 @@ record Nodes(
             List.of(),
             Optional.empty(),
             ArchiveTable.EMPTY,
-            History.NONE);
+            MetadataLineage.NONE);
 
     Nodes withGenerations(BrokerId broker, Map<UUID, Long> changed) {
         return new Nodes(
@@ -88,7 +88,7 @@ record Nodes(
                 brokers, controllers, featureLevel, generations, directories, settings, rebalance, changed, history);
     }
 
-    Nodes withHistory(History changed) {
+    Nodes withHistory(MetadataLineage changed) {
         return new Nodes(
                 brokers, controllers, featureLevel, generations, directories, settings, rebalance, archives, changed);
     }

@@ -6,8 +6,8 @@ import java.util.regex.Pattern;
 
 /// Identifies one state of the metadata across all histories. An index alone is ambiguous after a rollback.
 ///
-/// @param origin see [History#origin]
-/// @param era the id of the [History.Era] that the state belongs to
+/// @param origin see [MetadataLineage#origin]
+/// @param era the id of the [MetadataLineage.Era] that the state belongs to
 public record HistoryPosition(long origin, long era, long index) {
     private static final Pattern TEXT = Pattern.compile("([0-9a-f]{16})\\.([0-9a-f]{16})\\.([0-9]{1,18})");
 

@@ -21,7 +21,7 @@ import io.weirlog.metadata.image.ControllerImage;
 import io.weirlog.metadata.image.Cordon;
 import io.weirlog.metadata.image.Endpoint;
 import io.weirlog.metadata.image.FeatureRange;
-import io.weirlog.metadata.image.History;
+import io.weirlog.metadata.image.MetadataLineage;
 import io.weirlog.metadata.image.PartitionImage;
 import io.weirlog.metadata.image.PartitionReview;
 import io.weirlog.metadata.image.SettingImage;
@@ -79,7 +79,7 @@ class EventCodecTest {
                 new MetadataEvent.BrokerRegistered(BROKER),
                 new MetadataEvent.BrokerChanged(BROKER.with(false, false)),
                 new MetadataEvent.BrokerUnregistered(new BrokerId(3)),
-                new MetadataEvent.HistoryChanged(History.NONE.with(new History.Era(-5, 7), 9)),
+                new MetadataEvent.HistoryChanged(MetadataLineage.NONE.with(new MetadataLineage.Era(-5, 7), 9)),
                 new MetadataEvent.DirectoriesAssigned(
                         new BrokerId(3),
                         7,

@@ -15,8 +15,8 @@ import io.weirlog.metadata.command.RejectReason;
 import io.weirlog.metadata.command.TopicRef;
 import io.weirlog.metadata.controller.LogReview;
 import io.weirlog.metadata.controller.RecoveryStatus;
-import io.weirlog.metadata.image.History;
 import io.weirlog.metadata.image.HistoryPosition;
+import io.weirlog.metadata.image.MetadataLineage;
 import io.weirlog.metadata.image.PartitionReview;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -34,23 +34,25 @@ class HistoryRulesTest extends RecoveryScenario {
         var lost = image().position().orElseThrow();
         var restored = after(copy, command(new HistoryRequest.BeginEra()));
 
-        assertEquals(History.Relation.AHEAD, copy.relationTo(lost));
+        assertEquals(MetadataLineage.Relation.AHEAD, copy.relationTo(lost));
         assertEquals(
-                History.Relation.UNKNOWN, copy.relationTo(restored.position().orElseThrow()));
-        assertEquals(History.Relation.DIVERGED, restored.relationTo(lost));
+                MetadataLineage.Relation.UNKNOWN,
+                copy.relationTo(restored.position().orElseThrow()));
+        assertEquals(MetadataLineage.Relation.DIVERGED, restored.relationTo(lost));
         assertEquals(
-                History.Relation.CONTAINED, restored.relationTo(copy.position().orElseThrow()));
+                MetadataLineage.Relation.CONTAINED,
+                restored.relationTo(copy.position().orElseThrow()));
     }
 
     @Test
     void noAbsenceOpensARecovery() {
         var seen = image().position();
-        for (int failovers = 0; failovers <= History.ERAS_MAX; failovers++) {
+        for (int failovers = 0; failovers <= MetadataLineage.ERAS_MAX; failovers++) {
             cluster.accepted(command(new HistoryRequest.BeginEra()));
             assertFalse(
                     after(image(), command(new HistoryRequest.Open(seen, NOW))).isRecovering());
         }
-        assertEquals(History.ERAS_MAX, image().history().eras().size());
+        assertEquals(MetadataLineage.ERAS_MAX, image().history().eras().size());
     }
 
     @Test

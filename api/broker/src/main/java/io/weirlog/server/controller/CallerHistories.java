@@ -9,8 +9,8 @@ import io.weirlog.metadata.command.HistoryRequest;
 import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.command.MetadataReply;
 import io.weirlog.metadata.command.RejectReason;
-import io.weirlog.metadata.image.History;
 import io.weirlog.metadata.image.HistoryPosition;
+import io.weirlog.metadata.image.MetadataLineage;
 import io.weirlog.server.Uuids;
 import io.weirlog.server.peer.NodeIdentity;
 import java.nio.ByteBuffer;
@@ -27,7 +27,7 @@ record CallerHistories(NodeIdentity identity, Supplier<CompletableFuture<Long>> 
     /// A caller that is ahead is accepted, because a follower can apply an entry before the active controller does.
     boolean knowsEraOf(Caller caller) {
         var relation = identity.relationTo(caller);
-        return relation.isPast() || relation == History.Relation.AHEAD;
+        return relation.isPast() || relation == MetadataLineage.Relation.AHEAD;
     }
 
     /// Answers a proposer whose history is unknown here. A starting broker sends no heartbeats yet, and would repeat

@@ -1,4 +1,4 @@
-/// The last hour of a broker's measurements, for the console's charts. Begin with [BrokerHistory].
+/// The last hour of a broker's measurements, for the console's charts. Begin with [RecentMetrics].
 @NullMarked
 package io.weirlog.server.history;
 

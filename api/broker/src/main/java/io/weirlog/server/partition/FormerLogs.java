@@ -6,8 +6,8 @@ import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.core.Feature;
-import io.weirlog.metadata.image.History;
 import io.weirlog.metadata.image.HistoryPosition;
+import io.weirlog.metadata.image.MetadataLineage;
 import io.weirlog.metadata.image.PartitionImage;
 import io.weirlog.replication.ReplicaManager;
 import io.weirlog.replication.directory.StoredLogs;
@@ -44,7 +44,7 @@ record FormerLogs(BrokerId self, ReplicaManager partitions, TopicSettings settin
                                 .filter(position ->
                                         position.index() >= image.history().skipped())
                                 .map(image::relationTo)
-                                .equals(Optional.of(History.Relation.CONTAINED)));
+                                .equals(Optional.of(MetadataLineage.Relation.CONTAINED)));
     }
 
     /// Returns whether a reassignment has safely removed this replica. A removal raises the leader epoch. If all

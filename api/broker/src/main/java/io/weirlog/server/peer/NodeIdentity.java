@@ -4,8 +4,8 @@ import io.grpc.Status;
 import io.weirlog.common.BrokerId;
 import io.weirlog.internal.v1.Caller;
 import io.weirlog.metadata.MetadataImage;
-import io.weirlog.metadata.image.History;
 import io.weirlog.metadata.image.HistoryPosition;
+import io.weirlog.metadata.image.MetadataLineage;
 import io.weirlog.server.ServerProblems;
 import io.weirlog.server.request.ProblemException;
 import io.weirlog.v1.ErrorReason;
@@ -26,10 +26,10 @@ public record NodeIdentity(String clusterId, BrokerId nodeId, Supplier<MetadataI
     }
 
     /// Compares the caller's metadata position with this node's history. A missing position counts as contained.
-    public History.Relation relationTo(Caller caller) {
+    public MetadataLineage.Relation relationTo(Caller caller) {
         return HistoryPosition.parse(caller.getHistoryPosition())
                 .map(metadata.get()::relationTo)
-                .orElse(History.Relation.CONTAINED);
+                .orElse(MetadataLineage.Relation.CONTAINED);
     }
 
     public Caller callerTo(BrokerId node) {

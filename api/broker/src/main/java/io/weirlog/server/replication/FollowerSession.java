@@ -3,7 +3,7 @@ package io.weirlog.server.replication;
 import io.weirlog.common.BrokerId;
 import io.weirlog.internal.v1.FollowRequest;
 import io.weirlog.internal.v1.FollowResponse;
-import io.weirlog.metadata.image.History;
+import io.weirlog.metadata.image.MetadataLineage;
 import io.weirlog.replication.link.FollowerStream;
 import io.weirlog.replication.link.FollowerStreams;
 import io.weirlog.replication.link.Outbound;
@@ -60,7 +60,7 @@ final class FollowerSession implements Outbound<ToFollower> {
                 return problem;
             }
             var follower = new BrokerId(caller.getFromNodeId());
-            if (identity.relationTo(caller) == History.Relation.DIVERGED) {
+            if (identity.relationTo(caller) == MetadataLineage.Relation.DIVERGED) {
                 stats.refuse(BadInput.STREAM, what + ", which follows another history of the metadata");
                 return Optional.of(
                         ServerProblems.invalidRequest("the two brokers follow different histories of the metadata"));

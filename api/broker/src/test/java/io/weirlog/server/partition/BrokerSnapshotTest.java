@@ -13,7 +13,7 @@ import io.weirlog.log.storage.FileStorage;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.command.MetadataEvent;
 import io.weirlog.metadata.core.MetadataState;
-import io.weirlog.metadata.image.History;
+import io.weirlog.metadata.image.MetadataLineage;
 import io.weirlog.metadata.image.PartitionImage;
 import io.weirlog.metadata.image.Recovery;
 import io.weirlog.metadata.image.TopicImage;
@@ -159,8 +159,9 @@ class BrokerSnapshotTest {
         var recovery = new Recovery(open, Recovery.NONE.cause(), List.of(), List.of(), Recovery.Adopted.NONE);
         return MetadataImage.of(image.state()
                 .evolve(new MetadataEvent.FeatureLevelFinalized(4))
-                .evolve(new MetadataEvent.HistoryChanged(
-                        History.NONE.with(new History.Era(1, 0), 0).with(recovery))));
+                .evolve(new MetadataEvent.HistoryChanged(MetadataLineage.NONE
+                        .with(new MetadataLineage.Era(1, 0), 0)
+                        .with(recovery))));
     }
 
     @Test
@@ -186,8 +187,9 @@ class BrokerSnapshotTest {
         return MetadataState.EMPTY
                 .evolve(new MetadataEvent.FeatureLevelFinalized(4))
                 .evolve(new MetadataEvent.TopicCreated(topic))
-                .evolve(new MetadataEvent.HistoryChanged(
-                        History.NONE.with(new History.Era(1, 0), 0).with(recovery)));
+                .evolve(new MetadataEvent.HistoryChanged(MetadataLineage.NONE
+                        .with(new MetadataLineage.Era(1, 0), 0)
+                        .with(recovery)));
     }
 
     @Test

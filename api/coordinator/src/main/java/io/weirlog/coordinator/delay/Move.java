@@ -18,9 +18,9 @@ public final class Move {
     private static final int DROPS_MAX = 32;
 
     private final List<StepLog.Held> taken = new ArrayList<>();
-    private final SortedMap<TopicPartition, List<Parcel>> delivered = new TreeMap<>();
+    private final SortedMap<TopicPartition, List<DelayedBatch>> delivered = new TreeMap<>();
     private final Map<TopicPartition, Integer> deliveredBytes = new TreeMap<>();
-    private final SortedMap<Integer, List<Parcel>> passed = new TreeMap<>();
+    private final SortedMap<Integer, List<DelayedBatch>> passed = new TreeMap<>();
     private final List<StepLog.Drop> drops;
     private long cursor;
     private long droppedRecords;
@@ -47,12 +47,12 @@ public final class Move {
         } else if (target instanceof Target.Restored(var address)) {
             pass(
                     DelaySteps.stepFor(parcel.dueMillis() - nowMillis),
-                    new Parcel(address, parcel.dueMillis(), 0, parcel.content()));
+                    new DelayedBatch(address, parcel.dueMillis(), 0, parcel.content()));
         } else if (parcel.dueMillis() > nowMillis) {
             // A postponed parcel gets here if this clock is behind. It must leave its next step as soon as it is due.
             pass(
                     DelaySteps.stepFor(parcel.dueMillis() - nowMillis),
-                    new Parcel(parcel.address(), parcel.dueMillis(), 0, parcel.content()));
+                    new DelayedBatch(parcel.address(), parcel.dueMillis(), 0, parcel.content()));
         } else if (target instanceof Target.Open open && open.accepts(parcel.content())) {
             var partition = parcel.address().partition();
             int batchBytes =
@@ -80,7 +80,7 @@ public final class Move {
         }
     }
 
-    private void pass(int step, Parcel parcel) {
+    private void pass(int step, DelayedBatch parcel) {
         passed.computeIfAbsent(step, _ -> new ArrayList<>()).add(parcel);
     }
 
@@ -93,12 +93,12 @@ public final class Move {
     }
 
     /// The parcels that are due. Those of one partition fit one batch.
-    public SortedMap<TopicPartition, List<Parcel>> delivered() {
+    public SortedMap<TopicPartition, List<DelayedBatch>> delivered() {
         return Collections.unmodifiableSortedMap(delivered);
     }
 
     /// The parcels that keep waiting, by their next step.
-    public SortedMap<Integer, List<Parcel>> passed() {
+    public SortedMap<Integer, List<DelayedBatch>> passed() {
         return Collections.unmodifiableSortedMap(passed);
     }
 

@@ -8,7 +8,7 @@ public interface StepLog {
     sealed interface Entry {}
 
     /// @param enteredMillis when the leader appended the parcel
-    record Held(long offset, long enteredMillis, Parcel parcel) implements Entry {}
+    record Held(long offset, long enteredMillis, DelayedBatch parcel) implements Entry {}
 
     /// @param cursor all parcels before this offset have left the step
     /// @param droppedRecords how many records the step has ever dropped because their topic was deleted

@@ -28,7 +28,7 @@ public final class StepMover {
 
     private final int step;
     private final StepLog log;
-    private final Function<Parcel.Address, Target> targets;
+    private final Function<DelayedBatch.Address, Target> targets;
     /// Covers the parcels from `cursor` to `countedOffset`.
     private final Tally tally = new Tally();
 
@@ -56,7 +56,7 @@ public final class StepMover {
         record Wait(long offset, long millis) implements Action {}
     }
 
-    public StepMover(int step, StepLog log, Function<Parcel.Address, Target> targets) {
+    public StepMover(int step, StepLog log, Function<DelayedBatch.Address, Target> targets) {
         this.step = step;
         this.log = log;
         this.targets = targets;

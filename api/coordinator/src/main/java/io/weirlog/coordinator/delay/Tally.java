@@ -18,21 +18,21 @@ public final class Tally {
 
     Tally() {}
 
-    static long storedBytes(Parcel parcel) {
+    static long storedBytes(DelayedBatch parcel) {
         return (long) ENVELOPE_BYTES
                 + parcel.address().topic().length()
                 + parcel.content().records().size();
     }
 
-    void add(Parcel parcel) {
+    void add(DelayedBatch parcel) {
         change(parcel, 1);
     }
 
-    void remove(Parcel parcel) {
+    void remove(DelayedBatch parcel) {
         change(parcel, -1);
     }
 
-    private void change(Parcel parcel, long sign) {
+    private void change(DelayedBatch parcel, long sign) {
         var id = parcel.address().partition().topicId();
         var topic = parcel.address().topic();
         long records = sign * parcel.content().count();

@@ -5,7 +5,7 @@ public sealed interface Target {
     /// @param batchBytesMax the size limit for the records of one batch, without its header
     record Open(int batchBytesMax, boolean keysRequired) implements Target {
         /// Checks the records again, because the topic's configs may have changed while they were delayed.
-        boolean accepts(Parcel.Content content) {
+        boolean accepts(DelayedBatch.Content content) {
             return content.batchBytes() <= batchBytesMax && !(keysRequired && content.keyless());
         }
     }
@@ -16,5 +16,5 @@ public sealed interface Target {
     record Deleted(boolean countsByTopic) implements Target {}
 
     /// The topic was deleted, and a restored one has replaced it.
-    record Restored(Parcel.Address address) implements Target {}
+    record Restored(DelayedBatch.Address address) implements Target {}
 }

@@ -153,13 +153,13 @@ final class Administration {
                         Subscriptions.absolute(start.get(), changes),
                         source.cursor().totals());
                 if (seek.restores() && queue.hasControls()) {
-                    moved = Beginnings.at(
+                    moved = StartOffsets.at(
                             moved,
                             seek.beginnings()
                                     .getOrDefault(source.partition(), Offset.ZERO)
                                     .value());
                 }
-                source.store(source.books().sought(moved, seek.restores()), changes);
+                source.store(source.jobCounts().sought(moved, seek.restores()), changes);
                 queue.feed().restart(source, changes);
                 queue.letters().sought(source, changes);
                 voided.add(source);

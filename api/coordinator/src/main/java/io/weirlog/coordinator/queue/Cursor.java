@@ -24,7 +24,7 @@ public record Cursor(
         KickRange kick) {
     /// @param repeatsBefore the offset from which a seek has moved the cursor back; otherwise 0
     /// @param dropped the ascending offsets of jobs that an operator dropped while they had no slot
-    /// @param began see [Beginnings]
+    /// @param began see [StartOffsets]
     public record Marks(long repeatsBefore, List<Long> dropped, OptionalLong began) {
         public static final Marks NONE = new Marks(0, List.of());
 

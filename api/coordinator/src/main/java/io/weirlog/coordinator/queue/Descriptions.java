@@ -101,7 +101,7 @@ final class Descriptions {
                 source.cursor().position().lastEpoch(),
                 ahead.end(),
                 source.backlog(),
-                source.books().withUnread(),
+                source.jobCounts().withUnread(),
                 oldest.stream().mapToLong(Slot.Span::timestampMillis).findFirst(),
                 source.trouble(),
                 source.cursor().marks().began().orElse(0),

@@ -133,7 +133,7 @@ final class Feed {
     /// Moves the cursor past offered records, which the caller opens in the same part.
     void pass(Source source, Slot.Span span, Changes changes) {
         source.lookahead().dropBefore(span.end());
-        source.books().skip(span.start(), changes);
+        source.jobCounts().skip(span.start(), changes);
         source.advance(span.end(), Optional.of(span.epoch()), changes);
         if (source.ofDeadTopic()) {
             queue.letters().passed(source, span.count(), changes);
@@ -148,7 +148,7 @@ final class Feed {
                 && ahead.lastEpoch().isPresent()
                 && source.cursor().position().lastEpoch().isEmpty();
         if (ahead.isEmpty() && (gap > 0 || learnsEpoch)) {
-            source.books().skip(ahead.next(), changes);
+            source.jobCounts().skip(ahead.next(), changes);
             source.advance(ahead.next(), ahead.lastEpoch(), changes);
         }
         if (ahead.inFlight().isEmpty() && ahead.trouble().isEmpty() && wantsRecords(source)) {
@@ -165,7 +165,7 @@ final class Feed {
         var source = asking.get();
         expected.remove(source.partition());
         var offer = answer instanceof Offer.Truncated leader ? atDivergence(source, leader) : answer;
-        source.books().offered(demand, offer, changes);
+        source.jobCounts().offered(demand, offer, changes);
         queue.letters().observe(source, offer, changes);
         switch (offer) {
             case Offer.Records records
@@ -200,11 +200,11 @@ final class Feed {
 
     private void accept(Source source, Demand demand, Offer.Records offer, Changes changes) {
         if (source.cursor().unresolved().isPresent()) {
-            var start = source.books().confirmedStart().orElse(offer.from());
+            var start = source.jobCounts().confirmedStart().orElse(offer.from());
             source.store(source.cursor().at(Position.at(start.value())), changes);
         }
         dropBefore(source, offer.logStart().value(), changes);
-        Beginnings.follow(source, offer.logStart().value(), changes);
+        StartOffsets.follow(source, offer.logStart().value(), changes);
         source.lookahead().accept(demand, offer, recordsTarget());
         queue.candidates().add(source);
         boolean isIdle = source.ofDeadTopic()
@@ -253,7 +253,7 @@ final class Feed {
         } else {
             long unread =
                     ahead.recordsAfter(Math.max(source.offset(), leader.end().value()));
-            source.books().truncatedUnread(source.ofDeadTopic() ? 0 : unread, changes);
+            source.jobCounts().truncatedUnread(source.ofDeadTopic() ? 0 : unread, changes);
             // If offers remain, the leader's answer refers to their end and not to the cursor. The next demand
             // validates the cursor.
             if (ahead.isEmpty()) {
@@ -271,7 +271,9 @@ final class Feed {
         long records = lost.stream().mapToLong(OpenSlot::count).sum()
                 + source.pages().jobsBetween(position.offset(), Long.MAX_VALUE);
         source.store(
-                source.cursor().at(position).counting(source.books().stored(Totals.Kind.GONE_BY_TRUNCATION), records),
+                source.cursor()
+                        .at(position)
+                        .counting(source.jobCounts().stored(Totals.Kind.GONE_BY_TRUNCATION), records),
                 changes);
         queue.slots().freeVoid(lost, changes);
         queue.pages().removeVoid(source, position.offset(), changes);

@@ -179,7 +179,7 @@ final class Settling {
         }
         switch (verdict) {
             case Verdict.Done _ -> complete(open, changes);
-            case Verdict.Gone _ -> open.source().books().missing(open, changes);
+            case Verdict.Gone _ -> open.source().jobCounts().missing(open, changes);
             case Verdict.Retry retry -> retry(open, slot.withCrashes(0), retry, changes);
             case Verdict.Lost(var retry) -> retry(open, Attempts.crashed(slot, queue), retry, changes);
             case Verdict.Bury(var reason) ->

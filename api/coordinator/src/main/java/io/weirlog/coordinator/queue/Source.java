@@ -46,7 +46,7 @@ final class Source {
     private final NavigableSet<Slot.Span> keyed = new TreeSet<>(BY_KEY);
     private final SourcePages pages = new SourcePages();
     private final Lookahead lookahead;
-    private final Books books;
+    private final JobCounts jobCounts;
     private Cursor cursor;
     private String topic = "";
     private int priority;
@@ -72,7 +72,7 @@ final class Source {
         this.rules = queue.rules();
         this.candidates = queue.candidates();
         this.lookahead = new Lookahead(queue.memory());
-        this.books = new Books(queue, this);
+        this.jobCounts = new JobCounts(queue, this);
     }
 
     TopicPartition partition() {
@@ -92,8 +92,8 @@ final class Source {
         return lookahead;
     }
 
-    Books books() {
-        return books;
+    JobCounts jobCounts() {
+        return jobCounts;
     }
 
     long suspectRecords() {
@@ -145,13 +145,13 @@ final class Source {
     }
 
     void store(Cursor changed, Changes changes) {
-        cursor = books.withBeginning(books.withIntake(cursor, changed));
+        cursor = jobCounts.withBeginning(jobCounts.withIntake(cursor, changed));
         changes.put(new QueueRecord.CursorChanged(queue, partition, cursor));
     }
 
     void count(Totals.Kind kind, long records, Changes changes) {
         if (records > 0) {
-            store(cursor.counting(books.stored(kind), records), changes);
+            store(cursor.counting(jobCounts.stored(kind), records), changes);
         }
     }
 

@@ -20,7 +20,7 @@ final class Upgrade {
         queue.store(
                 queue.meta().withControls().afterCursorsChanged(topics.metadataIndex(), queue.serial(), former),
                 changes);
-        queue.sources().forEach(source -> source.books().open(changes));
+        queue.sources().forEach(source -> source.jobCounts().open(changes));
         queue.sources().forEach(source -> keepSuspects(queue, source, changes));
     }
 

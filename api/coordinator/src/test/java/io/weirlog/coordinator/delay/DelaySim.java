@@ -43,7 +43,7 @@ final class DelaySim {
     private final List<Step> steps = new ArrayList<>();
     private final List<Transaction> open = new ArrayList<>();
     private final Map<String, Target> targets = new HashMap<>();
-    private final Map<ByteString, Parcel> undelivered = new HashMap<>();
+    private final Map<ByteString, DelayedBatch> undelivered = new HashMap<>();
     private long nowMillis = 1_000_000_000;
     private int putCount;
     private long latenessMillisMax;
@@ -69,7 +69,7 @@ final class DelaySim {
             this.leader = new Leader(this, 0);
         }
 
-        void append(Parcel parcel, Supplier<State> state) {
+        void append(DelayedBatch parcel, Supplier<State> state) {
             log.add(new Stored(new StepLog.Held(log.size(), nowMillis, parcel), state));
         }
     }
@@ -130,7 +130,7 @@ final class DelaySim {
             return bug == Bug.DUE_TIMES_LOST_AT_RESTART
                             && epoch > 0
                             && entry instanceof StepLog.Held(var offset, var entered, var parcel)
-                    ? new StepLog.Held(offset, entered, new Parcel(parcel.address(), 0, 0, parcel.content()))
+                    ? new StepLog.Held(offset, entered, new DelayedBatch(parcel.address(), 0, 0, parcel.content()))
                     : entry;
         }
 
@@ -207,7 +207,7 @@ final class DelaySim {
         }
     }
 
-    private void deliver(List<Parcel> batch, long decidedMillis) {
+    private void deliver(List<DelayedBatch> batch, long decidedMillis) {
         assertTrue(
                 batch.stream().mapToInt(parcel -> parcel.content().batchBytes()).sum() <= BATCH_BYTES);
         for (var parcel : batch) {
@@ -228,9 +228,10 @@ final class DelaySim {
 
     void put(int topic, long delayMillis) {
         var partition = new TopicPartition(new TopicId(new UUID(1, topic)), 0);
-        var content =
-                new Parcel.Content(ByteString.copyFromUtf8("p" + putCount++), 1, 1 + random.nextInt(BATCH_BYTES), true);
-        var parcel = new Parcel(new Parcel.Address(partition, "t" + topic, 0), nowMillis + delayMillis, 0, content);
+        var content = new DelayedBatch.Content(
+                ByteString.copyFromUtf8("p" + putCount++), 1, 1 + random.nextInt(BATCH_BYTES), true);
+        var parcel = new DelayedBatch(
+                new DelayedBatch.Address(partition, "t" + topic, 0), nowMillis + delayMillis, 0, content);
         undelivered.put(content.records(), parcel);
         steps.get(DelaySteps.stepFor(delayMillis)).append(parcel, () -> State.COMMITTED);
     }
@@ -299,7 +300,7 @@ final class DelaySim {
             set(0, new Target.Deleted(true));
         } else if (dice < 19) {
             var restored = new TopicPartition(new TopicId(new UUID(1, TOPICS)), 0);
-            set(1, new Target.Restored(new Parcel.Address(restored, "t" + TOPICS, 0)));
+            set(1, new Target.Restored(new DelayedBatch.Address(restored, "t" + TOPICS, 0)));
         } else if (dice < 23 && !open.isEmpty()) {
             open.get(random.nextInt(open.size())).timeOut();
         } else if (dice < 55 && !open.isEmpty()) {

@@ -42,9 +42,9 @@ class MisfiledParcelTest {
     }
 
     private static StepLog.Held held(long offset, long enteredMillis, long dueMillis) {
-        var address = new Parcel.Address(new TopicPartition(new TopicId(new UUID(1, 1)), 0), "jobs", 1);
-        var content = new Parcel.Content(ByteString.EMPTY, 1, 10, false);
-        return new StepLog.Held(offset, enteredMillis, new Parcel(address, dueMillis, 0, content));
+        var address = new DelayedBatch.Address(new TopicPartition(new TopicId(new UUID(1, 1)), 0), "jobs", 1);
+        var content = new DelayedBatch.Content(ByteString.EMPTY, 1, 10, false);
+        return new StepLog.Held(offset, enteredMillis, new DelayedBatch(address, dueMillis, 0, content));
     }
 
     private static StepMover.Action next(List<StepLog.Entry> entries) {

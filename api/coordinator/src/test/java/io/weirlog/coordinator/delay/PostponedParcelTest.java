@@ -15,11 +15,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// A clock that was behind for a moment does not delay a postponed parcel, or those behind it, by its error.
 class PostponedParcelTest {
     private static final long DUE_MILLIS = 1_800_000_000_000L;
-    private static final Parcel POSTPONED = new Parcel(
-            new Parcel.Address(new TopicPartition(new TopicId(new UUID(1, 1)), 0), "jobs", 1),
+    private static final DelayedBatch POSTPONED = new DelayedBatch(
+            new DelayedBatch.Address(new TopicPartition(new TopicId(new UUID(1, 1)), 0), "jobs", 1),
             DUE_MILLIS,
             1,
-            new Parcel.Content(ByteString.EMPTY, 1, 10, false));
+            new DelayedBatch.Content(ByteString.EMPTY, 1, 10, false));
 
     @ParameterizedTest
     @ValueSource(longs = {200, 3600, 864_000})

@@ -45,7 +45,7 @@ record Checkpoint(CheckpointKey key, CheckpointRecord body, List<PackedReader> r
             Optional<Checkpoint> previous, List<CheckpointKey> keys, List<CheckpointEnd> lagging, MetadataImage image) {
         var positions = SettledPositions.next(previous, readers, lagging, image, key.millis());
         var next = body.toBuilder().setEnds(positions.ends());
-        previous.ifPresent(known -> next.addAllLandmarks(Landmarks.after(known, keys, image, key.millis())));
+        previous.ifPresent(known -> next.addAllLandmarks(PinnedCheckpoints.after(known, keys, image, key.millis())));
         return new Checkpoint(key, next.build(), positions.readers());
     }
 

@@ -151,7 +151,8 @@ public final class Checkpointer implements AutoCloseable {
     }
 
     /// Returns the earlier checkpoints, listed anew if the metadata have changed. A flush may just have written the
-    /// last checkpoint before an operator's mistake, and only the next checkpoint can protect it ([Landmarks]).
+    /// last checkpoint before an operator's mistake, and only the next checkpoint can protect it
+    /// ([PinnedCheckpoints]).
     private static List<CheckpointKey> predecessors(
             BackupFolder backup, List<CheckpointKey> listed, MetadataImage image) throws IOException {
         // Ignore keys that were listed before the cluster moved to a new folder: they belong to another history.

@@ -11,7 +11,7 @@ import io.weirlog.log.ScrubFinding;
 import io.weirlog.replication.ReplicaManager;
 import io.weirlog.server.Uuids;
 import io.weirlog.server.delay.DelayedCounts;
-import io.weirlog.server.history.BrokerHistory;
+import io.weirlog.server.history.RecentMetrics;
 import io.weirlog.server.metrics.TopicRates;
 import io.weirlog.server.partition.DiskReserve;
 import io.weirlog.server.request.ConnectedClients;
@@ -33,7 +33,7 @@ public final class LocalObservations {
     private final ReplicaManager partitions;
     private final DiskReserve reserve;
     private final TopicRates rates;
-    private final BrokerHistory history;
+    private final RecentMetrics history;
     private final ConnectedClients clients;
     private final LocalQuotaUse quotas;
     private final LocalLoad load;
@@ -44,7 +44,7 @@ public final class LocalObservations {
             ReplicaManager partitions,
             DiskReserve reserve,
             TopicRates rates,
-            BrokerHistory history,
+            RecentMetrics history,
             ConnectedClients clients,
             LocalQuotaUse quotas,
             LocalLoad load,

@@ -4,8 +4,8 @@ import io.weirlog.common.BrokerId;
 import io.weirlog.log.store.ObjectStore;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.image.BrokerImage;
-import io.weirlog.metadata.image.History;
 import io.weirlog.metadata.image.HistoryPosition;
+import io.weirlog.metadata.image.MetadataLineage;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -103,11 +103,11 @@ public record OwnerNotes(List<Writer> writers, List<Successor> successors) {
     public boolean isPast(HistoryPosition position, MetadataImage image) {
         var eras = image.history().eras();
         return image.relationTo(position).isPast()
-                || (eras.size() == History.ERAS_MAX
+                || (eras.size() == MetadataLineage.ERAS_MAX
                         && position.index() <= eras.getFirst().afterIndex()
                         && writers.stream()
                                 .flatMap(note -> note.position().stream())
-                                .anyMatch(later -> image.relationTo(later) == History.Relation.CONTAINED));
+                                .anyMatch(later -> image.relationTo(later) == MetadataLineage.Relation.CONTAINED));
     }
 
     /// Returns the fenced brokers that have left no note since the last era of `floor` began. The metadata may have

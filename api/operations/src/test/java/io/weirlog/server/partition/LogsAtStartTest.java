@@ -21,8 +21,8 @@ import io.weirlog.metadata.command.MetadataReply;
 import io.weirlog.metadata.command.RequestId;
 import io.weirlog.metadata.core.MetadataMachine;
 import io.weirlog.metadata.core.MetadataState;
-import io.weirlog.metadata.image.History;
 import io.weirlog.metadata.image.HistoryPosition;
+import io.weirlog.metadata.image.MetadataLineage;
 import io.weirlog.metadata.image.PartitionImage;
 import io.weirlog.metadata.image.PartitionReview;
 import io.weirlog.metadata.image.Recovery;
@@ -52,7 +52,7 @@ class LogsAtStartTest {
     private static final BrokerId SELF = new BrokerId(1);
     private static final BrokerId OTHER = new BrokerId(2);
     private static final TopicId TOPIC = new TopicId(new UUID(1, 2));
-    private static final History HISTORY = History.NONE.with(new History.Era(1, 0), 0);
+    private static final MetadataLineage HISTORY = MetadataLineage.NONE.with(new MetadataLineage.Era(1, 0), 0);
 
     private final Path first;
     private final Path second;

@@ -8,7 +8,7 @@ import io.weirlog.server.NodeStartException;
 import io.weirlog.server.config.NodeConfig;
 import io.weirlog.server.grpc.OpenStreams;
 import io.weirlog.server.grpc.auth.AccessControl;
-import io.weirlog.server.history.BrokerHistory;
+import io.weirlog.server.history.RecentMetrics;
 import io.weirlog.server.memory.MemoryPlan;
 import io.weirlog.server.metrics.RequestMonitor;
 import io.weirlog.server.partition.BrokerMetadataPublisher;
@@ -45,7 +45,7 @@ final class BrokerContext {
     final Relay relay;
     final TopicOpenings openings;
     final BrokerFanOut fanOut;
-    final BrokerHistory history = new BrokerHistory(InstantSource.system());
+    final RecentMetrics history = new RecentMetrics(InstantSource.system());
 
     BrokerContext(
             NodeIdentity identity,

@@ -1,7 +1,7 @@
 package io.weirlog.server.node;
 
 import io.weirlog.metadata.MetadataFeed;
-import io.weirlog.metadata.image.History;
+import io.weirlog.metadata.image.MetadataLineage;
 import io.weirlog.server.NodeStartException;
 import io.weirlog.server.config.NodeConfig;
 import io.weirlog.server.node.directory.BrokerDirectory;
@@ -91,7 +91,7 @@ record QuorumIdentityCheck(
         var image = feed.image();
         return recovery.unknownPosition(image)
                 .filter(seen -> seen.origin() == image.history().origin())
-                .filter(seen -> isComplete || image.relationTo(seen) == History.Relation.DIVERGED)
+                .filter(seen -> isComplete || image.relationTo(seen) == MetadataLineage.Relation.DIVERGED)
                 .isPresent();
     }
 

@@ -27,7 +27,7 @@ import io.weirlog.metadata.core.MetadataMachine;
 import io.weirlog.metadata.core.MetadataState;
 import io.weirlog.metadata.image.Endpoint;
 import io.weirlog.metadata.image.FeatureRange;
-import io.weirlog.metadata.image.History;
+import io.weirlog.metadata.image.MetadataLineage;
 import io.weirlog.server.Uuids;
 import io.weirlog.server.store.ClusterMarker;
 import io.weirlog.server.store.GuardedStore;
@@ -226,7 +226,7 @@ class FolderOwnershipTest {
         broker(2, 1).ownership().check();
         apply(new MetadataCommand.AlterHistory(Uuids.newRequestId(), new HistoryRequest.Open(Optional.empty(), 0)));
         var running = broker(1, 1).ownership();
-        for (int i = 0; i <= History.ERAS_MAX; i++) {
+        for (int i = 0; i <= MetadataLineage.ERAS_MAX; i++) {
             elect();
             if (i % 100 == 0) {
                 running.check();

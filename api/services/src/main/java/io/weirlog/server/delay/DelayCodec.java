@@ -1,6 +1,6 @@
 package io.weirlog.server.delay;
 
-import io.weirlog.coordinator.delay.Parcel;
+import io.weirlog.coordinator.delay.DelayedBatch;
 import io.weirlog.coordinator.delay.StepLog;
 import io.weirlog.server.Uuids;
 import io.weirlog.storage.v1.DelayCheckpoint;
@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 public final class DelayCodec {
     private DelayCodec() {}
 
-    public static Record encode(Parcel parcel) {
+    public static Record encode(DelayedBatch parcel) {
         var address = parcel.address();
         var content = parcel.content();
         return record(DelayEntry.newBuilder()
@@ -61,14 +61,14 @@ public final class DelayCodec {
         };
     }
 
-    private static Parcel parcel(DelayParcel stored) throws IOException {
+    private static DelayedBatch parcel(DelayParcel stored) throws IOException {
         var partition = Uuids.partition(stored.getTopicId(), stored.getPartition())
                 .orElseThrow(() -> new IOException("a parcel names no partition"));
-        return new Parcel(
-                new Parcel.Address(partition, stored.getTopic(), stored.getMetadataIndex()),
+        return new DelayedBatch(
+                new DelayedBatch.Address(partition, stored.getTopic(), stored.getMetadataIndex()),
                 stored.getDueMillis(),
                 stored.getPostponements(),
-                new Parcel.Content(
+                new DelayedBatch.Content(
                         stored.getRecords(), stored.getRecordCount(), stored.getBatchBytes(), stored.getKeyless()));
     }
 }

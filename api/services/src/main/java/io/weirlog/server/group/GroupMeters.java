@@ -7,8 +7,8 @@ import io.weirlog.coordinator.group.GroupRequest;
 import io.weirlog.scheduler.Scheduler;
 import io.weirlog.server.config.LagDetail;
 import io.weirlog.server.coordinator.CoordinatorCalls;
-import io.weirlog.server.history.BrokerHistory;
 import io.weirlog.server.history.LagRows;
+import io.weirlog.server.history.RecentMetrics;
 import io.weirlog.server.metrics.DynamicGauge;
 import io.weirlog.v1.DescribeGroupRequest;
 import io.weirlog.v1.DescribeGroupResponse;
@@ -52,7 +52,7 @@ public final class GroupMeters implements AutoCloseable {
     private final GroupLags lags;
     private final Listener listener;
     private final LagDetail detail;
-    private final BrokerHistory history;
+    private final RecentMetrics history;
     private final DynamicGauge records;
     private final DynamicGauge seconds;
     private final DynamicGauge members;
@@ -105,7 +105,7 @@ public final class GroupMeters implements AutoCloseable {
     public GroupMeters(
             Sources sources,
             MeterRegistry registry,
-            BrokerHistory history,
+            RecentMetrics history,
             LagDetail detail,
             Duration interval,
             ScheduledExecutorService timers,

@@ -8,7 +8,7 @@ import io.weirlog.common.Futures;
 import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.coordinator.delay.DelaySteps;
-import io.weirlog.coordinator.delay.Parcel;
+import io.weirlog.coordinator.delay.DelayedBatch;
 import io.weirlog.coordinator.transaction.WriteKey;
 import io.weirlog.replication.append.AppendRefusal;
 import io.weirlog.server.InternalTopics;
@@ -169,12 +169,12 @@ public final class Puts {
                     });
         }
 
-        private Stream<Parcel> parcels(WritePlan.Part part) {
+        private Stream<DelayedBatch> parcels(WritePlan.Part part) {
             var topic = topics.require(part.topic(), Uuids.bytes(part.id().topicId()), OptionalInt.empty());
-            var address =
-                    new Parcel.Address(part.id(), part.topic(), topics.image().index());
-            return Parcels.pack(part.records().getRecordsList(), targets.limits(topic)).stream()
-                    .map(content -> new Parcel(address, dueMillis.orElseThrow(), 0, content));
+            var address = new DelayedBatch.Address(
+                    part.id(), part.topic(), topics.image().index());
+            return DelayedBatches.pack(part.records().getRecordsList(), targets.limits(topic)).stream()
+                    .map(content -> new DelayedBatch(address, dueMillis.orElseThrow(), 0, content));
         }
 
         private CompletableFuture<TopicId> steps() {
@@ -193,9 +193,10 @@ public final class Puts {
                             later);
         }
 
-        private CompletableFuture<PutResponse> delay(List<Parcel> parcels, TopicId steps, Optional<Problem> ofSchemas) {
+        private CompletableFuture<PutResponse> delay(
+                List<DelayedBatch> parcels, TopicId steps, Optional<Problem> ofSchemas) {
             int step = DelaySteps.stepFor(dueMillis.orElseThrow() - System.currentTimeMillis());
-            var part = Parcels.inStep(
+            var part = DelayedBatches.inStep(
                     new TopicPartition(steps, step), parcels.stream().map(DelayCodec::encode));
             // The append is charged to no client, so the request's memory stays reserved during the write.
             var logs = broker.brokerLogs().withAppends(append -> appendOrRefuse(append, ofSchemas));

@@ -111,7 +111,7 @@ final class StepRunner implements Runnable {
 
     private void write(Move move) throws InterruptedException, ExecutionException {
         var source = step.partition();
-        var parts = Parcels.parts(move, source, shared.targets());
+        var parts = DelayedBatches.parts(move, source, shared.targets());
         parts.forEach(part -> shared.targets().requireAvailable(part.id()));
         inFlight = shared.writes()
                 .write(parts, Optional.empty(), (id, epoch) -> !id.equals(source) || mover.mayCommit(epoch));

@@ -6,7 +6,7 @@ import io.grpc.Status;
 import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
-import io.weirlog.coordinator.delay.Parcel;
+import io.weirlog.coordinator.delay.DelayedBatch;
 import io.weirlog.coordinator.delay.Target;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.core.Feature;
@@ -61,7 +61,7 @@ final class Targets {
         this.admitted = admitted;
     }
 
-    Target of(Parcel.Address address) {
+    Target of(DelayedBatch.Address address) {
         var image = topics.image();
         var topic = image.topic(address.partition().topicId());
         if (topic.isEmpty()) {
@@ -77,7 +77,7 @@ final class Targets {
 
     /// Delayed records wait while their deleted topic can be restored. They go to the restored topic only when the
     /// restore has finished, because an unfinished one may be deleted and begun again.
-    private static Target ofDeleted(MetadataImage image, Parcel.Address address) {
+    private static Target ofDeleted(MetadataImage image, DelayedBatch.Address address) {
         var id = address.partition();
         var successor = RestoredTopics.successor(image, id.topicId(), address.topic());
         if (successor.isEmpty() && !RestoredTopics.isRestorable(image, id.topicId(), address.topic())) {
@@ -90,7 +90,7 @@ final class Targets {
         // A restore from an earlier checkpoint may have fewer partitions.
         var partition = new TopicPartition(
                 topic.id(), id.partition() % topic.partitions().size());
-        return new Target.Restored(new Parcel.Address(partition, topic.name(), image.index()));
+        return new Target.Restored(new DelayedBatch.Address(partition, topic.name(), image.index()));
     }
 
     Target.Open limits(TopicImage topic) {

@@ -10,7 +10,7 @@ import io.weirlog.scheduler.Scheduler;
 import io.weirlog.server.Timers;
 import io.weirlog.server.coordinator.Answer;
 import io.weirlog.server.coordinator.Coordinators;
-import io.weirlog.server.history.BrokerHistory;
+import io.weirlog.server.history.RecentMetrics;
 import io.weirlog.server.metrics.DynamicGauge;
 import java.time.Duration;
 import java.util.Collection;
@@ -44,7 +44,7 @@ public final class QueueMeters implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(QueueMeters.class);
 
     private final Coordinators<QueueRequest, QueueReply> coordinators;
-    private final BrokerHistory history;
+    private final RecentMetrics history;
     private final DynamicGauge jobs;
     private final DynamicGauge outcomes;
     private final DynamicGauge oldest;
@@ -55,7 +55,7 @@ public final class QueueMeters implements AutoCloseable {
     public QueueMeters(
             Coordinators<QueueRequest, QueueReply> coordinators,
             MeterRegistry registry,
-            BrokerHistory history,
+            RecentMetrics history,
             Duration interval) {
         this.coordinators = coordinators;
         this.history = history;

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import com.google.protobuf.ByteString;
 import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
-import io.weirlog.coordinator.delay.Parcel;
+import io.weirlog.coordinator.delay.DelayedBatch;
 import io.weirlog.coordinator.delay.StepLog;
 import io.weirlog.v1.Record;
 import java.io.IOException;
@@ -26,8 +26,8 @@ class DelayCodecTest {
 
     @Test
     void parcelsKeepTheirBytes() throws IOException {
-        var address = new Parcel.Address(new TopicPartition(new TopicId(new UUID(1, 2)), 3), "t", 4);
-        var parcel = new Parcel(address, 5, 6, new Parcel.Content(ByteString.fromHex("0a00"), 1, 36, true));
+        var address = new DelayedBatch.Address(new TopicPartition(new TopicId(new UUID(1, 2)), 3), "t", 4);
+        var parcel = new DelayedBatch(address, 5, 6, new DelayedBatch.Content(ByteString.fromHex("0a00"), 1, 36, true));
         var golden = "0a27 0a10 00000000000000010000000000000002 1003 1a0174 2004 2805 3006 3a020a00 4001 4824 5001";
         assertEquals(new StepLog.Held(8, 9, parcel), decoded(golden, DelayCodec.encode(parcel)));
     }

@@ -7,7 +7,7 @@ import io.weirlog.common.TopicPartition;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.command.MetadataEvent;
 import io.weirlog.metadata.core.MetadataState;
-import io.weirlog.metadata.image.History;
+import io.weirlog.metadata.image.MetadataLineage;
 import io.weirlog.metadata.image.Recovery;
 import java.util.List;
 import java.util.UUID;
@@ -20,7 +20,7 @@ class RelayedMarkersTest {
     @Test
     void aMarkerWaitsForAPartitionThatARecoveryMayFind() {
         var open = new Recovery(true, Recovery.NONE.cause(), List.of(), List.of(), Recovery.Adopted.NONE);
-        var state = MetadataState.EMPTY.evolve(new MetadataEvent.HistoryChanged(History.NONE.with(open)));
+        var state = MetadataState.EMPTY.evolve(new MetadataEvent.HistoryChanged(MetadataLineage.NONE.with(open)));
         assertEquals(new MarkerLeaders.Place.Nowhere(), RelayedMarkers.place(UNKNOWN, MetadataImage.of(state)));
         assertEquals(new MarkerLeaders.Place.Gone(), RelayedMarkers.place(UNKNOWN, MetadataImage.EMPTY));
     }

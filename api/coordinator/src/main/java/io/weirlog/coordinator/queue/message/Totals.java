@@ -35,7 +35,7 @@ public record Totals(
         }
     }
 
-    /// The jobs that have entered the queue; see `Books`.
+    /// The jobs that have entered the queue; see `JobCounts`.
     ///
     /// @param repeated jobs that a backward seek made ready again
     public record Intake(long put, long repeated, long kicked) {

@@ -31,7 +31,7 @@ import io.weirlog.server.group.OffsetCommits;
 import io.weirlog.server.group.OffsetResets;
 import io.weirlog.server.group.OffsetsTopic;
 import io.weirlog.server.group.TransactionConfirmations;
-import io.weirlog.server.history.BrokerHistory;
+import io.weirlog.server.history.RecentMetrics;
 import io.weirlog.server.partition.OpenTransactions;
 import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.server.peer.TopicOpenings;
@@ -191,7 +191,7 @@ public final class GroupServices implements AutoCloseable {
     }
 
     /// Starts the lag metrics of the groups that this broker coordinates.
-    public GroupMeters meters(MeterRegistry registry, BrokerHistory history, LagDetail detail, Duration interval) {
+    public GroupMeters meters(MeterRegistry registry, RecentMetrics history, LagDetail detail, Duration interval) {
         return new GroupMeters(
                 new GroupMeters.Sources(calls, listing, lags, lagging),
                 registry,

@@ -6,8 +6,8 @@ import java.util.OptionalLong;
 
 /// Maintains where a queue began in a partition, from feature level 4 on. No worker was offered the records before that
 /// offset, so `retention.queue` must not take them for finished ones. The offset only falls.
-final class Beginnings {
-    private Beginnings() {}
+final class StartOffsets {
+    private StartOffsets() {}
 
     /// Returns `next` with the offset at which the queue began in this partition, if that offset is known.
     static Cursor carry(Source source, Cursor next) {

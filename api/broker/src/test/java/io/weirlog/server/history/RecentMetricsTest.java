@@ -18,10 +18,10 @@ import java.util.Map;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
-class BrokerHistoryTest {
+class RecentMetricsTest {
     private long slot = 1_000;
-    private final BrokerHistory history =
-            new BrokerHistory(() -> Instant.ofEpochMilli(slot * BrokerHistory.SLOT_MILLIS));
+    private final RecentMetrics history =
+            new RecentMetrics(() -> Instant.ofEpochMilli(slot * RecentMetrics.SLOT_MILLIS));
 
     private static TopicId topic(int number) {
         return new TopicId(new UUID(7, number));

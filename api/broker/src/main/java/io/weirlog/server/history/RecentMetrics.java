@@ -25,7 +25,7 @@ import java.util.function.Supplier;
 ///
 /// Nothing here is kept by partition, and a topic without traffic has no series. Each kind of series has a budget of
 /// its own, so that many groups do not displace the topics.
-public final class BrokerHistory {
+public final class RecentMetrics {
     static final long SLOT_MILLIS = 15_000;
 
     private static final long MIB = 1 << 20;
@@ -41,7 +41,7 @@ public final class BrokerHistory {
     private long sampledMillis;
     private volatile GroupLagRound groupLags = GroupLagRound.getDefaultInstance();
 
-    public BrokerHistory(InstantSource clock) {
+    public RecentMetrics(InstantSource clock) {
         this.clock = clock;
         this.sampledMillis = clock.millis();
     }

@@ -9,12 +9,12 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /// Names the checkpoints right before an operator gave up archived records. They are not thinned out, so a mistake can
-/// be undone for `archive.keep.ms`.
-final class Landmarks {
+/// be undone for `archive.keep.ms`. The stored format calls them landmarks.
+final class PinnedCheckpoints {
     /// The limit applies to each kind of landmark separately, because some programs delete records all day.
     private static final int PER_KIND_MAX = 16;
 
-    private Landmarks() {}
+    private PinnedCheckpoints() {}
 
     /// @param keys the keys of the existing checkpoints
     static List<CheckpointLandmark> after(

@@ -2,8 +2,8 @@ package io.weirlog.server.mover;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.weirlog.common.TopicPartition;
+import io.weirlog.coordinator.delay.DelayedBatch;
 import io.weirlog.coordinator.delay.Move;
-import io.weirlog.coordinator.delay.Parcel;
 import io.weirlog.coordinator.delay.Target;
 import io.weirlog.record.BatchFormat;
 import io.weirlog.server.InternalTopics;
@@ -23,18 +23,18 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/// Packs delayed records into [Parcel]s, and turns parcels into the parts of a transaction.
-final class Parcels {
+/// Packs delayed records into parcels ([DelayedBatch]), and turns those into the parts of a transaction.
+final class DelayedBatches {
     /// The target size of a parcel. A single record may exceed it.
     private static final int BYTES_TARGET = 256 << 10;
 
-    private Parcels() {}
+    private DelayedBatches() {}
 
     /// Drops the records' timestamps: an old one could be refused at delivery, or fall to retention at once.
     ///
     /// @throws ProblemException if the topic would refuse a record
-    static List<Parcel.Content> pack(List<Record> records, Target.Open limits) {
-        List<Parcel.Content> contents = new ArrayList<>();
+    static List<DelayedBatch.Content> pack(List<Record> records, Target.Open limits) {
+        List<DelayedBatch.Content> contents = new ArrayList<>();
         var packed = RecordList.newBuilder();
         int packedBytes = 0;
         for (var record : records) {
@@ -67,9 +67,9 @@ final class Parcels {
         return (int) bytes;
     }
 
-    private static Parcel.Content content(RecordList records, int batchBytes) {
+    private static DelayedBatch.Content content(RecordList records, int batchBytes) {
         boolean keyless = !records.getRecordsList().stream().allMatch(Record::hasKey);
-        return new Parcel.Content(records.toByteString(), records.getRecordsCount(), batchBytes, keyless);
+        return new DelayedBatch.Content(records.toByteString(), records.getRecordsCount(), batchBytes, keyless);
     }
 
     static WritePlan.Part inStep(TopicPartition step, Stream<Record> entries) {
@@ -92,7 +92,7 @@ final class Parcels {
         return parts;
     }
 
-    private static WritePlan.Part delivery(List<Parcel> parcels, Targets targets) {
+    private static WritePlan.Part delivery(List<DelayedBatch> parcels, Targets targets) {
         var records = RecordList.newBuilder();
         long bytes = 0;
         for (var parcel : parcels) {

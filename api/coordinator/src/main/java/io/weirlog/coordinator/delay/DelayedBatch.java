@@ -4,10 +4,11 @@ import com.google.protobuf.ByteString;
 import io.weirlog.common.TopicPartition;
 
 /// Records that are due together in one partition. They fit one batch, and pass all steps without being decoded.
+/// The stored format calls them a parcel.
 ///
 /// @param dueMillis on the wall clock
 /// @param postponements how often the parcel was due while its partition could not take it
-public record Parcel(Address address, long dueMillis, int postponements, Content content) {
+public record DelayedBatch(Address address, long dueMillis, int postponements, Content content) {
     /// @param topic the name, which quotas need even after the topic is deleted
     /// @param metadataIndex an index at which the topic existed. Only later metadata can show that it is deleted.
     public record Address(TopicPartition partition, String topic, long metadataIndex) {}
@@ -16,7 +17,7 @@ public record Parcel(Address address, long dueMillis, int postponements, Content
     /// @param keyless whether any record lacks a key
     public record Content(ByteString records, int count, int batchBytes, boolean keyless) {}
 
-    Parcel postponed() {
-        return new Parcel(address, dueMillis, postponements + 1, content);
+    DelayedBatch postponed() {
+        return new DelayedBatch(address, dueMillis, postponements + 1, content);
     }
 }

@@ -25,13 +25,13 @@ import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 
 /// Each way in which jobs leave a queue unfinished, or enter it again.
-class BooksTest {
+class JobCountsTest {
     private static final Verdict IN_AN_HOUR = new Verdict.Retry(OptionalLong.of(3_600_000), "");
 
     private final QueueBench bench = new QueueBench();
 
     /// Begins below feature level 4. Jobs 0 and 1 are done, 2 to 9 wait for a retry, and 10 to 19 are unread.
-    BooksTest() {
+    JobCountsTest() {
         bench.create(settings());
         put(bench.mail, 20);
         work(2, Verdict.DONE);

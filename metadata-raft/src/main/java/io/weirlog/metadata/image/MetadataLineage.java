@@ -10,8 +10,8 @@ import java.util.stream.Stream;
 /// @param eras the latest eras, oldest first; empty below feature level 4
 /// @param skipped the indexes that recoveries have skipped. A metadata index is the Raft log's index plus this number
 /// @param recovery the open recovery, or else the last one
-public record History(long origin, List<Era> eras, long skipped, Recovery recovery) {
-    public static final History NONE = new History(0, List.of(), 0, Recovery.NONE);
+public record MetadataLineage(long origin, List<Era> eras, long skipped, Recovery recovery) {
+    public static final MetadataLineage NONE = new MetadataLineage(0, List.of(), 0, Recovery.NONE);
     public static final int ERAS_MAX = 1_000;
 
     /// @param afterIndex the last index of the era before
@@ -36,7 +36,7 @@ public record History(long origin, List<Era> eras, long skipped, Recovery recove
         }
     }
 
-    public History {
+    public MetadataLineage {
         eras = List.copyOf(eras);
     }
 
@@ -64,7 +64,7 @@ public record History(long origin, List<Era> eras, long skipped, Recovery recove
 
     /// Whether this history has had a later recovery than another one of the same quorum. The controllers' clocks
     /// order two recoveries that did not know of each other.
-    public boolean supersedes(History other) {
+    public boolean supersedes(MetadataLineage other) {
         return skipped > other.skipped && (origin == other.origin || other.eras.isEmpty());
     }
 
@@ -72,12 +72,13 @@ public record History(long origin, List<Era> eras, long skipped, Recovery recove
         return skipped > 0;
     }
 
-    public History with(Era next, long skippedIndexes) {
+    public MetadataLineage with(Era next, long skippedIndexes) {
         var kept = Stream.concat(eras.stream(), Stream.of(next)).skip(eras.size() < ERAS_MAX ? 0 : 1);
-        return new History(eras.isEmpty() ? next.id() : origin, kept.toList(), skipped + skippedIndexes, recovery);
+        return new MetadataLineage(
+                eras.isEmpty() ? next.id() : origin, kept.toList(), skipped + skippedIndexes, recovery);
     }
 
-    public History with(Recovery changed) {
-        return new History(origin, eras, skipped, changed);
+    public MetadataLineage with(Recovery changed) {
+        return new MetadataLineage(origin, eras, skipped, changed);
     }
 }

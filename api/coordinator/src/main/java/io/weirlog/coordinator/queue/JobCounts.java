@@ -15,7 +15,7 @@ import java.util.Optional;
 ///
 /// The left side follows from the offsets that the cursor passes, and the right side from slots and their outcomes. So
 /// a job that is lost or counted twice upsets the balance.
-final class Books {
+final class JobCounts {
     private final WorkQueue queue;
     private final Source source;
     /// The records that readers did not find. They count as deleted by retention until an offer shows the cause.
@@ -25,7 +25,7 @@ final class Books {
     /// The demand that was in flight when records were found missing. Its offer may be too old to show the cause.
     private Optional<Demand> outdated = Optional.empty();
 
-    Books(WorkQueue queue, Source source) {
+    JobCounts(WorkQueue queue, Source source) {
         this.queue = queue;
         this.source = source;
     }
@@ -178,7 +178,7 @@ final class Books {
     }
 
     Cursor withBeginning(Cursor next) {
-        return queue.hasControls() ? Beginnings.carry(source, next) : next;
+        return queue.hasControls() ? StartOffsets.carry(source, next) : next;
     }
 
     /// Counts jobs that a truncation removed before the cursor came to them.
