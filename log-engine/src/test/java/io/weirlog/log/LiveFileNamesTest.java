@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.weirlog.common.Offset;
 import io.weirlog.log.fault.FaultyStorage;
 import io.weirlog.log.fault.LossMode;
+import io.weirlog.log.fault.Operation;
 import io.weirlog.log.storage.SmallFiles;
 import io.weirlog.record.TransactionMarker.Outcome;
 import java.io.IOException;
@@ -100,6 +101,36 @@ class LiveFileNamesTest {
         run.steps(CrashRun.reopen());
         assertEquals(new Offset(1), run.log().compaction().deletes().end());
         assertFalse(run.disk.exists(shadowed) || run.disk.exists(SmallFiles.temporary(shadowed)));
+    }
+
+    @Test
+    void aFailedRenameBringsNoOldContentBack() throws Exception {
+        for (var nth = legacyNames(written().disk).size(); nth > 0; nth--) {
+            var run = written();
+            run.disk.faults().failNth(Operation.RENAME, nth);
+            run.log().allowPlainFileNames(() -> true);
+            assertFalse(legacyNames(run.disk).isEmpty());
+            run.log().compaction().deletes().noteUpTo(new Offset(2));
+            run.log().applyRetention(TestLogs.NOW, Offset.ZERO);
+            run.steps(CrashRun.reopen());
+            assertEquals(List.of(), legacyNames(run.disk));
+            assertEquals(new Offset(2), run.log().compaction().deletes().end());
+        }
+    }
+
+    @Test
+    void aSyncStoresTheChecksumsThatItStagedBeforeTheRename() throws Exception {
+        var run = written();
+        run.steps(CrashRun.followTransaction(Outcome.ABORT), CrashRun.roll());
+        run.onBoundary(next -> {
+            if (next == Operation.SYNC_FILE_SYSTEM) {
+                run.log().allowPlainFileNames(() -> true);
+            }
+        });
+        run.steps(CrashRun.syncShared());
+        var left = run.disk.recoverAs(LossMode.ALL_LOST, 0);
+        var lines = SmallFiles.readLines(left, DIRECTORY.resolve("transaction-checksums"));
+        assertTrue(lines.orElseThrow().getLast().startsWith("9 "), lines::toString);
     }
 
     /// Each start is without the permission, as after metadata that went back.
