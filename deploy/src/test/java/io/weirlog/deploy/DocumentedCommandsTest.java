@@ -22,8 +22,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Runs the commands of the README, then of each page, in their order and as they stand there, in one folder that has
-/// the repository's files and with the one node that the README starts. Only the port is another one, by the
-/// environment, so that a node that runs on this machine is not disturbed.
+/// the repository's files and with the one node that the README starts. The environment switches its registry on, and
+/// gives it other ports, so that a node that runs on this machine is not disturbed.
 ///
 /// A real shell runs each line. Its `weirlog` is a stand-in that hands all commands but `dev` to one JVM.
 @Timeout(600)
@@ -71,6 +71,7 @@ class DocumentedCommandsTest {
                     " dev --(nodes|kafka)|^kcat ", "needs other nodes: DevClusterTest and DevKafkaTest start them"),
             new Elsewhere(" user (add|password) \\w+$", "asks at the terminal: AccessCommandsTest answers"),
             new Elsewhere(" --login ann", "asks at the terminal: AccessCommandsTest has the password in a file"),
+            new Elsewhere(" schema delete ", "asks at the terminal: SchemaCommandsTest deletes"),
             new Elsewhere("/etc/weirlog/", "writes to the machine's configuration"),
             new Elsewhere(" (create|produce|status) archived\\b", "needs a store: DevArchiveTest runs them"),
             new Elsewhere(" canary --for ", "takes ten seconds: CanaryCommandTest has shorter runs"),
@@ -90,6 +91,7 @@ class DocumentedCommandsTest {
     private Path calls;
 
     private final int port = FreePorts.next();
+    private final int schemasPort = FreePorts.next();
 
     @Test
     void oneNodeAnswersThemAll() throws Exception {
@@ -97,6 +99,13 @@ class DocumentedCommandsTest {
         Files.createSymbolicLink(
                 folder.resolve("weirlog"), Repository.ROOT.resolve("deploy/src/test/weirlog-stand-in"));
         Files.writeString(folder.resolve("server.properties"), "node.id=1\nlog.retention.hours=48\n");
+        Files.copy(Repository.ROOT.resolve("deploy/programs/schemas/shop/money.avsc"), folder.resolve("money.avsc"));
+        Files.writeString(folder.resolve("order.avsc"), """
+                {"type": "record", "name": "Order", "fields": [
+                  {"name": "item", "type": "string"},
+                  {"name": "count", "type": "int"},
+                  {"name": "price", "type": ["null", "shop.Money"], "default": null}]}
+                """);
         var unused = new ArrayList<>(ELSEWHERE);
         var wrong = new ArrayList<String>();
         var done = new HashSet<String>();
@@ -178,6 +187,7 @@ class DocumentedCommandsTest {
         var environment = Run.withWeirlog(builder.directory(folder.toFile())).environment();
         environment.put("STAND_IN_CALLS", calls.toString());
         environment.put("WEIRLOG_CLIENT_PORT", Integer.toString(port));
+        environment.put("WEIRLOG_SCHEMAS_PORT", Integer.toString(schemasPort));
         environment.put("WEIRLOG_BOOTSTRAP_SERVER", "127.0.0.1:" + port);
         environment.merge("PATH", folder.toString(), (old, own) -> own + ":" + old);
         // A question finds nobody who answers, and the command fails.
