@@ -65,7 +65,6 @@ class DocumentedCommandsTest {
                     "needs a loss: the drills of api/cli run them"),
             new Elsewhere(" archive (checkpoints|release|resume)", "needs a store: BackupDrillsTest runs them"),
             new Elsewhere(" archive verify", "needs a store: EachObjectTest runs it"),
-            new Elsewhere(" config convert ", "needs Kafka's file: ConfigConvertCommandTest has one"),
             new Elsewhere(" migrate ", "needs a Kafka cluster: MigrateCommandTest has one"),
             new Elsewhere(
                     " dev --(nodes|kafka)|^kcat ", "needs other nodes: DevClusterTest and DevKafkaTest start them"),
@@ -98,7 +97,15 @@ class DocumentedCommandsTest {
         Files.createSymbolicLink(folder.resolve("README.md"), Repository.ROOT.resolve("README.md"));
         Files.createSymbolicLink(
                 folder.resolve("weirlog"), Repository.ROOT.resolve("deploy/src/test/weirlog-stand-in"));
-        Files.writeString(folder.resolve("server.properties"), "node.id=1\nlog.retention.hours=48\n");
+        Files.writeString(folder.resolve("server.properties"), """
+                process.roles=broker,controller
+                node.id=1
+                listeners=PLAINTEXT://:9092,CONTROLLER://:9093
+                controller.listener.names=CONTROLLER
+                controller.quorum.bootstrap.servers=localhost:9093
+                offsets.topic.replication.factor=1
+                log.retention.hours=48
+                """);
         Files.copy(Repository.ROOT.resolve("deploy/programs/schemas/shop/money.avsc"), folder.resolve("money.avsc"));
         Files.writeString(folder.resolve("order.avsc"), """
                 {"type": "record", "name": "Order", "fields": [
