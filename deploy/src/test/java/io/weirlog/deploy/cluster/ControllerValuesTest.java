@@ -43,7 +43,7 @@ class ControllerValuesTest {
     @Test
     void aClusterGrowsAndNeverBecomesTwo() throws Exception {
         try (var servers = new ServerProcesses(
-                folder, BROKERS, id -> "127.91.0." + id, id -> List.of(), List.of("http.port=off"))) {
+                folder, BROKERS, id -> "127.89.0." + id, id -> List.of(), List.of("http.port=off"))) {
             for (int id = 1; id <= 3; id++) {
                 servers.launchAmong(id, 1);
             }
