@@ -91,8 +91,8 @@ public final class TransactionalProducer implements AutoCloseable {
     public <E extends Exception> int transform(
             GroupConsumer consumer, Duration timeout, RecordsTransformer<E> transformer) throws E {
         if (!(consumer instanceof StreamGroupConsumer reading)) {
-            throw new IllegalArgumentException("the consumer must come from WeirlogClient.groupConsumer, it is a "
-                    + consumer.getClass().getName());
+            throw new IllegalArgumentException(
+                    "the consumer must come from WeirlogClient.groupConsumer, it is " + consumer);
         }
         try {
             return reading.deal(
