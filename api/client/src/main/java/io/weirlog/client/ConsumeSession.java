@@ -39,7 +39,7 @@ final class ConsumeSession extends ReadingSession {
     private boolean relayed;
 
     ConsumeSession(ConsumerOptions options, Connections connections) {
-        super(options, connections);
+        super(new ReadOptions(options), connections);
         this.options = options;
         this.clientId = connections.config().clientId();
         this.relayed = connections.config().bootstrapOnly();
@@ -84,7 +84,7 @@ final class ConsumeSession extends ReadingSession {
 
     @Override
     public ConsumeInitial.Builder directInitial() {
-        return Subscription.leaderOnly(options, clientId);
+        return Subscription.leaderOnly(new ReadOptions(options), clientId);
     }
 
     @Override

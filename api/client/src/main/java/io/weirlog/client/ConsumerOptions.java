@@ -13,18 +13,27 @@ import java.util.Set;
 /// ConsumerOptions.builder().topic("orders").build();
 /// ConsumerOptions.builder().partition("orders", 3, StartAt.offset(1_000)).build();
 /// ```
-public final class ConsumerOptions extends ReadOptions {
+public final class ConsumerOptions {
     private final Set<String> topics;
     private final Map<PartitionRef, StartAt> partitions;
     private final StartAt start;
+    private final Isolation isolation;
+    private final int maxPollRecords;
+    private final int bufferRecords;
+    private final int bufferBytes;
+    private final String rack;
 
     private ConsumerOptions(Builder builder) {
-        super(builder.read);
         topics = Set.copyOf(builder.topics);
         start = builder.start;
         var starts = new LinkedHashMap<PartitionRef, StartAt>();
         builder.partitions.forEach((partition, own) -> starts.put(partition, own.orElse(builder.start)));
         partitions = Collections.unmodifiableMap(starts);
+        isolation = builder.isolation;
+        maxPollRecords = builder.maxPollRecords;
+        bufferRecords = builder.bufferRecords;
+        bufferBytes = builder.bufferBytes;
+        rack = builder.rack;
     }
 
     public static Builder builder() {
@@ -46,12 +55,43 @@ public final class ConsumerOptions extends ReadOptions {
         return start;
     }
 
+    /// Returns the isolation level. The default is [Isolation#READ_UNCOMMITTED].
+    public Isolation isolation() {
+        return isolation;
+    }
+
+    /// The most records that one poll returns; default 500.
+    public int maxPollRecords() {
+        return maxPollRecords;
+    }
+
+    /// About how many records the broker may send ahead of the polls; default 100,000.
+    public int bufferRecords() {
+        return bufferRecords;
+    }
+
+    /// Returns how many bytes the broker may send ahead of the polls. One message may exceed this limit. The default is
+    /// 16 MiB.
+    public int bufferBytes() {
+        return bufferBytes;
+    }
+
+    /// Returns the consumer's rack. The default is none. A consumer with a rack reads from an in-sync follower in that
+    /// rack if there is one, and otherwise from the leader (KIP-392).
+    public String rack() {
+        return rack;
+    }
+
     /// Collects options.
     public static final class Builder {
-        private final Values read = new Values(/* bufferRecords= */ 100_000);
         private final Set<String> topics = new LinkedHashSet<>();
         private final Map<PartitionRef, Optional<StartAt>> partitions = new LinkedHashMap<>();
         private StartAt start = StartAt.earliest();
+        private Isolation isolation = Isolation.READ_UNCOMMITTED;
+        private int maxPollRecords = 500;
+        private int bufferRecords = 100_000;
+        private int bufferBytes = 16 * 1024 * 1024;
+        private String rack = "";
 
         private Builder() {}
 
@@ -79,27 +119,27 @@ public final class ConsumerOptions extends ReadOptions {
         }
 
         public Builder isolation(Isolation isolation) {
-            read.isolation = isolation;
+            this.isolation = isolation;
             return this;
         }
 
         public Builder maxPollRecords(int records) {
-            read.maxPollRecords = (int) Checks.atLeast("maxPollRecords", records, 1);
+            this.maxPollRecords = (int) Checks.atLeast("maxPollRecords", records, 1);
             return this;
         }
 
         public Builder bufferRecords(int records) {
-            read.bufferRecords = (int) Checks.atLeast("bufferRecords", records, 1);
+            this.bufferRecords = (int) Checks.atLeast("bufferRecords", records, 1);
             return this;
         }
 
         public Builder bufferBytes(int bytes) {
-            read.bufferBytes = (int) Checks.atLeast("bufferBytes", bytes, 1);
+            this.bufferBytes = (int) Checks.atLeast("bufferBytes", bytes, 1);
             return this;
         }
 
         public Builder rack(String rack) {
-            read.rack = rack;
+            this.rack = rack;
             return this;
         }
 

@@ -11,31 +11,40 @@ import java.util.Set;
 /// GroupOptions.builder("shipping").topic("orders").build();
 /// GroupOptions.builder("audit").topicPattern("orders-.*").manualCommits().startNowhere().build();
 /// ```
-public final class GroupOptions extends ReadOptions {
+public final class GroupOptions {
     private final String groupId;
     private final Set<String> topics;
     private final String topicPattern;
     private final Optional<StartAt> start;
     private final String instanceId;
     private final Assignor assignor;
+    private final Isolation isolation;
+    private final String rack;
     private final Optional<Duration> autoCommitInterval;
     private final boolean repeatUnfinished;
     private final Duration sessionTimeout;
     private final Duration rebalanceTimeout;
+    private final int maxPollRecords;
+    private final int bufferRecords;
+    private final int bufferBytes;
     private final RebalanceListener listener;
 
     private GroupOptions(Builder builder) {
-        super(builder.read);
         groupId = builder.groupId;
         topics = Set.copyOf(builder.topics);
         topicPattern = builder.topicPattern;
         start = builder.start;
         instanceId = builder.instanceId;
         assignor = builder.assignor;
+        isolation = builder.isolation;
+        rack = builder.rack;
         autoCommitInterval = builder.autoCommitInterval;
         repeatUnfinished = builder.repeatUnfinished;
         sessionTimeout = builder.sessionTimeout;
         rebalanceTimeout = builder.rebalanceTimeout;
+        maxPollRecords = builder.maxPollRecords;
+        bufferRecords = builder.bufferRecords;
+        bufferBytes = builder.bufferBytes;
         listener = builder.listener;
     }
 
@@ -76,6 +85,16 @@ public final class GroupOptions extends ReadOptions {
         return assignor;
     }
 
+    /// Returns the isolation level. The default is [Isolation#READ_UNCOMMITTED].
+    public Isolation isolation() {
+        return isolation;
+    }
+
+    /// Returns the consumer's rack. The default is none.
+    public String rack() {
+        return rack;
+    }
+
     /// Returns the interval of automatic commits, which polls perform, or empty for manual commits. The default is 5 s.
     public Optional<Duration> autoCommitInterval() {
         return autoCommitInterval;
@@ -96,6 +115,22 @@ public final class GroupOptions extends ReadOptions {
         return rebalanceTimeout;
     }
 
+    /// The most records that one poll returns; default 500.
+    public int maxPollRecords() {
+        return maxPollRecords;
+    }
+
+    /// About how many records the broker may send ahead of the polls; default 50,000.
+    public int bufferRecords() {
+        return bufferRecords;
+    }
+
+    /// Returns how many bytes the broker may send ahead of the polls. One message may exceed this limit. The default is
+    /// 16 MiB.
+    public int bufferBytes() {
+        return bufferBytes;
+    }
+
     /// Returns the listener for assignment changes. The default listener does nothing.
     public RebalanceListener listener() {
         return listener;
@@ -103,17 +138,21 @@ public final class GroupOptions extends ReadOptions {
 
     /// Collects options.
     public static final class Builder {
-        private final Values read = new Values(/* bufferRecords= */ 50_000);
         private final String groupId;
         private final Set<String> topics = new LinkedHashSet<>();
         private String topicPattern = "";
         private Optional<StartAt> start = Optional.of(StartAt.earliest());
         private String instanceId = "";
         private Assignor assignor = Assignor.STICKY;
+        private Isolation isolation = Isolation.READ_UNCOMMITTED;
+        private String rack = "";
         private Optional<Duration> autoCommitInterval = Optional.of(Duration.ofSeconds(5));
         private boolean repeatUnfinished = true;
         private Duration sessionTimeout = Duration.ofSeconds(10);
         private Duration rebalanceTimeout = Duration.ofSeconds(60);
+        private int maxPollRecords = 500;
+        private int bufferRecords = 50_000;
+        private int bufferBytes = 16 * 1024 * 1024;
         private RebalanceListener listener = new RebalanceListener() {};
 
         private Builder(String groupId) {
@@ -160,12 +199,12 @@ public final class GroupOptions extends ReadOptions {
         }
 
         public Builder isolation(Isolation isolation) {
-            read.isolation = isolation;
+            this.isolation = isolation;
             return this;
         }
 
         public Builder rack(String rack) {
-            read.rack = rack;
+            this.rack = rack;
             return this;
         }
 
@@ -197,17 +236,17 @@ public final class GroupOptions extends ReadOptions {
         }
 
         public Builder maxPollRecords(int records) {
-            read.maxPollRecords = (int) Checks.atLeast("maxPollRecords", records, 1);
+            this.maxPollRecords = (int) Checks.atLeast("maxPollRecords", records, 1);
             return this;
         }
 
         public Builder bufferRecords(int records) {
-            read.bufferRecords = (int) Checks.atLeast("bufferRecords", records, 1);
+            this.bufferRecords = (int) Checks.atLeast("bufferRecords", records, 1);
             return this;
         }
 
         public Builder bufferBytes(int bytes) {
-            read.bufferBytes = (int) Checks.atLeast("bufferBytes", bytes, 1);
+            this.bufferBytes = (int) Checks.atLeast("bufferBytes", bytes, 1);
             return this;
         }
 

@@ -42,7 +42,7 @@ final class GroupSession extends ReadingSession {
     private volatile boolean closing;
 
     GroupSession(GroupOptions options, Connections connections) {
-        super(options, connections);
+        super(new ReadOptions(options), connections);
         this.options = options;
         this.commits = new GroupCommits(home::send, connections.config().requestTimeout());
     }
@@ -117,7 +117,8 @@ final class GroupSession extends ReadingSession {
                 .setAssignor(options.assignor().toProto())
                 .setSessionTimeout(ToProto.nanos(options.sessionTimeout().toNanos()))
                 .setRebalanceTimeout(ToProto.nanos(options.rebalanceTimeout().toNanos()));
-        return Subscription.common(options, connections.config().clientId())
+        return Subscription.common(
+                        new ReadOptions(options), connections.config().clientId())
                 .setGroup(group)
                 .setStart(ToProto.start(options.start().orElseGet(() -> StartAt.offset(NOWHERE))))
                 .setSeeksOnDamage(true)
@@ -127,7 +128,9 @@ final class GroupSession extends ReadingSession {
 
     @Override
     public ConsumeInitial.Builder directInitial() {
-        return Subscription.leaderOnly(options, connections.config().clientId()).setClusterId(clusterId);
+        return Subscription.leaderOnly(
+                        new ReadOptions(options), connections.config().clientId())
+                .setClusterId(clusterId);
     }
 
     @Override

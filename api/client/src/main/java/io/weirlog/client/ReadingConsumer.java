@@ -25,8 +25,8 @@ abstract class ReadingConsumer implements Consumer {
     private volatile long lag;
 
     /// @param group empty for a consumer without a group
-    ReadingConsumer(ReadOptions options, ReadingSession session, Admin admin, String group) {
-        this.reader = new PartitionReader(session, admin, options.maxPollRecords());
+    ReadingConsumer(int maxPollRecords, ReadingSession session, Admin admin, String group) {
+        this.reader = new PartitionReader(session, admin, maxPollRecords);
         this.session = session;
         this.connections = session.connections;
         this.group = group;

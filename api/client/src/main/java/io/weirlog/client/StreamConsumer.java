@@ -16,7 +16,7 @@ final class StreamConsumer extends ReadingConsumer {
             ConsumeSession session,
             Admin admin,
             java.util.function.Consumer<Consumer> onClosed) {
-        super(options, session, admin, "");
+        super(options.maxPollRecords(), session, admin, "");
         this.session = session;
         this.onClosed = onClosed;
     }

@@ -39,7 +39,7 @@ final class StreamGroupConsumer extends ReadingConsumer implements GroupConsumer
 
     StreamGroupConsumer(
             GroupOptions options, GroupSession session, Admin admin, java.util.function.Consumer<Consumer> onClosed) {
-        super(options, session, admin, options.groupId());
+        super(options.maxPollRecords(), session, admin, options.groupId());
         this.options = options;
         this.session = session;
         this.assignments = session.assignments();

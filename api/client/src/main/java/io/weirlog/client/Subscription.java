@@ -19,7 +19,7 @@ final class Subscription {
     /// @param readings the positions reached on earlier streams
     static ConsumeInitial initial(
             ConsumerOptions options, Collection<PartitionReading> readings, Credit credit, String clientId) {
-        return leaderOnly(options, clientId)
+        return leaderOnly(new ReadOptions(options), clientId)
                 .setPartitions(readings.isEmpty() ? asOptionsSay(options) : onwards(options, readings))
                 .setStart(ToProto.start(options.start()))
                 // At a damaged batch, have the broker validate the first read: the last stream may have lost the seek.
