@@ -6,6 +6,7 @@ import io.weirlog.v1.ConsumeRequest;
 import io.weirlog.v1.ConsumeResponse;
 import io.weirlog.v1.ExplicitPartition;
 import io.weirlog.v1.ExplicitPartitions;
+import io.weirlog.v1.Resume;
 import io.weirlog.v1.Unassign;
 import io.weirlog.wire.Framed;
 import java.util.ArrayDeque;
@@ -100,6 +101,15 @@ final class DirectStream implements ReconnectingStream.Owner {
         if (entry != null) {
             unsent.remove(entry);
             entry.number.ifPresent(this::unassign);
+        }
+    }
+
+    /// Restarts a partition that a problem has halted.
+    void resume(PartitionReading reading) {
+        var entry = entries.get(reading);
+        if (entry != null && entry.number.isPresent()) {
+            life.send(
+                    ConsumeRequest.newBuilder().setResume(Resume.newBuilder().addAssignments(entry.number.getAsInt())));
         }
     }
 

@@ -208,8 +208,8 @@ final class PartitionReader {
             var reading = assigned(partition);
             if (reading.isPaused()) {
                 reading.resume();
-                tellPosition(reading);
                 if (!source.reroute(reading) && reading.isNamed()) {
+                    tellPosition(reading);
                     source.send(ConsumeRequest.newBuilder()
                             .setResume(Resume.newBuilder().addAssignments(reading.assignment())));
                 }

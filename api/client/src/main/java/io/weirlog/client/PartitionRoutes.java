@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /// |---|---|---|
 /// | home | the home stream | it is redirected; or it was served there, and its offered source is connected |
 /// | parked | none | it is not paused: to its source if that can be used, and otherwise home |
-/// | direct | a [DirectStream] | a seek, a pause, a failure, a retry, a new source or the lease's end parks it |
+/// | direct | a [DirectStream] | a seek, a pause, a failure, a new source or the lease's end parks it |
 ///
 /// A group's broker *offers* sources (`Sources` in `consumer.proto`) and forwards the other reads, so a member that
 /// reaches one broker reads everything through it. A consumer without a group is *redirected*: to a leader, and from
@@ -207,6 +207,15 @@ final class PartitionRoutes {
         route.detach();
         changed = true;
         return true;
+    }
+
+    /// Restarts an unpaused partition on its direct stream, whose broker keeps the start. Returns false if it is home.
+    boolean resume(PartitionReading reading) {
+        var route = routes.get(reading);
+        if (route != null && route.stream != null && !reading.isPaused()) {
+            route.stream.resume(reading);
+        }
+        return !isHome(reading);
     }
 
     void remove(PartitionReading reading) {

@@ -135,7 +135,7 @@ abstract class ReadingSession implements ReconnectingStream.Owner, PartitionRead
 
     private void retryDue() {
         for (var reading : troubles.takeDue()) {
-            if (!routes.park(reading)
+            if (!routes.resume(reading)
                     && !reading.isPaused()
                     && reading(reading.assignment()).equals(Optional.of(reading))) {
                 resume(reading);
@@ -150,7 +150,7 @@ abstract class ReadingSession implements ReconnectingStream.Owner, PartitionRead
     @Override
     public final boolean reroute(PartitionReading reading) {
         // A second lookup of the latest offset would skip the records that were written since the first.
-        return reading.isStartUnknown() ? !routes.isHome(reading) : routes.park(reading);
+        return reading.isStartUnknown() ? routes.resume(reading) : routes.park(reading);
     }
 
     @Override

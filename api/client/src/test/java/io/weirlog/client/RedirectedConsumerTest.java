@@ -18,6 +18,8 @@ import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 class RedirectedConsumerTest {
     private static final PartitionRef FIRST = new PartitionRef("t", 0);
@@ -81,6 +83,27 @@ class RedirectedConsumerTest {
                     () -> late.poll(Duration.ZERO).isEmpty()
                             && late.position(FIRST).isPresent());
             assertEquals(OptionalLong.of(3), late.position(FIRST));
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"UNAVAILABLE", "DATA_LOSS"})
+    void aFailedFirstReadGoesOnAtTheStartThatTheLeaderFound(Status.Code code) {
+        home.hideStarts(ledBy(leader));
+        leader.hideStarts(Problems.problem(code, ErrorReason.ERROR_REASON_UNSPECIFIED, "unreadable"));
+        try (var late = client.consumer(
+                ConsumerOptions.builder().partition("t", 0, StartAt.latest()).build())) {
+            if (code == Status.Code.DATA_LOSS) {
+                assertThrows(WeirlogException.class, () -> late.poll(Duration.ofSeconds(20)));
+            }
+            Await.until("the failure", () -> late.poll(Duration.ZERO).isEmpty() && leader.problemsTold() > 0);
+            write(leader, 1);
+            leader.showStarts();
+            if (code == Status.Code.DATA_LOSS) {
+                late.pause(List.of(FIRST));
+                late.resume(List.of(FIRST));
+            }
+            assertEquals(List.of("0"), ConsumerTest.values(late.poll(Duration.ofSeconds(20))));
         }
     }
 
