@@ -9,17 +9,18 @@ import java.util.Optional;
 /// Bounds the memory of requests that wait for a quota, apart from the memory of all other requests. Users share it
 /// by the rule of [MemoryShares]. Thread-safe.
 final class WaitingMemory {
-    private final MemoryBudget pool;
+    private final RequestMemory memory;
     private final MemoryShares shares;
 
     WaitingMemory(RequestMemory memory) {
-        this.pool = memory.of(Optional.empty());
+        this.memory = memory;
         this.shares = new MemoryShares(memory::bytesMax);
     }
 
     /// The memory of one waiting request.
     final class Place implements MemoryBudget {
         private final String owner;
+        private final MemoryBudget pool;
         private long bytes;
         private boolean closed;
 
@@ -27,6 +28,7 @@ final class WaitingMemory {
         Place(ClientIdentity client) {
             boolean isUser = client.principal() instanceof ClientIdentity.Principal.User;
             this.owner = client.principalName() + (isUser ? "" : "\0" + client.clientId());
+            this.pool = memory.of(Optional.of(client));
         }
 
         @Override

@@ -10,7 +10,7 @@ public final class RequestMemory {
     private final long bytesPerAddressMax;
     private final long reserveBytes;
     private final CommonMemory common;
-    /// The memory of each address; empty if one address may use all of it.
+    /// The memory of each address; empty if neither a share nor borrowing depends on it.
     private final Optional<AddressShares> shares;
     private final AtomicLong bytesInUse = new AtomicLong();
 
@@ -45,8 +45,10 @@ public final class RequestMemory {
         this.reserveBytes = reserveBytes;
         this.common = common;
         this.bytesPerAddressMax = Math.min(bytesPerAddressMax, bytesMax);
-        this.shares =
-                bytesPerAddressMax < bytesMax ? Optional.of(new AddressShares(bytesPerAddressMax)) : Optional.empty();
+        boolean hasShares = bytesPerAddressMax < bytesMax;
+        this.shares = hasShares || reserveBytes < bytesMax
+                ? Optional.of(new AddressShares(hasShares ? bytesPerAddressMax : Long.MAX_VALUE))
+                : Optional.empty();
     }
 
     /// Returns a separate limit for the growth of flow-control windows, given that of the transport. It is a quarter,
