@@ -26,6 +26,9 @@ final class HttpMemory {
 
     private static final int OVERDRAWN_CLIENTS_MAX = 2;
 
+    /// Other pools wake nobody when they return common memory, so a waiting request also tries again this often.
+    private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+
     private final RequestMemory working;
     /// The responses of services that wait for memory to be parsed.
     private final RequestMemory waiting;
@@ -133,7 +136,7 @@ final class HttpMemory {
             long deadlineNanos = System.nanoTime() + waitNanosLeft;
             try {
                 while (waitNanosLeft > 0) {
-                    TimeUnit.NANOSECONDS.timedWait(HttpMemory.this, waitNanosLeft);
+                    TimeUnit.NANOSECONDS.timedWait(HttpMemory.this, Math.min(waitNanosLeft, RETRY_NANOS));
                     waitNanosLeft = deadlineNanos - System.nanoTime();
                     if (tryResize(bytes)) {
                         return true;

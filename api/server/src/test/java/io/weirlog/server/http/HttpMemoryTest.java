@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.google.protobuf.ByteString;
 import io.weirlog.server.request.ClientIdentity;
+import io.weirlog.server.request.CommonMemory;
 import io.weirlog.server.request.RequestMemory;
 import io.weirlog.testing.Await;
 import java.net.InetAddress;
@@ -80,5 +81,20 @@ class HttpMemoryTest {
         unread.sent().run();
         assertEquals(200, waiting.get().status());
         assertEquals(0, memory.bytesInUse());
+    }
+
+    @Test
+    void aWaitingRequestGetsTheMemoryThatAnotherPoolReturns() throws Exception {
+        var common = new CommonMemory(8 * MIB);
+        var other = new RequestMemory(8 * MIB, 8 * MIB, 0, common);
+        var memory = new HttpMemory(
+                new RequestMemory(4 * MIB, 4 * MIB, 0, common), new RequestMemory(MIB, MIB), Duration.ofHours(1));
+        other.take(Optional.empty(), 8 * MIB);
+        ask(memory, 1, MIB, MIB);
+        var waiting = new FutureTask<>(() -> ask(memory, 1, MIB, 0));
+        var thread = Thread.ofVirtual().start(waiting);
+        Await.await("it waits", () -> thread.getState() == Thread.State.TIMED_WAITING);
+        other.release(Optional.empty(), 8 * MIB);
+        assertEquals(200, waiting.get().status());
     }
 }
