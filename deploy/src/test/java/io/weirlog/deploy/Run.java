@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Predicate;
 
 /// A program that was started: its output line by line, and its end. Closing it kills it.
@@ -127,9 +128,7 @@ public final class Run implements AutoCloseable {
                         return lines.get(seen);
                     }
                 }
-                var left = TimeUnit.NANOSECONDS.toMillis(deadline - System.nanoTime());
-                assertTrue(left > 0 && !outputEnded, () -> name + ": no such line among\n" + output());
-                lines.wait(left);
+                awaitOutput(deadline, name + ": no such line among");
             }
         }
     }
@@ -139,9 +138,7 @@ public final class Run implements AutoCloseable {
         var deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(DEADLINE_SECONDS);
         synchronized (lines) {
             while (lines.size() < count) {
-                var left = TimeUnit.NANOSECONDS.toMillis(deadline - System.nanoTime());
-                assertTrue(left > 0 && !outputEnded, () -> name + ": too few lines:\n" + output());
-                lines.wait(left);
+                awaitOutput(deadline, name + ": too few lines:");
             }
         }
     }
@@ -167,7 +164,9 @@ public final class Run implements AutoCloseable {
 
     /// The same for a program that may take longer.
     public int exitCode(long seconds) throws InterruptedException {
-        assertTrue(process.waitFor(seconds, TimeUnit.SECONDS), () -> name + " does not end:\n" + output());
+        if (!process.waitFor(seconds, TimeUnit.SECONDS)) {
+            throw new AssertionError(name + " does not end:\n" + output(), new TimeoutException());
+        }
         reader.join(TimeUnit.SECONDS.toMillis(DEADLINE_SECONDS));
         return process.exitValue();
     }
@@ -185,6 +184,15 @@ public final class Run implements AutoCloseable {
 
     public long pid() {
         return process.pid();
+    }
+
+    @SuppressWarnings("WaitNotInLoop") // The callers loop.
+    private void awaitOutput(long deadlineNanos, String failure) throws InterruptedException {
+        var left = TimeUnit.NANOSECONDS.toMillis(deadlineNanos - System.nanoTime());
+        if (outputEnded || left <= 0) {
+            throw new AssertionError(failure + "\n" + output(), outputEnded ? null : new TimeoutException());
+        }
+        lines.wait(left);
     }
 
     /// kill -9.
