@@ -31,7 +31,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 class DamagedRequestsTest {
     private static final int COUNT = Integer.getInteger("weirlog.fuzz.requests", 2_000);
-    private static final int QUICK_COUNT = 300;
     private static final int LAST = 123_456_789;
 
     private static TestNode node;
@@ -49,19 +48,10 @@ class DamagedRequestsTest {
 
     @Test
     void harmNobody() throws IOException {
-        sendDamaged(QUICK_COUNT);
-    }
-
-    @Test
-    void manyHarmNobody() throws IOException {
-        sendDamaged(COUNT);
-    }
-
-    private static void sendDamaged(int count) throws IOException {
         var seed = new Random().nextLong();
         var random = new Random(seed);
         var requests = requests();
-        for (var i = 0; i < count; i++) {
+        for (var i = 0; i < COUNT; i++) {
             var damaged = damage(requests.get(random.nextInt(requests.size())).clone(), random);
             try (var client = Wire.to(node)) {
                 client.send(Wire.framed(ByteBuffer.wrap(damaged)));

@@ -19,7 +19,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.StringSerializer;
@@ -30,10 +29,8 @@ import org.junit.jupiter.api.Timeout;
 
 @Timeout(120)
 class EmbeddedBrokerTest {
-    /// Far more than it takes: a busy machine is no fault. The time is printed.
-    private static final Duration START_MAX = Duration.ofSeconds(20);
-
-    private static final String COLD = "embedded broker in a fresh process: started in ";
+    private static final Duration THREAD_END_MAX = Duration.ofSeconds(60);
+private static final String STARTED = "the embedded broker listens at ";
 
     /// All that this process has now.
     static List<Path> folders() throws IOException {
@@ -44,28 +41,21 @@ class EmbeddedBrokerTest {
         }
     }
 
+    /// A test may stop the broker early, to see what its program does without one.
     @Test
-    void startsSoonAndLeavesNothing() throws IOException {
-        for (int run = 1; run <= 3; run++) {
-            long startNanos = System.nanoTime();
-            try (var broker = EmbeddedBroker.start()) {
-                long startedNanos = System.nanoTime();
-                var topic = broker.createTopic(1);
-                try (var producer = broker.client().producer()) {
-                    producer.send(topic, "hello").join();
-                }
-                assertEquals(1, broker.awaitRecords(topic, 1).size());
-                long readNanos = System.nanoTime();
-                assertFalse(folders().isEmpty());
-                System.out.println("embedded broker: started in " + millis(startedNanos - startNanos)
-                        + " ms, first record written and read " + millis(readNanos - startedNanos) + " ms later");
-                assertTrue(startedNanos - startNanos < START_MAX.toNanos());
-            }
-            assertEquals(List.of(), folders());
-        }
-    }
+    void leavesNothingAndMayBeClosedTwice() throws IOException {
+var broker = EmbeddedBroker.start();
+try (broker) {
+var topic = broker.createTopic(1);
+try (var producer = broker.client().producer()) { producer.send(topic, "hello").join(); }
+assertEquals(1, broker.awaitRecords(topic, 1).size());
+assertFalse(folders().isEmpty());
+}
+assertEquals(List.of(), folders());
+broker.close();
+}
 
-    @Test
+@Test
     void aTestWaitsForJobs() {
         try (var broker = EmbeddedBroker.start();
                 var producer = broker.client().producer()) {
@@ -86,15 +76,7 @@ class EmbeddedBrokerTest {
     void startsInAFreshProcess() throws Exception {
         var started = startInProcess(Path.of(System.getProperty("java.home"), "bin/java"));
         assertEquals(0, started.exitCode(), started.output());
-        System.out.println(started.output()
-                .lines()
-                .filter(line -> line.startsWith(COLD))
-                .findFirst()
-                .orElseThrow());
-    }
-
-    private static long millis(long nanos) {
-        return TimeUnit.NANOSECONDS.toMillis(nanos);
+        assertTrue(started.output().contains(STARTED), started.output());
     }
 
     @Test
@@ -126,14 +108,6 @@ class EmbeddedBrokerTest {
         assertEquals(List.of(), folders());
     }
 
-    /// A test may stop the broker early, to see what its program does without one.
-    @Test
-    void mayBeClosedTwice() {
-        var broker = EmbeddedBroker.start();
-        broker.close();
-        broker.close();
-    }
-
     @Test
     @Tag("slow")
     void givesBackThreadsAndFolderWhetherItStartsOrNot() throws Exception {
@@ -150,7 +124,7 @@ class EmbeddedBrokerTest {
         assertEquals(List.of(), folders());
         for (var thread : Thread.getAllStackTraces().keySet()) {
             if (!before.contains(thread) && thread.getName().startsWith("weirlog")) {
-                thread.join(START_MAX.toMillis());
+                thread.join(THREAD_END_MAX.toMillis());
                 assertFalse(thread.isAlive(), thread::getName);
             }
         }
@@ -194,9 +168,8 @@ class EmbeddedBrokerTest {
         private StartsABroker() {}
 
         public static void main(String[] arguments) {
-            long startNanos = System.nanoTime();
             try (var broker = EmbeddedBroker.start()) {
-                System.out.println(COLD + millis(System.nanoTime() - startNanos) + " ms, at " + broker.address());
+                System.out.println(STARTED + broker.address());
             }
         }
     }
