@@ -1,5 +1,6 @@
 package io.weirlog.cli;
 
+import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -112,11 +113,10 @@ class GroupConsumerClusterTest {
     }
 
     private void pollUntil(GroupConsumer consumer, BooleanSupplier condition) {
-        long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
-        while (!condition.getAsBoolean()) {
-            assertTrue(System.nanoTime() < deadlineNanos, () -> "read " + read.size() + ", told " + told);
+        await(() -> "read " + read.size() + ", told " + told, () -> {
             consumer.poll(STEP).forEach(record -> read.add(record.valueText().orElseThrow()));
-        }
+            return condition.getAsBoolean();
+        });
     }
 
     private GroupOptions options() {

@@ -196,12 +196,11 @@ class LostAnswersTest {
             var read = new ArrayList<String>();
             try (var consumer = client.consumer(
                     ConsumerOptions.builder().partition("t", partition).build())) {
-                long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
-                while (read.size() < end) {
-                    assertTrue(System.nanoTime() < deadlineNanos, () -> "read " + read.size() + " of " + end);
+                await(() -> "read " + read.size() + " of " + end, () -> {
                     consumer.poll(Duration.ofMillis(200))
                             .forEach(record -> read.add(record.valueText().orElse("")));
-                }
+                    return read.size() >= end;
+                });
             }
             return read;
         }

@@ -1,7 +1,7 @@
 package io.weirlog.cli;
 
+import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.client.Consumer;
 import io.weirlog.client.ConsumerOptions;
@@ -22,7 +22,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -64,49 +63,39 @@ class RackConsumerTest {
             try (var consumer = client.consumer(
                     ConsumerOptions.builder().topic("t").rack("b").build())) {
                 var read = new ArrayList<String>();
-                int sent = 0;
-                long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
-                while (followerReadBytes() == 0) {
-                    assertTrue(System.nanoTime() < deadlineNanos, "it never went to its rack");
-                    producer.send(ProducerRecord.of("t", "value " + sent++)).join();
-                    poll(consumer, read, sent);
-                }
+                var sent = new ArrayList<String>();
+                Runnable exchange = () -> {
+                    sent.add("value " + sent.size());
+                    producer.send(ProducerRecord.of("t", sent.getLast())).join();
+                    poll(consumer, read, sent.size());
+                };
+                await("it reads from its rack", () -> {
+                    exchange.run();
+                    return followerReadBytes() > 0;
+                });
                 cluster.stop(2);
                 for (int i = 0; i < 20; i++) {
-                    producer.send(ProducerRecord.of("t", "value " + sent++)).join();
-                    poll(consumer, read, sent);
+                    exchange.run();
                 }
-                var expected = new ArrayList<String>();
-                for (int i = 0; i < sent; i++) {
-                    expected.add("value " + i);
-                }
-                assertEquals(expected, read);
+                assertEquals(sent, read);
             }
         }
     }
 
     private static void poll(Consumer consumer, List<String> read, int until) {
-        long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
-        while (read.size() < until) {
-            assertTrue(System.nanoTime() < deadlineNanos, () -> "read " + read.size() + " of " + until);
+        await(() -> "read " + read.size() + " of " + until, () -> {
             consumer.poll(Duration.ofMillis(200))
                     .forEach(record -> read.add(record.valueText().orElse("")));
-        }
+            return read.size() >= until;
+        });
     }
 
-    private static void awaitLeader(WeirlogClient client) throws InterruptedException {
-        long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
-        while (client.admin()
-                                .describeTopic("t")
-                                .partitions()
-                                .getFirst()
-                                .inSyncReplicas()
-                                .size()
-                        < 2
-                || !client.reassignments().ongoing().isEmpty()) {
-            assertTrue(System.nanoTime() < deadlineNanos, "not in sync");
-            TimeUnit.MILLISECONDS.sleep(20);
-        }
+    private static void awaitLeader(WeirlogClient client) {
+        await("both replicas are in sync", () -> {
+            var partition = client.admin().describeTopic("t").partitions().getFirst();
+            return partition.inSyncReplicas().size() == 2
+                    && client.reassignments().ongoing().isEmpty();
+        });
         client.admin().electLeaders(io.weirlog.client.LeaderElection.PREFERRED, List.of(new PartitionRef("t", 0)));
     }
 

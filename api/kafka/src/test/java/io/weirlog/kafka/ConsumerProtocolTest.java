@@ -62,8 +62,7 @@ class ConsumerProtocolTest {
     private static final String HEARTBEAT = "consumer.heartbeat.interval.ms";
 
     private final TestNode node = SHARED.get();
-    private final Admin admin =
-            Admin.create(Map.of("bootstrap.servers", KafkaSide.of(node).address()));
+    private final Admin admin = Admins.of(node);
 
     @AfterEach
     void closeAdmin() {
@@ -254,8 +253,7 @@ class ConsumerProtocolTest {
         try (var strict = KafkaSetup.in(folder)
                         .with(NodeKeys.KAFKA_GROUP_NAMES_STRICT, "true")
                         .start();
-                var own = Admin.create(
-                        Map.of("bootstrap.servers", KafkaSide.of(strict).address()))) {
+                var own = Admins.of(strict)) {
             strict.create(group, 1);
             own.alterShareGroupOffsets(group, Map.of(partition, 0L)).all().get();
             try (var members = new Members(strict, group, Map.of("group.protocol", "consumer"))) {

@@ -1,5 +1,6 @@
 package io.weirlog.kafka;
 
+import static io.weirlog.testing.Await.await;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -17,7 +18,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.stream.IntStream;
 import java.util.stream.StreamSupport;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -120,11 +120,10 @@ class DataPathTest {
                 .partition(topic, 0, StartAt.earliest())
                 .build();
         try (var consumer = node.client().consumer(options)) {
-            while (found.size() < COUNT) {
-                var records = consumer.poll(Duration.ofSeconds(30));
-                assertEquals(false, records.isEmpty(), () -> "only these came: " + found);
-                records.stream().map(Seen::of).forEach(found::add);
-            }
+            await(() -> "only these came: " + found, () -> {
+                consumer.poll(Duration.ofSeconds(1)).stream().map(Seen::of).forEach(found::add);
+                return found.size() >= COUNT;
+            });
         }
         return found;
     }
@@ -185,8 +184,7 @@ class DataPathTest {
         var topic = SHARED.name("unordered");
         node.create(topic, 1);
         try (var producer = KafkaClients.producer(node, Map.of());
-                var admin = Admin.create(
-                        Map.of("bootstrap.servers", KafkaSide.of(node).address()))) {
+                var admin = Admins.of(node)) {
             for (var time : List.of(TIME, TIME + 9, TIME + 3)) {
                 producer.send(new ProducerRecord<>(topic, 0, time, "key", "value"))
                         .get();
@@ -206,8 +204,7 @@ class DataPathTest {
         var topic = SHARED.name("local");
         node.create(topic, 1);
         try (var producer = KafkaClients.producer(node, Map.of());
-                var admin = Admin.create(
-                        Map.of("bootstrap.servers", KafkaSide.of(node).address()))) {
+                var admin = Admins.of(node)) {
             producer.send(new ProducerRecord<>(topic, "value")).get();
             var partition = new TopicPartition(topic, 0);
             for (var place : List.of(OffsetSpec.latestTiered(), OffsetSpec.earliestPendingUpload())) {

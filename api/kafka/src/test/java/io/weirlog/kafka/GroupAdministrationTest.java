@@ -51,7 +51,7 @@ class GroupAdministrationTest {
     static void start(@TempDir Path folder) throws NodeStartException {
         node = KafkaSetup.in(folder).start();
         node.create(TOPIC, 2);
-        admin = Admin.create(Map.of("bootstrap.servers", KafkaSide.of(node).address()));
+        admin = Admins.of(node);
     }
 
     @AfterAll

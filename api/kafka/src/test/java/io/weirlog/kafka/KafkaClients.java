@@ -1,5 +1,7 @@
 package io.weirlog.kafka;
 
+import static io.weirlog.testing.Await.await;
+
 import io.weirlog.server.fixture.TestNode;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -20,7 +22,6 @@ import org.apache.kafka.common.serialization.StringSerializer;
 /// Kafka's own producer and consumer, of text.
 public final class KafkaClients {
     private static final Duration POLL = Duration.ofMillis(200);
-    private static final long WAIT_NANOS_MAX = Duration.ofSeconds(30).toNanos();
 
     private KafkaClients() {}
 
@@ -59,13 +60,10 @@ public final class KafkaClients {
 
     static List<ConsumerRecord<String, String>> poll(Consumer<String, String> consumer, int count) {
         var found = new ArrayList<ConsumerRecord<String, String>>();
-        var begunNanos = System.nanoTime();
-        while (found.size() < count) {
-            if (System.nanoTime() - begunNanos > WAIT_NANOS_MAX) {
-                throw new AssertionError(count + " records expected, only these came: " + found);
-            }
+        await(() -> count + " records, but only these came: " + found, () -> {
             consumer.poll(POLL).forEach(found::add);
-        }
+            return found.size() >= count;
+        });
         return found;
     }
 }

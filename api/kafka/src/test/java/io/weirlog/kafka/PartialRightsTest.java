@@ -1,5 +1,6 @@
 package io.weirlog.kafka;
 
+import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.weirlog.client.AccessOperation;
@@ -25,7 +26,6 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.Records;
 import org.apache.kafka.common.requests.FetchResponse;
 import org.apache.kafka.common.requests.MetadataResponse;
-import org.apache.kafka.common.requests.OffsetCommitResponse;
 import org.apache.kafka.common.requests.OffsetFetchResponse;
 import org.apache.kafka.common.requests.ProduceResponse;
 import org.junit.jupiter.api.AfterAll;
@@ -158,14 +158,18 @@ class PartialRightsTest {
                             .getFirst()
                             .setName(topic))
                     .toList());
-            OffsetCommitResponse committed;
-            do {
+            await("the coordinator is ready", () -> {
                 // The first lookup makes the topic that keeps the group.
                 admin.ask(ApiKeys.FIND_COORDINATOR, 4, Samples.request(ApiKeys.FIND_COORDINATOR, 4));
-                committed = (OffsetCommitResponse) admin.ask(ApiKeys.OFFSET_COMMIT, 8, commit);
-            } while (committed.errorCounts().containsKey(Errors.NOT_COORDINATOR)
-                    || committed.errorCounts().containsKey(Errors.COORDINATOR_LOAD_IN_PROGRESS));
-            assertEquals(Set.of(Errors.NONE), committed.errorCounts().keySet());
+                var errors = admin.ask(ApiKeys.OFFSET_COMMIT, 8, commit)
+                        .errorCounts()
+                        .keySet();
+                if (errors.contains(Errors.NOT_COORDINATOR) || errors.contains(Errors.COORDINATOR_LOAD_IN_PROGRESS)) {
+                    return false;
+                }
+                assertEquals(Set.of(Errors.NONE), errors);
+                return true;
+            });
         }
         var offsets = new HashMap<String, Long>();
         var older = new OffsetFetchRequestData().setGroupId(GROUP).setTopics(null);

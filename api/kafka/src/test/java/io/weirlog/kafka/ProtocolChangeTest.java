@@ -65,8 +65,7 @@ class ProtocolChangeTest {
                 "partition.assignment.strategy",
                 "org.apache.kafka.clients.consumer." + assignor);
         try (var cluster = new TestCluster(folder, 3, 3, KafkaSetup::in).startAll();
-                var admin = Admin.create(Map.of(
-                        "bootstrap.servers", KafkaSide.of(cluster.node(1)).address()))) {
+                var admin = Admins.of(cluster.node(1))) {
             cluster.node(1).client().admin().createTopic(new NewTopic(TOPIC, PARTITIONS, 3, Map.of()));
             var written = threads.submit(() -> write(cluster.node(1)));
             try {

@@ -17,7 +17,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Future;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
@@ -100,8 +99,7 @@ class RetriesTest {
     @Test
     void aBatchIsOutOfOrderOnlyIfItIsNoRetry() throws Exception {
         try (var node = KafkaSetup.in(folder).start();
-                var admin = Admin.create(
-                        Map.of("bootstrap.servers", KafkaSide.of(node).address()))) {
+                var admin = Admins.of(node)) {
             node.create(TOPIC, 1);
             assertEquals(Errors.NONE, produce(node, 7, 0));
             assertEquals(Errors.NONE, produce(node, 7, 1));

@@ -15,7 +15,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -209,8 +208,7 @@ class TopicCompressionTest {
     @CsvSource({"gzip,1,9", "lz4,9,12", "zstd,-5,22"})
     void aHigherLevelMakesSmallerBatches(String type, String low, String high) throws Exception {
         var sizes = new ArrayList<Integer>();
-        try (var admin = Admin.create(
-                        Map.of("bootstrap.servers", KafkaSide.of(node).address()));
+        try (var admin = Admins.of(node);
                 var client = Wire.to(node)) {
             for (var level : List.of(low, high)) {
                 var topic = SHARED.name(type + level);

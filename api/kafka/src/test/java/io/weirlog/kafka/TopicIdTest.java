@@ -7,9 +7,7 @@ import io.weirlog.server.fixture.TestNode;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.TopicCollection;
 import org.apache.kafka.common.Uuid;
@@ -47,8 +45,7 @@ class TopicIdTest {
 
     @Test
     void allAnswersNameATopicByTheSameId() throws Exception {
-        try (var admin =
-                Admin.create(Map.of("bootstrap.servers", KafkaSide.of(node).address()))) {
+        try (var admin = Admins.of(node)) {
             var created = admin.createTopics(List.of(new NewTopic("same", 1, (short) 1)));
             var id = created.topicId("same").get();
             assertEquals(KafkaSide.topicId(node, "same"), id);

@@ -1,5 +1,6 @@
 package io.weirlog.cli.record;
 
+import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -29,9 +30,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -181,7 +180,7 @@ class RecordEdgesTest {
                 }
             }
         } catch (IOException ended) {
-            assertTrue(process.waitFor(30, TimeUnit.SECONDS));
+            await("the process ends", () -> !process.isAlive());
         } finally {
             process.destroyForcibly();
         }
@@ -360,10 +359,10 @@ class RecordEdgesTest {
         var code = new FutureTask<>(() -> Main.run(streams, arguments("produce T --print-acks")));
         var command = new Thread(code);
         command.start();
-        while (!waitsWithoutLimit(command, AckPrinter.class)) {
-            assertTrue(command.isAlive(), "it has ended without its reader");
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
-        }
+        await("the command waits for its reader", () -> {
+assertTrue(command.isAlive(), "it has ended without its reader");
+return waitsWithoutLimit(command, AckPrinter.class);
+});
         reading.countDown();
         assertEquals(0, code.get());
         assertEquals(

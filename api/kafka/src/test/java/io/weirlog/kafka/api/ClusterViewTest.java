@@ -1,10 +1,9 @@
 package io.weirlog.kafka.api;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertInstanceOf;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.weirlog.kafka.Admins;
 import io.weirlog.kafka.KafkaSetup;
 import io.weirlog.kafka.KafkaSide;
 import io.weirlog.server.NodeStartException;
@@ -12,7 +11,6 @@ import io.weirlog.server.fixture.TestNode;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.DescribeClusterOptions;
 import org.apache.kafka.clients.admin.DescribeTopicsOptions;
@@ -35,7 +33,7 @@ class ClusterViewTest {
     @BeforeAll
     static void start(@TempDir Path folder) throws NodeStartException {
         node = KafkaSetup.in(folder).start();
-        admin = Admin.create(Map.of("bootstrap.servers", KafkaSide.of(node).address()));
+        admin = Admins.of(node);
     }
 
     @AfterAll
@@ -90,9 +88,8 @@ class ClusterViewTest {
 
     @Test
     void saysWhichTopicIsNotThere() {
-        var failure = assertThrows(
-                ExecutionException.class,
-                () -> admin.describeTopics(List.of("nothing")).allTopicNames().get());
-        assertInstanceOf(UnknownTopicOrPartitionException.class, failure.getCause());
+        Admins.refused(
+                UnknownTopicOrPartitionException.class,
+                admin.describeTopics(List.of("nothing")).allTopicNames());
     }
 }
