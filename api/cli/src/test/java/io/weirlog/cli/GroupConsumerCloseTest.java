@@ -14,9 +14,9 @@ import io.weirlog.client.PartitionRef;
 import io.weirlog.client.RebalanceListener;
 import io.weirlog.client.StartAt;
 import io.weirlog.client.WeirlogException;
+import io.weirlog.server.fixture.Shared;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.v1.ErrorReason;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,40 +25,26 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
-import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// What a group consumer commits when it is closed; each test has a topic of 20 records, and a group of that name.
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(60)
 class GroupConsumerCloseTest {
     private static final Duration STEP = Duration.ofMillis(20);
 
-    @TempDir
-    private static Path folder;
+    @RegisterExtension
+    static final Shared<TestNode> SHARED = Shared.node();
 
-    private TestNode node;
+    private final TestNode node = SHARED.get();
     private String topic = "";
-
-    @BeforeAll
-    void start() throws Exception {
-        node = TestNode.start(folder);
-    }
-
-    @AfterAll
-    void stop() {
-        node.close();
-    }
 
     @BeforeEach
     void write(TestInfo test) {
-        topic = test.getTestMethod().orElseThrow().getName();
+        topic = SHARED.name(test.getTestMethod().orElseThrow().getName());
         node.create(topic, 1);
         node.write(topic, 0, 0, 20);
     }

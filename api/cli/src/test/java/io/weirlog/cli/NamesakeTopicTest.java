@@ -11,18 +11,19 @@ import io.weirlog.client.ProducerOptions;
 import io.weirlog.client.ProducerRecord;
 import io.weirlog.client.WeirlogClient;
 import io.weirlog.client.WeirlogException;
+import io.weirlog.server.fixture.Shared;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.v1.AppendOutcome;
 import io.weirlog.v1.ErrorReason;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -31,8 +32,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 class NamesakeTopicTest {
     private static final Duration PATIENCE = Duration.ofSeconds(20);
 
-    @TempDir
-    private Path folder;
+    @RegisterExtension
+    static final Shared<TestNode> SHARED = Shared.node();
+
+    private final TestNode node = SHARED.get();
+    private final String topic = SHARED.name(UUID.randomUUID().toString());
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
@@ -41,14 +45,13 @@ class NamesakeTopicTest {
                 .linger(Duration.ofMinutes(1))
                 .idempotent(idempotent)
                 .build();
-        try (var node = TestNode.start(folder);
-                var client = WeirlogClient.connect(node.clientAddress());
+        try (var client = WeirlogClient.connect(node.clientAddress());
                 var producer = client.producer(options)) {
-            node.create("t", 1);
+            node.create(topic, 1);
             write(producer, "known");
-            var late = producer.send(ProducerRecord.of("t", "for the old one"));
-            node.client().admin().deleteTopic("t");
-            node.create("t", 1);
+            var late = producer.send(ProducerRecord.of(topic, "for the old one"));
+            node.client().admin().deleteTopic(topic);
+            node.create(topic, 1);
             producer.flush(PATIENCE);
             var failure = assertInstanceOf(
                     WeirlogException.class,
@@ -62,15 +65,16 @@ class NamesakeTopicTest {
         }
     }
 
-    private static void write(Producer producer, String value) {
-        var sent = producer.send(ProducerRecord.of("t", value));
+    private void write(Producer producer, String value) {
+        var sent = producer.send(ProducerRecord.of(topic, value));
         producer.flush(PATIENCE);
         sent.join();
     }
 
-    private static List<String> read(WeirlogClient client) {
+    private List<String> read(WeirlogClient client) {
         var values = new ArrayList<String>();
-        try (var consumer = client.consumer(ConsumerOptions.builder().topic("t").build())) {
+        try (var consumer =
+                client.consumer(ConsumerOptions.builder().topic(topic).build())) {
             while (!consumer.caughtUp()) {
                 consumer.poll(Duration.ofMillis(20))
                         .forEach(record -> values.add(record.valueText().orElseThrow()));
@@ -81,17 +85,16 @@ class NamesakeTopicTest {
 
     @Test
     void aTopicThatIsGoneIsToldAtOnce() throws Exception {
-        try (var node = TestNode.start(folder);
-                var client = WeirlogClient.connect(node.clientAddress());
+        try (var client = WeirlogClient.connect(node.clientAddress());
                 var producer = client.producer()) {
-            node.create("t", 1);
+            node.create(topic, 1);
             write(producer, "known");
-            node.client().admin().deleteTopic("t");
+            node.client().admin().deleteTopic(topic);
             var failure = assertInstanceOf(
                     WeirlogException.class,
                     assertThrows(
                                     CompletionException.class,
-                                    () -> producer.send("t", "late").join())
+                                    () -> producer.send(topic, "late").join())
                             .getCause());
             assertEquals(ErrorReason.ERROR_REASON_UNKNOWN_TOPIC, failure.reason());
         }

@@ -17,49 +17,35 @@ import io.weirlog.client.TransactionAbortedException;
 import io.weirlog.client.TransactionOptions;
 import io.weirlog.client.TransactionalProducer;
 import io.weirlog.client.WeirlogException;
+import io.weirlog.server.fixture.Shared;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.GroupsServiceGrpc;
 import io.weirlog.v1.LeaveRequest;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
-import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// The Java client's transactions against a real node. Each test has topics, a group and a transactional id of its own.
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(60)
 class TransactionalProducerTest {
     private static final Duration STEP = Duration.ofMillis(20);
 
-    @TempDir
-    private static Path folder;
+    @RegisterExtension
+static final Shared<TestNode> SHARED = Shared.node();
 
-    private TestNode node;
+private final TestNode node = SHARED.get();
     private String name = "";
-
-    @BeforeAll
-    void start() throws Exception {
-        node = TestNode.start(folder);
-    }
-
-    @AfterAll
-    void stop() {
-        node.close();
-    }
 
     @BeforeEach
     void create(TestInfo test) {
-        name = test.getTestMethod().orElseThrow().getName();
+        name = SHARED.name(test.getTestMethod().orElseThrow().getName());
         node.create(in(), 2);
         node.create(out(), 2);
     }

@@ -14,6 +14,7 @@ import io.weirlog.client.RebalanceListener;
 import io.weirlog.client.StartAt;
 import io.weirlog.client.WeirlogClient;
 import io.weirlog.client.WeirlogException;
+import io.weirlog.server.fixture.Shared;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.testing.LossyProxy;
 import io.weirlog.v1.ErrorReason;
@@ -27,27 +28,29 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// What a group commits and repeats after a loop over a poll was left. Each test has a topic of 100 records.
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(60)
 class UnfinishedLoopsTest {
     private static final Duration WAIT = Duration.ofSeconds(20);
 
-    private TestNode node;
-    private int topics;
+    private static final AtomicInteger TOPICS = new AtomicInteger();
+
+    @RegisterExtension
+    static final Shared<TestNode> SHARED = Shared.node();
+
+    private final TestNode node = SHARED.get();
     private String topic = "";
 
     enum Loop {
@@ -61,19 +64,9 @@ class UnfinishedLoopsTest {
         NESTED
     }
 
-    @BeforeAll
-    void start(@TempDir Path folder) throws Exception {
-        node = TestNode.start(folder);
-    }
-
-    @AfterAll
-    void stop() {
-        node.close();
-    }
-
     @BeforeEach
     void write() {
-        topic = "t" + topics++;
+        topic = SHARED.name("t" + TOPICS.incrementAndGet());
         node.create(topic, 1);
         node.append(topic, 0, Collections.nCopies(100, "v").toArray(String[]::new));
     }
@@ -312,14 +305,14 @@ class UnfinishedLoopsTest {
 
     @Test
     void aClosingClientKeepsItsProducersForRunningHandlers() throws Exception {
-        node.create("results", 1);
+        node.create(SHARED.name("results"), 1);
         var client = WeirlogClient.connect(node.clientAddress());
         var producer = client.producer();
         var closer = Thread.ofPlatform().unstarted(client::close);
         var processor = client.process(options().build(), (_, _) -> {
             closer.start();
             await(() -> closer.getState() == Thread.State.TIMED_WAITING);
-            producer.send("results", "last").join();
+            producer.send(SHARED.name("results"), "last").join();
         });
         processor.ended().join();
         closer.join();

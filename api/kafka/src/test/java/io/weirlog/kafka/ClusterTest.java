@@ -4,7 +4,6 @@ import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.weirlog.client.NewTopic;
 import io.weirlog.server.config.ControllerKeys;
 import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.server.fixture.TestNode;
@@ -31,35 +30,49 @@ import org.apache.kafka.common.requests.FetchResponse;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
 import org.apache.kafka.common.requests.MetadataResponse;
 import org.apache.kafka.common.requests.ProduceResponse;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Three brokers, each in a rack of its own: clients find the leaders by themselves.
 class ClusterTest {
-    private static final String TOPIC = "spread";
     private static final int BROKERS = 3;
 
-    private TestCluster cluster;
+    private static TestCluster cluster;
 
-    @BeforeEach
-    void start(@TempDir Path folder) {
+    private String topicName;
+
+    @BeforeAll
+    static void start(@TempDir Path folder) {
         cluster = KafkaSetup.cluster(folder, BROKERS);
         for (var id = 1; id <= BROKERS; id++) {
             cluster.with(id, ControllerKeys.BROKER_RACK, "rack-" + id);
         }
-        cluster.startAll().node(1).client().admin().createTopic(new NewTopic(TOPIC, BROKERS, BROKERS, Map.of()));
+        cluster.startAll();
     }
 
-    @AfterEach
-    void stop() {
+    @BeforeEach
+    void createTopic(TestInfo test) throws IOException {
+        topicName = test.getTestMethod().orElseThrow().getName();
+        cluster.createTopic(topicName, 1);
+        for (var id = 1; id <= BROKERS; id++) {
+            try (var client = Wire.to(cluster.node(id))) {
+                await(() -> Samples.fetched(client, topicName).errorCode() != Errors.UNKNOWN_TOPIC_OR_PARTITION.code());
+            }
+        }
+    }
+
+    @AfterAll
+    static void stop() {
         cluster.close();
     }
 
-    private static MetadataResponsePartition partition(Wire client, int partition) throws IOException {
-        var request = new MetadataRequestData().setTopics(List.of(new MetadataRequestTopic().setName(TOPIC)));
+    private MetadataResponsePartition partition(Wire client, int partition) throws IOException {
+        var request = new MetadataRequestData().setTopics(List.of(new MetadataRequestTopic().setName(topicName)));
         var found = (MetadataResponse) client.ask(ApiKeys.METADATA, 12, request);
         return found.data().topics().iterator().next().partitions().stream()
                 .filter(one -> one.partitionIndex() == partition)
@@ -81,7 +94,7 @@ class ClusterTest {
     void tellsWhoIsAtTheWrongBrokerOfTheLeader() throws IOException {
         var places = places(0);
         try (var client = Wire.to(places.other)) {
-            var request = Samples.produce(TOPIC, -1, Samples.records("value"));
+            var request = Samples.produce(topicName, -1, Samples.records("value"));
             var topic = request.topicData().iterator().next();
             topic.setPartitionData(Collections.nCopies(2, topic.partitionData().getFirst()));
             var answer = (ProduceResponse) client.ask(ApiKeys.PRODUCE, 12, request);
@@ -96,12 +109,12 @@ class ClusterTest {
             var endpoint = Objects.requireNonNull(answer.data().nodeEndpoints().find(places.leaderId));
             assertEquals(KafkaSide.of(places.leader).port(), endpoint.port());
             assertEquals(1, answer.data().nodeEndpoints().size());
-            var beyond = Samples.fetch(TOPIC, 7);
+            var beyond = Samples.fetch(topicName, 7);
             var fetched = Samples.fetched(client, 12, beyond);
             assertEquals(Errors.NOT_LEADER_OR_FOLLOWER.code(), fetched.errorCode());
             assertEquals(places.leaderId, fetched.currentLeader().leaderId());
             var version = ApiKeys.FETCH.latestVersion();
-            var byId = TopicIds.with(KafkaSide.topicId(places.other, TOPIC), beyond);
+            var byId = TopicIds.with(KafkaSide.topicId(places.other, topicName), beyond);
             var endpoints = ((FetchResponse) client.ask(ApiKeys.FETCH, version, byId))
                     .data()
                     .nodeEndpoints();
@@ -116,15 +129,15 @@ class ClusterTest {
     @Tag("slow")
     void aFollowerServesReadersWithoutARackAndDescribesItsProducers() throws IOException {
         var places = places(0);
-        KafkaClients.write(places.leader, TOPIC, 1, 0, 1);
+        KafkaClients.write(places.leader, topicName, 1, 0, 1);
         try (var leader = Wire.to(places.leader);
                 var follower = Wire.to(places.other)) {
-            var fetch = Samples.fetch(TOPIC, 0).setMinBytes(1).setMaxWaitMs(15_000);
+            var fetch = Samples.fetch(topicName, 0).setMinBytes(1).setMaxWaitMs(15_000);
             assertEquals(
                     Errors.NOT_LEADER_OR_FOLLOWER.code(),
                     Samples.fetched(follower, 10, fetch).errorCode());
             var describe = new DescribeProducersRequestData();
-            describe.topics().add(new TopicRequest().setName(TOPIC).setPartitionIndexes(List.of(0)));
+            describe.topics().add(new TopicRequest().setName(topicName).setPartitionIndexes(List.of(0)));
             assertAll(
                     () -> assertEquals(List.of("0"), Samples.values((Records)
                             Samples.fetched(follower, 11, fetch).records())),
@@ -140,7 +153,7 @@ class ClusterTest {
     void aFollowerLooksUpOffsetsOnlyForToolsThatCompareReplicas() throws IOException {
         try (var client = Wire.to(places(0).other)) {
             var lookup = (ListOffsetsRequestData) Samples.request(ApiKeys.LIST_OFFSETS, 7);
-            lookup.topics().getFirst().setName(TOPIC);
+            lookup.topics().getFirst().setName(topicName);
             lookup.setReplicaId(ListOffsetsRequest.DEBUGGING_REPLICA_ID);
             await(
                     "the follower answers",
@@ -162,13 +175,13 @@ class ClusterTest {
         var near = places.leaderId % BROKERS + 1;
         try (var client = Wire.to(places.leader);
                 var follower = Wire.to(places.other)) {
-            client.ask(ApiKeys.PRODUCE, 12, Samples.produce(TOPIC, -1, Samples.records("value")));
-            var request = Samples.fetch(TOPIC, 0)
+            client.ask(ApiKeys.PRODUCE, 12, Samples.produce(topicName, -1, Samples.records("value")));
+            var request = Samples.fetch(topicName, 0)
                     .setRackId("rack-" + near)
                     .setMinBytes(1)
                     .setMaxWaitMs(30_000);
             assertEquals(near, only(client.ask(ApiKeys.FETCH, 12, request)).preferredReadReplica());
-            var beyond = Samples.fetch(TOPIC, 7).setRackId("rack-" + near);
+            var beyond = Samples.fetch(topicName, 7).setRackId("rack-" + near);
             assertEquals(
                     Errors.OFFSET_OUT_OF_RANGE.code(),
                     only(client.ask(ApiKeys.FETCH, 12, beyond)).errorCode());
@@ -179,12 +192,12 @@ class ClusterTest {
             });
         }
         try (var follower = Wire.to(places.other)) {
-            var comparing = Samples.fetch(TOPIC, 0).setReplicaId(FetchRequest.DEBUGGING_CONSUMER_ID);
+            var comparing = Samples.fetch(topicName, 0).setReplicaId(FetchRequest.DEBUGGING_CONSUMER_ID);
             assertEquals(List.of("value"), Samples.values((Records)
                     Samples.fetched(follower, 12, comparing).records()));
         }
         try (var consumer = KafkaClients.consumer(cluster.node(1), Map.of("client.rack", "rack-" + near))) {
-            consumer.assign(List.of(new TopicPartition(TOPIC, 0)));
+            consumer.assign(List.of(new TopicPartition(topicName, 0)));
             assertEquals("value", KafkaClients.poll(consumer, 1).getFirst().value());
         }
     }

@@ -4,7 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.weirlog.kafka.api.ApiHandler;
 import io.weirlog.kafka.auth.LoginSession;
-import io.weirlog.server.NodeStartException;
+import io.weirlog.server.fixture.Shared;
+import io.weirlog.server.fixture.TestNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,25 +13,26 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// The table of APIs in the documentation is the one that is served, and that of differences justifies its refusals.
 class DocumentedApisTest {
     private static final Path PAGE = Path.of("../../docs/kafka.md");
     private static final String HEAD = "| Key | API | Versions | Needs |\n|---|---|---|---|\n";
 
+    @RegisterExtension
+    static final Shared<TestNode> SHARED = KafkaSetup.sharedNode();
+
     @Test
-    void thePageHasWhatIsServed(@TempDir Path folder) throws IOException, NodeStartException {
+    void thePageHasWhatIsServed() throws IOException {
         var page = Files.readString(PAGE);
         var begin = page.indexOf(HEAD) + HEAD.length();
         var table = page.substring(begin, page.indexOf("\n\n", begin - 1) + 1);
-        try (var node = KafkaSetup.in(folder).start()) {
-            var served = KafkaSide.of(node).apis().all().stream()
-                    .map(api -> "| " + api.key().id + " | " + api.key().name + " | " + versions(api) + " | "
-                            + permissions(api) + " |\n")
-                    .collect(Collectors.joining());
-            assertEquals(served, table, () -> "write this into " + PAGE + ":\n" + served);
-        }
+        var served = KafkaSide.of(SHARED.get()).apis().all().stream()
+                .map(api -> "| " + api.key().id + " | " + api.key().name + " | " + versions(api) + " | "
+                        + permissions(api) + " |\n")
+                .collect(Collectors.joining());
+        assertEquals(served, table, () -> "write this into " + PAGE + ":\n" + served);
     }
 
     @Test

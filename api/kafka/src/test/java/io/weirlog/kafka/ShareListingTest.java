@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ShareListingTest {
     /// With four brokers, some partitions of `__queues` have no replica on the first.
     @Test
-    void failsOnlyIfItAsksForShareGroups(@TempDir Path folder) throws Exception {
+    void onlyAListOfShareGroupsNeedsTheirCoordinators(@TempDir Path folder) throws Exception {
         try (var cluster = KafkaSetup.cluster(folder, 4).startAll()) {
             ShareClients.configure(cluster.node(1), "workers", "share.auto.offset.reset=earliest");
             List.of(2, 3, 4).forEach(cluster::stop);
@@ -35,25 +35,20 @@ class ShareListingTest {
                 assertEquals(Errors.COORDINATOR_LOAD_IN_PROGRESS, list(client, "share"));
                 assertEquals(Errors.NONE, list(client));
             }
+            consumerGroupWorksWithoutTheCoordinatorOfItsConfigs(cluster.node(1));
         }
     }
 
-    @Test
-    void consumerGroupWorksWithoutTheCoordinatorOfItsConfigs(@TempDir Path folder) throws Exception {
-        try (var cluster = KafkaSetup.cluster(folder, 4).startAll()) {
-            var node = cluster.node(1);
-            ShareClients.configure(node, "workers", "share.auto.offset.reset=earliest");
-            List.of(2, 3, 4).forEach(cluster::stop);
-            node.create("orders", 1);
-            var group = IntStream.range(0, 1_000)
-                    .mapToObj(number -> "readers-" + number)
-                    .filter(name -> isSilent(node, name))
-                    .findFirst()
-                    .orElseThrow();
-            try (var members = new Members(node, group, Map.of("group.protocol", "consumer"))) {
-                members.add("orders", Map.of());
-                members.untilShared(1);
-            }
+    private static void consumerGroupWorksWithoutTheCoordinatorOfItsConfigs(TestNode node) {
+        node.create("orders", 1);
+        var group = IntStream.range(0, 1_000)
+                .mapToObj(number -> "readers-" + number)
+                .filter(name -> isSilent(node, name))
+                .findFirst()
+                .orElseThrow();
+        try (var members = new Members(node, group, Map.of("group.protocol", "consumer"))) {
+            members.add("orders", Map.of());
+            members.untilShared(1);
         }
     }
 
