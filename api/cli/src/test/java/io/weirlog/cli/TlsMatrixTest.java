@@ -58,6 +58,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 class TlsMatrixTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
+    /// Netty passes each key through a store in memory. The default type would encrypt it with PBKDF2, which is slow.
+    private static final String KEY_STORE = "JKS";
+
     private final Path folder;
     private final Map<Mode, Node> nodes = new TreeMap<>();
     private final Map<Mode, Integer> internalPorts = new TreeMap<>();
@@ -265,6 +268,7 @@ class TlsMatrixTest {
 
     private Optional<Kind> callAnyhow(int port, TlsScene.Pair own) throws IOException {
         var context = GrpcSslContexts.forClient()
+                .keyStoreType(KEY_STORE)
                 .keyManager(own.certificate().toFile(), own.key().toFile())
                 .trustManager(scene.ca().toFile())
                 .build();
@@ -332,6 +336,7 @@ class TlsMatrixTest {
         var server = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
                 .sslContext(GrpcSslContexts.forServer(
                                 shown.certificate().toFile(), shown.key().toFile())
+                        .keyStoreType(KEY_STORE)
                         .build())
                 .build()
                 .start();

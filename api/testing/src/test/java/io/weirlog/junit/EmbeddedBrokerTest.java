@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(120)
 class EmbeddedBrokerTest {
     private static final Duration THREAD_END_MAX = Duration.ofSeconds(60);
-private static final String STARTED = "the embedded broker listens at ";
+    private static final String STARTED = "the embedded broker listens at ";
 
     /// All that this process has now.
     static List<Path> folders() throws IOException {
@@ -44,18 +44,20 @@ private static final String STARTED = "the embedded broker listens at ";
     /// A test may stop the broker early, to see what its program does without one.
     @Test
     void leavesNothingAndMayBeClosedTwice() throws IOException {
-var broker = EmbeddedBroker.start();
-try (broker) {
-var topic = broker.createTopic(1);
-try (var producer = broker.client().producer()) { producer.send(topic, "hello").join(); }
-assertEquals(1, broker.awaitRecords(topic, 1).size());
-assertFalse(folders().isEmpty());
-}
-assertEquals(List.of(), folders());
-broker.close();
-}
+        var broker = EmbeddedBroker.start();
+        try (broker) {
+            var topic = broker.createTopic(1);
+            try (var producer = broker.client().producer()) {
+                producer.send(topic, "hello").join();
+            }
+            assertEquals(1, broker.awaitRecords(topic, 1).size());
+            assertFalse(folders().isEmpty());
+        }
+        assertEquals(List.of(), folders());
+        broker.close();
+    }
 
-@Test
+    @Test
     void aTestWaitsForJobs() {
         try (var broker = EmbeddedBroker.start();
                 var producer = broker.client().producer()) {
@@ -156,7 +158,11 @@ broker.close();
 
     private static Ended startInProcess(Path java) throws IOException, InterruptedException {
         var process = new ProcessBuilder(
-                        java.toString(), "-cp", System.getProperty("java.class.path"), StartsABroker.class.getName())
+                        java.toString(),
+                        "-XX:TieredStopAtLevel=1",
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        StartsABroker.class.getName())
                 .redirectErrorStream(true)
                 .start();
         var output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);

@@ -168,7 +168,12 @@ class RecordEdgesTest {
         var err = folder.resolve("interrupted");
         var java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
         var command = Stream.concat(
-                        Stream.of(java, "-cp", System.getProperty("java.class.path"), Main.class.getName()),
+                        Stream.of(
+                                java,
+                                "-XX:TieredStopAtLevel=1",
+                                "-cp",
+                                System.getProperty("java.class.path"),
+                                Main.class.getName()),
                         Arrays.stream(arguments("produce T")))
                 .toList();
         var process = new ProcessBuilder(command).redirectError(err.toFile()).start();
@@ -360,9 +365,9 @@ class RecordEdgesTest {
         var command = new Thread(code);
         command.start();
         await("the command waits for its reader", () -> {
-assertTrue(command.isAlive(), "it has ended without its reader");
-return waitsWithoutLimit(command, AckPrinter.class);
-});
+            assertTrue(command.isAlive(), "it has ended without its reader");
+            return waitsWithoutLimit(command, AckPrinter.class);
+        });
         reading.countDown();
         assertEquals(0, code.get());
         assertEquals(
