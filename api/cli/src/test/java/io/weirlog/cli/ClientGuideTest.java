@@ -36,6 +36,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -219,7 +220,9 @@ class ClientGuideTest {
 
     /// Until so many records were seen altogether.
     private boolean running() {
-        assertTrue(System.nanoTime() < untilNanos, "the records do not come");
+        if (System.nanoTime() - untilNanos > 0) {
+            throw new AssertionError("the records do not come", new TimeoutException());
+        }
         return seen.size() < target;
     }
 

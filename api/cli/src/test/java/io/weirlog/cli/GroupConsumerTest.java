@@ -263,7 +263,8 @@ class GroupConsumerTest {
     void aGroupBeginsWhereItsOptionsSay() throws Exception {
         create(1);
         write(1, 0, 5);
-        TimeUnit.MILLISECONDS.sleep(2);
+        long writtenMillis = System.currentTimeMillis();
+        await(() -> System.currentTimeMillis() > writtenMillis);
         var middle = Instant.now();
         write(1, 5, 10);
         try (var consumer = client.groupConsumer(GroupOptions.builder("by-time")

@@ -1,5 +1,6 @@
 package io.weirlog.cli;
 
+import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -278,11 +279,11 @@ class LoginTest {
             int shownBefore = shown.get();
             access.revokeToken(first.listing().id());
             // The broker looks at open streams every second.
-            long until = System.nanoTime() + Duration.ofSeconds(3).toNanos();
-            while (System.nanoTime() < until) {
+            await("the stream with the revoked token ends", () -> {
                 producer.send(ProducerRecord.of("orders", "meanwhile")).join();
-            }
-            assertTrue(shown.get() > shownBefore, "the stream went on with a revoked token");
+                return shown.get() > shownBefore;
+            });
+            producer.send(ProducerRecord.of("orders", "after")).join();
         }
     }
 

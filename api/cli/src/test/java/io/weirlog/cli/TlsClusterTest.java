@@ -314,7 +314,9 @@ class TlsClusterTest {
             plain.getOutputStream().write('P');
             assertEquals(-1, plain.getInputStream().read());
         }
-        assertEquals(1, metric(1, "weirlog_tls_refused_connections_total\\{.*port=\"raft\",reason=\"plaintext\".*}"));
+        var plaintext = "weirlog_tls_refused_connections_total\\{.*port=\"raft\",reason=\"plaintext\".*}";
+        await("the refusal is counted", () -> metric(1, plaintext) > 0);
+        assertEquals(1, metric(1, plaintext));
         assertTrue(!stranger.isDone() || stranger.isCompletedExceptionally(), "the stranger has joined");
         try (var client = scene.connect(scene.client("client", TlsScene.valid()), addresses())) {
             assertEquals(NODES, client.admin().describeCluster().brokers().size());

@@ -38,9 +38,9 @@ class TransactionalProducerTest {
     private static final Duration STEP = Duration.ofMillis(20);
 
     @RegisterExtension
-static final Shared<TestNode> SHARED = Shared.node();
+    static final Shared<TestNode> SHARED = Shared.node();
 
-private final TestNode node = SHARED.get();
+    private final TestNode node = SHARED.get();
     private String name = "";
 
     @BeforeEach
@@ -241,7 +241,15 @@ private final TestNode node = SHARED.get();
                                 .isPresent());
                     }));
             assertTrue(failure.getMessage().contains("longer than its timeout of 300 ms"), failure.getMessage());
-            producer.run(transaction -> transaction.send(out(), "a"));
+            await("a transaction ends within the short timeout", () -> {
+                try {
+                    producer.run(transaction -> transaction.send(out(), "a"));
+                    return true;
+                } catch (TransactionAbortedException late) {
+                    assertTrue(late.getMessage().contains("longer than its timeout"), late.getMessage());
+                    return false;
+                }
+            });
         }
         awaitCommitted(List.of("a"));
     }

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Kafka's own client shows the next token over the connection that it has (KIP-368), and loses nothing.
 @Tag("slow")
 class ReauthenticationTest {
-    private static final Duration LIFETIME = Duration.ofSeconds(4);
+    private static final Duration LIFETIME = Duration.ofSeconds(15);
 
     private static Supplier<OAuthBearerToken> tokens = () -> {
         throw new AssertionError("no token yet");
@@ -93,6 +93,8 @@ class ReauthenticationTest {
                     "0",
                     "sasl.login.refresh.buffer.seconds",
                     "0",
+                    "sasl.login.refresh.window.factor",
+                    "0.5",
                     "retries",
                     "0");
             try (var producer = KafkaClients.producer(node, login)) {

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
@@ -37,9 +38,8 @@ class RestartTest {
             producer.send(new ProducerRecord<>(TOPIC, "first")).get();
             assertEquals("first", KafkaClients.poll(consumer, 1).getFirst().value());
             consumer.poll(Duration.ofMillis(1)); // It waits for more.
-            var begunNanos = System.nanoTime();
-            node.close();
-            assertTrue(System.nanoTime() - begunNanos < TimeUnit.SECONDS.toNanos(15), "it waited for a reader");
+            // The node must stop before the reader's wait ends.
+            CompletableFuture.runAsync(node::close, Thread.ofPlatform()::start).get(15, TimeUnit.SECONDS);
             node = again.start();
             assertEquals(
                     1,

@@ -202,7 +202,7 @@ class TransitionalPortTest {
             assertInstanceOf(SslAuthenticationException.class, refused.getCause());
             await(() -> !log.containing("has expired").isEmpty());
             log.onlyWithAll("at the kafka port", "the certificate of CN=client, or one above it, has expired");
-            assertTrue(metric("weirlog_tls_refused_connections_total", "port=\"kafka\",reason=\"expired\"") > 0);
+            await(() -> metric("weirlog_tls_refused_connections_total", "port=\"kafka\",reason=\"expired\"") > 0);
         }
     }
 

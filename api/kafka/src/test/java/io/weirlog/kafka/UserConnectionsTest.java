@@ -218,9 +218,9 @@ class UserConnectionsTest {
         double received = metric("weirlog_user_received_bytes_total", "dave");
         assertTrue(received > 100_000 && received < 110_000, () -> received + " bytes");
         assertEquals(200, get("/v1/topics/orders/records?partition=0", token).statusCode());
-        assertTrue(metric("weirlog_user_sent_bytes_total", "dave") > 100_000);
-        assertTrue(metric("weirlog_user_requests_total", "dave") >= 2);
-        assertTrue(metric("weirlog_user_throttled_seconds_total", "dave") > 0);
+        Await.await(() -> metric("weirlog_user_sent_bytes_total", "dave") > 100_000);
+        Await.await(() -> metric("weirlog_user_requests_total", "dave") >= 2);
+        Await.await(() -> metric("weirlog_user_throttled_seconds_total", "dave") > 0);
         Await.await(
                 "the prefix has no rows",
                 () -> metric("weirlog_quota_limit", "dave") == 7 && metric("weirlog_quota_used", "dave") == 1);

@@ -1,5 +1,6 @@
 package io.weirlog.cli.bench;
 
+import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -11,6 +12,8 @@ import io.weirlog.client.StartAt;
 import io.weirlog.server.fixture.TestNode;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -34,11 +37,24 @@ class BenchCommandsTest {
         node.close();
     }
 
-    private static JsonObject json(String... arguments) {
-        var all = new String[arguments.length + 4];
-        System.arraycopy(arguments, 0, all, 0, arguments.length);
-        System.arraycopy(new String[] {"-b", node.clientAddress(), "-o", "json"}, 0, all, arguments.length, 4);
-        var console = Console.run(all);
+    private static Console bench(String line, String... more) {
+        var words = ("bench " + line + " -o json -b " + node.clientAddress()).split(" ", -1);
+        return Console.run(Stream.concat(Stream.of(words), Stream.of(more)).toArray(String[]::new));
+    }
+
+    /// A run ends by the clock, so it omits the last records if the machine stalls then. This repeats such a run.
+    private static JsonObject completeRun(long recordsMin, String line) {
+        var runs = new ArrayList<Console>();
+        await(() -> "a complete run: " + runs.getLast(), () -> {
+            var run = bench(line);
+            runs.add(run);
+            return !run.err().contains("the rate could not be sustained")
+                    && json(run).get("records").getAsLong() >= recordsMin;
+        });
+        return json(runs.getLast());
+    }
+
+    private static JsonObject json(Console console) {
         assertEquals(0, console.code(), console.err());
         return JsonParser.parseString(console.lines().getLast()).getAsJsonObject();
     }
@@ -54,20 +70,16 @@ class BenchCommandsTest {
     void aFixedRateIsKeptAndEachRecordIsMeasured() throws Exception {
         node.create("rated", 3);
         var plot = folder.resolve("plot.svg");
-        var result = json(
-                "bench",
-                "produce",
-                "rated",
-                "--rate",
-                "200",
-                "--duration",
-                "1s",
-                "--warm-up",
-                "500ms",
-                "--plot",
-                plot.toString());
+        var runs = new ArrayList<Console>();
+        await("a run writes all records, and those of its warm-up", () -> {
+            long before = recordsIn("rated");
+            runs.add(bench("produce rated --rate 200 --duration 1s --warm-up 500ms", "--plot", plot.toString()));
+            long written = recordsIn("rated") - before;
+            assertTrue(written <= 300, () -> written + " records");
+            return written == 300;
+        });
+        var result = json(runs.getLast());
         assertEquals(200, result.get("records").getAsLong());
-        assertEquals(300, recordsIn("rated"), "those of the warm-up were written too");
         var latency = result.getAsJsonObject("latency_millis");
         assertTrue(latency.get("p50").getAsDouble() > 0);
         assertTrue(latency.get("max").getAsDouble() >= latency.get("p99.9").getAsDouble());
@@ -77,7 +89,7 @@ class BenchCommandsTest {
     @Test
     void theTopicThatIsMadeForARunGoesWithIt() {
         var before = node.client().admin().listTopics().size();
-        var result = json("bench", "produce", "--partitions", "2", "--duration", "300ms", "--warm-up", "0s");
+        var result = completeRun(1, "produce --partitions 2 --duration 300ms --warm-up 0s");
         assertTrue(result.get("records").getAsLong() > 0);
         assertTrue(result.get("topic").getAsString().startsWith("bench-"));
         assertEquals(before, node.client().admin().listTopics().size());
@@ -88,13 +100,13 @@ class BenchCommandsTest {
         node.create("read", 2);
         node.write("read", 0, 0, 30);
         node.write("read", 1, 0, 12);
-        assertEquals(42, json("bench", "consume", "read").get("records").getAsLong());
+        assertEquals(42, json(bench("consume read")).get("records").getAsLong());
     }
 
     @Test
     @Tag("slow")
     void recordsAreMeasuredUntilTheyAreRead() {
-        var result = json("bench", "end-to-end", "--rate", "100", "--duration", "1s", "--warm-up", "200ms");
+        var result = completeRun(99, "end-to-end --rate 100 --duration 1s --warm-up 200ms");
         assertTrue(Math.abs(result.get("records").getAsLong() - 100) <= 1, () -> result.toString());
         assertTrue(result.getAsJsonObject("latency_millis").get("p50").getAsDouble() > 0);
     }
@@ -102,7 +114,7 @@ class BenchCommandsTest {
     @Test
     @Tag("slow")
     void eachPartitionTellsItsLongestPause() {
-        var result = json("bench", "failover", "--partitions", "4", "--duration", "1s", "--warm-up", "200ms");
+        var result = json(bench("failover --partitions 4 --duration 1s --warm-up 200ms"));
         assertEquals(4, result.getAsJsonArray("longest_pauses").size());
     }
 

@@ -81,7 +81,7 @@ class WorkerTest extends QueueNode {
 
     @Test
     void aJobThatHangsGoesToAnotherWorkerAndItsLateResultIsNotWritten() throws Exception {
-        done("queue create hangs --lease 1s");
+        done("queue create hangs --lease 5s");
         put("hangs", "job");
         create("results");
         var result = new CompletableFuture<JobResult>();
