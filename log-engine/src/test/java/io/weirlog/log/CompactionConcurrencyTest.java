@@ -1,5 +1,6 @@
 package io.weirlog.log;
 
+import static io.weirlog.testing.Await.await;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -111,23 +112,16 @@ class CompactionConcurrencyTest {
         }
         log.roll();
         cleaner.wake();
-        var deadline = System.nanoTime() + 20_000_000_000L;
-        while (log.compaction().need(log.logEndOffset(), TestLogs.NOW).dirtyRatio() > 0.1) {
-            assertTrue(System.nanoTime() < deadline, () -> "not cleaned: " + cleaner.stats() + cleaner.uncleanable());
+        await(() -> "not cleaned: " + cleaner.stats() + cleaner.uncleanable(), () -> {
             runOwnerTasks();
-            Thread.onSpinWait();
-        }
+            return log.compaction().need(log.logEndOffset(), TestLogs.NOW).dirtyRatio() <= 0.1;
+        });
         done.set(true);
         for (var reader : readers) {
-            while (!reader.isDone()) {
-                runOwnerTasks();
-            }
+            runOwnerTasksUntil(reader);
             assertTrue(reader.get() > 0, "passes");
         }
-        var removal = CompletableFuture.runAsync(() -> cleaner.remove(log));
-        while (!removal.isDone()) {
-            runOwnerTasks();
-        }
+        runOwnerTasksUntil(CompletableFuture.runAsync(() -> cleaner.remove(log)));
         cleaner.close();
         readerThreads.shutdown();
         assertEquals(Map.of(), cleaner.uncleanable());
@@ -141,6 +135,13 @@ class CompactionConcurrencyTest {
         }
         assertEquals(latest, found);
         log.close();
+    }
+
+    private void runOwnerTasksUntil(CompletableFuture<?> work) {
+        await(() -> {
+            runOwnerTasks();
+            return work.isDone();
+        });
     }
 
     private void runOwnerTasks() {

@@ -1,5 +1,6 @@
 package io.weirlog.log;
 
+import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -50,14 +51,6 @@ class LogCleanerTest {
         }
         log.roll();
         return new LoneLog(name, log);
-    }
-
-    private static void await(BooleanSupplier condition) {
-        var deadline = System.nanoTime() + 20_000_000_000L;
-        while (!condition.getAsBoolean()) {
-            assertTrue(System.nanoTime() < deadline, "too late");
-            Thread.onSpinWait();
-        }
     }
 
     @Test

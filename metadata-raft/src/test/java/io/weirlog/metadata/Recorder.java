@@ -1,5 +1,6 @@
 package io.weirlog.metadata;
 
+import io.weirlog.testing.Await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
@@ -10,8 +11,6 @@ import java.util.concurrent.TimeUnit;
 
 /// A listener that follows the events and checks that they lead to the images it is shown.
 public class Recorder implements MetadataListener {
-    private static final long WAIT_NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
-
     public MetadataImage image = MetadataImage.EMPTY;
     public int snapshots;
     private MetadataState followed = MetadataState.EMPTY;
@@ -22,7 +21,6 @@ public class Recorder implements MetadataListener {
             image = snapshot;
             followed = snapshot.state();
             snapshots++;
-            notifyAll();
         }
     }
 
@@ -34,19 +32,19 @@ public class Recorder implements MetadataListener {
                 followed = followed.evolve(event);
             }
             image = next;
-            notifyAll();
         }
     }
 
     /// Waits until the topic is known here.
-    public synchronized void await(String topic) throws InterruptedException {
-        long deadline = System.nanoTime() + WAIT_NANOS_MAX;
-        while (image.topic(topic).isEmpty()) {
-            long nanosLeft = deadline - System.nanoTime();
-            assertFalse(nanosLeft <= 0, () -> "no topic " + topic + " in time: " + image);
-            TimeUnit.NANOSECONDS.timedWait(this, nanosLeft);
+    public void await(String topic) {
+        Await.await("topic " + topic, () -> knows(topic));
+        synchronized (this) {
+            assertEquals(describe(image.state()), describe(followed), "the events do not lead to the image");
         }
-        assertEquals(describe(image.state()), describe(followed), "the events do not lead to the image");
+    }
+
+    private synchronized boolean knows(String topic) {
+        return image.topic(topic).isPresent();
     }
 
     private static String describe(MetadataState state) {

@@ -25,11 +25,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// The rules against the plain question: does every change that they allow leave a quorum that works?
 class VoterRulesTest {
     private static final int SEEDS = 2_000;
-    private static final int QUICK_SEEDS = 500;
-
-    static IntStream seeds() {
-        return IntStream.range(0, QUICK_SEEDS);
-    }
+    
 
     private record Case(QuorumDescription quorum, Set<Integer> down) {
         int size() {
@@ -79,9 +75,7 @@ class VoterRulesTest {
         return new Endpoint("node-" + id, 7173);
     }
 
-    @ParameterizedTest
-    @MethodSource("seeds")
-    void whatIsAllowedLeavesAWorkingQuorum(int seed) {
+    private static void whatIsAllowedLeavesAWorkingQuorum(int seed) {
         var given = random(seed);
         for (int id = 1; id <= given.size() + 1; id++) {
             var rest = given.ids();
@@ -108,9 +102,7 @@ class VoterRulesTest {
         return rest.isEmpty() ? Reason.LAST_VOTER : Reason.QUORUM_AT_RISK;
     }
 
-    @ParameterizedTest
-    @MethodSource("seeds")
-    void addsOnlyToAQuorumThatIsWell(int seed) {
+    private static void addsOnlyToAQuorumThatIsWell(int seed) {
         var given = random(seed);
         int newcomer = 90;
         switch (VoterRules.add(given.quorum(), new BrokerId(newcomer), endpoint(newcomer))) {
@@ -132,9 +124,7 @@ class VoterRulesTest {
     }
 
     /// A voter that cannot be replaced would leave the quorum crippled for good.
-    @ParameterizedTest
-    @MethodSource("seeds")
-    void whoIsDownCanBeRemovedWhileAMajorityOfTheRestLives(int seed) {
+    private static void whoIsDownCanBeRemovedWhileAMajorityOfTheRestLives(int seed) {
         var given = random(seed);
         for (int id : given.down()) {
             var rest = given.ids();
@@ -149,8 +139,7 @@ class VoterRulesTest {
     }
 
     @Test
-    @Tag("slow")
-    void theRulesHoldWithAllSeeds() {
+    void theRulesHoldForRandomQuorums() {
         for (int seed = 0; seed < SEEDS; seed++) {
             whatIsAllowedLeavesAWorkingQuorum(seed);
             addsOnlyToAQuorumThatIsWell(seed);

@@ -23,17 +23,7 @@ class LanguageTest {
 
     @Test
     void votersDecideAlikeInAllLanguages() {
-        runSeeds(50);
-    }
-
-    @Test
-    @Tag("slow")
-    void votersDecideAlikeInAllLanguagesWithAllSeeds() {
-        runSeeds(SEEDS);
-    }
-
-    private void runSeeds(int seeds) {
-        for (long seed = 0; seed < seeds; seed++) {
+        for (long seed = 0; seed < SEEDS; seed++) {
             var commands = new RandomCommands(seed);
             var log = new ArrayList<MetadataCommand>();
             var state = MetadataState.EMPTY;

@@ -1,6 +1,6 @@
 package io.weirlog.metadata.quorum;
 
-import static io.weirlog.metadata.quorum.QuorumCluster.await;
+import static io.weirlog.metadata.quorum.QuorumCluster.awaitPresent;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -39,7 +39,7 @@ class HungLogTest {
             try {
                 var hung = cluster.start(1);
                 cluster.tune(electionAfter(3_000)).startAll(2, 3);
-                var first = await("leader", () -> cluster.node(2).describe().leader());
+                var first = awaitPresent("leader", () -> cluster.node(2).describe().leader());
                 assumeTrue(first.equals(new BrokerId(1)), "another voter was faster");
 
                 assertInstanceOf(MetadataReply.BrokerRegistered.class, cluster.propose(Commands.register(7)));

@@ -1,5 +1,6 @@
 package io.weirlog.metadata.quorum;
 
+import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -63,7 +64,7 @@ class MembershipTest {
                 int id = removed == 1 ? cluster.active() : cluster.voters().getFirst();
                 awaitRemoval(cluster, id);
                 var gone = cluster.node(id);
-                QuorumCluster.await("a clean end of " + id, () -> gone.role() instanceof QuorumRole.NotVoter);
+                await("a clean end of " + id, () -> gone.role() instanceof QuorumRole.NotVoter);
                 assertFalse(gone.failure().isDone(), "a removal that was asked for is no failure");
                 cluster.stop(id);
                 awaitMore(answered);
@@ -114,11 +115,11 @@ class MembershipTest {
     }
 
     private static void awaitVote(QuorumCluster cluster, int id) {
-        QuorumCluster.await("the vote of " + id, () -> cluster.add(id) instanceof MembershipResult.Done);
+        await("the vote of " + id, () -> cluster.add(id) instanceof MembershipResult.Done);
     }
 
     private static void awaitRemoval(QuorumCluster cluster, int id) {
-        QuorumCluster.await(
+        await(
                 "the removal of " + id,
                 () -> cluster.remove(id) instanceof MembershipResult.Done
                         || !cluster.voters().contains(id));
@@ -127,7 +128,7 @@ class MembershipTest {
     /// So that each change happens amid topics, however slow the machine is.
     private static void awaitMore(ConcurrentLinkedQueue<String> answered) {
         int before = answered.size();
-        QuorumCluster.await("more topics", () -> answered.size() >= before + 5);
+        await("more topics", () -> answered.size() >= before + 5);
     }
 
     private static void createTopics(QuorumCluster cluster, AtomicBoolean stop, ConcurrentLinkedQueue<String> done) {
@@ -227,7 +228,7 @@ class MembershipTest {
             int down = cluster.active() == 3 ? 2 : 3;
             int up = 6 - down - cluster.active();
             cluster.stop(down);
-            QuorumCluster.await(
+            await(
                     "its silence to show",
                     () -> !VoterRules.isWell(
                             active.describe().voter(new BrokerId(down)).orElseThrow()));
@@ -240,7 +241,7 @@ class MembershipTest {
             assertInstanceOf(MembershipResult.Done.class, cluster.remove(down));
             // Removed while it was away: it learns so from the others, which is no failure either.
             var late = cluster.start(down);
-            QuorumCluster.await("its end", () -> late.role() instanceof QuorumRole.NotVoter);
+            await("its end", () -> late.role() instanceof QuorumRole.NotVoter);
             assertFalse(late.failure().isDone());
         }
     }

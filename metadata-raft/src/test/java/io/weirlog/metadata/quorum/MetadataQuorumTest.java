@@ -1,5 +1,6 @@
 package io.weirlog.metadata.quorum;
 
+import static io.weirlog.metadata.quorum.MembershipTest.delete;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -68,7 +69,7 @@ class MetadataQuorumTest {
     }
 
     @Test
-    void keepsAllOverARestartAndStartsFast() throws Exception {
+    void keepsAllOverARestart() throws Exception {
         String hash;
         var create = Commands.create("orders", 3, 1, Map.of("retention.ms", "1000"));
         MetadataReply created;
@@ -78,10 +79,7 @@ class MetadataQuorumTest {
             hash = quorum.stateHash();
         }
         for (int start = 1; start <= 3; start++) {
-            long before = System.nanoTime();
             try (var quorum = started(config())) {
-                long readyMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - before);
-                System.out.println("restart " + start + ": ready after " + readyMillis + " ms");
                 assertEquals(hash, quorum.stateHash());
                 assertEquals(
                         Map.of("retention.ms", "1000"),
@@ -279,15 +277,12 @@ class MetadataQuorumTest {
         try (var quorum = started(config())) {
             propose(quorum, Commands.register(1));
             var replies = new ArrayList<CompletableFuture<MetadataReply>>();
-            long before = System.nanoTime();
             for (int i = 0; i < 1_000; i++) {
                 replies.add(quorum.client().propose(Commands.create("topic-" + i, 1, 1)));
             }
             for (var reply : replies) {
                 assertInstanceOf(MetadataReply.TopicCreated.class, reply.get(20, TimeUnit.SECONDS));
             }
-            long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - before);
-            System.out.println("1000 topics at once: " + millis + " ms");
             assertEquals(1_000, quorum.feed().image().topics().size());
         }
     }
@@ -301,10 +296,8 @@ class MetadataQuorumTest {
     }
 
     private static MetadataQuorum started(QuorumConfig config) throws QuorumStartException {
-        long before = System.nanoTime();
         var quorum = MetadataQuorum.start(config);
         quorum.awaitReady(READY_MAX);
-        System.out.println("start to ready: " + TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - before) + " ms");
         return quorum;
     }
 
@@ -355,14 +348,6 @@ class MetadataQuorumTest {
         try (var paths = Files.walk(from)) {
             for (var path : (Iterable<Path>) paths::iterator) {
                 Files.copy(path, to.resolve(from.relativize(path).toString()));
-            }
-        }
-    }
-
-    private static void delete(Path folder) throws IOException {
-        try (var paths = Files.walk(folder)) {
-            for (var path : paths.sorted(java.util.Comparator.reverseOrder()).toList()) {
-                Files.delete(path);
             }
         }
     }

@@ -1,5 +1,7 @@
 package io.weirlog.metadata.quorum;
 
+import java.util.ArrayList;
+import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.weirlog.common.BrokerId;
@@ -136,7 +138,7 @@ final class QuorumCluster implements AutoCloseable {
 
     /// The id of the one active controller, once there is one.
     int active() {
-        return await(
+        return awaitPresent(
                 "an active controller",
                 () -> running.entrySet().stream()
                         .filter(entry -> entry.getValue().role() instanceof QuorumRole.Active)
@@ -190,7 +192,7 @@ final class QuorumCluster implements AutoCloseable {
 
     /// Waits until all running nodes are at the same entry, and sees that they have the same state there.
     void awaitSameState() {
-        var images = await("the same entry everywhere", () -> {
+        var images = awaitPresent("the same entry everywhere", () -> {
             var seen =
                     running.values().stream().map(node -> node.feed().image()).toList();
             long index = node(active()).feed().image().index();
@@ -201,22 +203,13 @@ final class QuorumCluster implements AutoCloseable {
         assertEquals(1, hashes.size(), hashes::toString);
     }
 
-    static void await(String what, BooleanSupplier condition) {
-        await(what, () -> condition.getAsBoolean() ? Optional.of(true) : Optional.empty());
-    }
-
-    static <T> T await(String what, Supplier<Optional<T>> condition) {
-        long deadline = System.nanoTime() + WAIT_MAX.toNanos();
-        while (true) {
-            var found = condition.get();
-            if (found.isPresent()) {
-                return found.get();
-            }
-            if (System.nanoTime() > deadline) {
-                throw new AssertionError("no " + what + " within " + WAIT_MAX);
-            }
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(5));
-        }
+    static <T> T awaitPresent(String what, Supplier<Optional<T>> lookup) {
+        var found = new ArrayList<T>();
+        await(what, () -> {
+            lookup.get().ifPresent(found::add);
+            return !found.isEmpty();
+        });
+        return found.getFirst();
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.weirlog.metadata.quorum;
 
+import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -56,9 +57,19 @@ class QuorumClusterTest {
                         });
             }
             var term = ((QuorumRole.Active) cluster.node(first).role()).term();
+            int other = first == 1 ? 2 : 1;
+            var heard = new CopyOnWriteArrayList<QuorumRole>();
+            var subscription = cluster.node(other).onRoleChange(heard::add);
+            await("a listener hears of the role", () -> heard.contains(new QuorumRole.Following(new BrokerId(first))));
 
             cluster.stop(first);
             int second = cluster.active();
+            await(
+                    "the listener hears of the change",
+                    () -> other == second
+                            ? heard.getLast() instanceof QuorumRole.Active
+                            : heard.getLast().equals(new QuorumRole.Following(new BrokerId(second))));
+            subscription.close();
             assertNotEquals(first, second);
             assertTrue(((QuorumRole.Active) cluster.node(second).role()).term() > term);
             assertEquals(created, cluster.propose(create), "a retry after the failover gets the first answer");
@@ -73,26 +84,6 @@ class QuorumClusterTest {
             cluster.active();
             cluster.awaitSameState();
             assertEquals(2, cluster.node(1).feed().image().topics().size());
-        }
-    }
-
-    @Test
-    @Tag("slow")
-    void aListenerHearsOfTheRoleAtOnceAndOfEachTerm() throws Exception {
-        try (var cluster = new QuorumCluster(directory, 3, QuorumConfig.Tuning.DEFAULT).startAll(1, 2, 3)) {
-            int first = cluster.active();
-            int other = first == 1 ? 2 : 1;
-            var heard = new CopyOnWriteArrayList<QuorumRole>();
-            var subscription = cluster.node(other).onRoleChange(heard::add);
-            QuorumCluster.await("the first call", () -> heard.contains(new QuorumRole.Following(new BrokerId(first))));
-            cluster.stop(first);
-            int second = cluster.active();
-            QuorumCluster.await(
-                    "the change",
-                    () -> other == second
-                            ? heard.getLast() instanceof QuorumRole.Active
-                            : heard.getLast().equals(new QuorumRole.Following(new BrokerId(second))));
-            subscription.close();
         }
     }
 
@@ -139,7 +130,7 @@ class QuorumClusterTest {
                 }
             }
             var alone = cluster.node(active);
-            QuorumCluster.await("no longer active", () -> !(alone.role() instanceof QuorumRole.Active));
+            await("no longer active", () -> !(alone.role() instanceof QuorumRole.Active));
             var outcome = alone.client().propose(Commands.create("lost", 1, 1));
             var failure = assertThrows(Exception.class, outcome::get);
             assertInstanceOf(MetadataUnavailableException.class, failure.getCause());

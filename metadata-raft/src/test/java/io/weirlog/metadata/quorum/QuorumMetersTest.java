@@ -1,5 +1,6 @@
 package io.weirlog.metadata.quorum;
 
+import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -48,10 +49,10 @@ class QuorumMetersTest {
             assertTrue(gauge("weirlog.metadata.snapshot.index") >= 20);
             assertTrue(gauge("weirlog.metadata.snapshot.size.bytes") > 0);
             assertTrue(gauge("weirlog.metadata.snapshot.age.seconds") < 60);
-            QuorumCluster.await(
+            await(
                     "the activation",
                     () -> registry.get("weirlog.metadata.activations").counter().count() == 1);
-            QuorumCluster.await(
+            await(
                     "the voter's own meters",
                     () -> registry.find("weirlog.metadata.voter.lag.entries")
                                     .tag("voter", "1")

@@ -1,5 +1,6 @@
 package io.weirlog.metadata.quorum;
 
+import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -121,7 +122,7 @@ class SoleVoterTest {
             var role = assertInstanceOf(QuorumRole.Active.class, survivor.role());
 
             // The former leader reconnects to a silent voter within this time.
-            QuorumCluster.await("ten seconds without an answer", () -> {
+            await("ten seconds without an answer", () -> {
                 assertEquals(role, survivor.role());
                 return Stream.of(1, 2)
                         .flatMap(id -> cluster.node(id).describe().voter(new BrokerId(3)).stream())

@@ -1,5 +1,6 @@
 package io.weirlog.metadata.quorum;
 
+import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -75,7 +76,7 @@ class StateCheckTest {
     /// state: there would be nothing to find.
     private static void awaitSameEntry(QuorumCluster cluster, MetadataQuorum follower) {
         long index = cluster.node(cluster.active()).feed().image().index();
-        QuorumCluster.await(
+        await(
                 "entry " + index + " at the voter that was away",
                 () -> follower.feed().image().index() >= index
                         || follower.failure().isDone());

@@ -1,5 +1,6 @@
 package io.weirlog.replication.partition;
 
+import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -73,11 +74,8 @@ class ShardTest {
     @Test
     void aSmallBatchIsWrittenByTheThreadThatBringsIt() throws Exception {
         try (var shard = new Shard(0, 16, ReplicationClock.SYSTEM, ThreadedExecution.HANDING_OVER, _ -> {})) {
-            var deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
             // The shard's thread takes it if it happens to be awake.
-            while (!writer(shard, Shard.LARGE_BATCH_BYTES - 1).equals(Thread.currentThread())) {
-                assertTrue(System.nanoTime() - deadlineNanos < 0, "the shard's thread wrote them all");
-            }
+            await(() -> writer(shard, Shard.LARGE_BATCH_BYTES - 1).equals(Thread.currentThread()));
         }
     }
 

@@ -1,5 +1,6 @@
 package io.weirlog.replication.sync;
 
+import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -153,9 +154,7 @@ class SyncGroupTest {
                     return true;
                 }));
             }
-            while (group.waiting() < THREADS) {
-                Thread.onSpinWait();
-            }
+            await(() -> group.waiting() >= THREADS);
             gate.open.countDown();
             first.get(20, TimeUnit.SECONDS);
             for (var one : crowd) {
