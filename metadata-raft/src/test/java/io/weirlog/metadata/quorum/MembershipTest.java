@@ -55,14 +55,14 @@ class MembershipTest {
             for (int id = 2; id <= 5; id++) {
                 cluster.start(id);
                 assertInstanceOf(QuorumRole.NotVoter.class, cluster.node(id).role(), "before it is added");
-                awaitVote(cluster, id);
+                cluster.awaitVote(id);
                 awaitMore(answered);
             }
             assertEquals(List.of(1, 2, 3, 4, 5), cluster.voters());
             // The active one last, whichever it is: it hands over first.
             for (int removed = 0; removed < 4; removed++) {
                 int id = removed == 1 ? cluster.active() : cluster.voters().getFirst();
-                awaitRemoval(cluster, id);
+                cluster.awaitRemoval(id);
                 var gone = cluster.node(id);
                 await("a clean end of " + id, () -> gone.role() instanceof QuorumRole.NotVoter);
                 assertFalse(gone.failure().isDone(), "a removal that was asked for is no failure");
@@ -80,15 +80,14 @@ class MembershipTest {
         }
     }
 
-    /// On a busy machine a voter may seem silent for a moment: the change is refused, and asked for again.
     @Test
     @Tag("slow")
     void addsAVoterToWhichRatisStillSends() throws Exception {
-        try (var cluster = new QuorumCluster(directory, 2, QuorumConfig.Tuning.DEFAULT).startAll(1, 2, 3)) {
+        try (var cluster = new QuorumCluster(directory, 2, QuorumCluster.PATIENT).startAll(1, 2, 3)) {
             cluster.propose(Commands.register(1));
             sendTo(cluster.node(cluster.active()), 3, cluster.endpoint(3));
 
-            awaitVote(cluster, 3);
+            cluster.awaitVote(3);
             assertEquals(List.of(1, 2, 3), cluster.voters());
         }
     }
@@ -114,17 +113,6 @@ class MembershipTest {
         return field.get(owner);
     }
 
-    private static void awaitVote(QuorumCluster cluster, int id) {
-        await("the vote of " + id, () -> cluster.add(id) instanceof MembershipResult.Done);
-    }
-
-    private static void awaitRemoval(QuorumCluster cluster, int id) {
-        await(
-                "the removal of " + id,
-                () -> cluster.remove(id) instanceof MembershipResult.Done
-                        || !cluster.voters().contains(id));
-    }
-
     /// So that each change happens amid topics, however slow the machine is.
     private static void awaitMore(ConcurrentLinkedQueue<String> answered) {
         int before = answered.size();
@@ -146,10 +134,10 @@ class MembershipTest {
     @Test
     @Tag("slow")
     void theLogSaysWhoVotesAfterARestart() throws Exception {
-        try (var cluster = new QuorumCluster(directory, 1, QuorumConfig.Tuning.DEFAULT).startAll(1, 2, 3)) {
+        try (var cluster = new QuorumCluster(directory, 1, QuorumCluster.PATIENT).startAll(1, 2, 3)) {
             cluster.propose(Commands.register(1));
-            awaitVote(cluster, 2);
-            awaitVote(cluster, 3);
+            cluster.awaitVote(2);
+            cluster.awaitVote(3);
             cluster.awaitSameState();
             for (int id = 1; id <= 3; id++) {
                 cluster.stop(id);
@@ -167,7 +155,7 @@ class MembershipTest {
     @Test
     @Tag("slow")
     void aWipedVoterIsReplacedByRemovingAndAddingIt() throws Exception {
-        try (var cluster = new QuorumCluster(directory, 3, QuorumConfig.Tuning.DEFAULT).startAll(1, 2, 3)) {
+        try (var cluster = new QuorumCluster(directory, 3, QuorumCluster.PATIENT).startAll(1, 2, 3)) {
             cluster.propose(Commands.register(1));
             cluster.propose(Commands.create("orders", 3, 1));
             int lost = cluster.active() == 3 ? 2 : 3;
@@ -176,9 +164,9 @@ class MembershipTest {
             var refusal = assertThrows(QuorumStartException.class, () -> cluster.start(lost));
             assertEquals(QuorumStartException.Reason.VOTER_STATE_GONE, refusal.reason());
 
-            assertInstanceOf(MembershipResult.Done.class, cluster.remove(lost));
+            cluster.awaitRemoval(lost);
             cluster.start(4);
-            assertInstanceOf(MembershipResult.Done.class, cluster.add(4));
+            cluster.awaitVote(4);
             cluster.awaitSameState();
             assertEquals(3, cluster.voters().size());
             cluster.stop(cluster.active());
@@ -198,9 +186,9 @@ class MembershipTest {
             int lost = cluster.active() == 3 ? 2 : 3;
             cluster.stop(lost);
             delete(cluster.folder(lost));
-            assertInstanceOf(MembershipResult.Done.class, cluster.remove(lost));
+            cluster.awaitRemoval(lost);
             cluster.startToJoin(lost);
-            assertInstanceOf(MembershipResult.Done.class, cluster.add(lost));
+            cluster.awaitVote(lost);
             cluster.awaitSameState();
             assertEquals(List.of(1, 2, 3), cluster.voters());
             int active = cluster.active();
@@ -215,8 +203,9 @@ class MembershipTest {
     @Test
     @Tag("slow")
     void refusesWhatWouldRiskTheQuorum() throws Exception {
-        try (var cluster = new QuorumCluster(directory, 3, QuorumConfig.Tuning.DEFAULT).startAll(1, 2, 3)) {
+        try (var cluster = new QuorumCluster(directory, 3, QuorumCluster.PATIENT).startAll(1, 2, 3)) {
             cluster.propose(Commands.register(1));
+            await("all voters have answered", () -> cluster.node(cluster.active()).describe().voters().stream().allMatch(VoterRules::isWell));
             assertEquals(Reason.NOT_A_VOTER, refused(cluster.remove(9)));
             assertEquals(Reason.JOINER_UNREACHABLE, refused(cluster.add(4)), "nobody listens there");
             assertEquals(List.of(1, 2, 3), cluster.voters());

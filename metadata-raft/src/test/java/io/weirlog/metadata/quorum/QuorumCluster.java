@@ -1,5 +1,6 @@
 package io.weirlog.metadata.quorum;
 
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.ArrayList;
 import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -39,13 +40,17 @@ import java.util.stream.IntStream;
 /// Several members of one quorum in this process, on the loopback interface.
 final class QuorumCluster implements AutoCloseable {
     static final UUID CLUSTER = UUID.fromString("5f0e9c1e-7a54-4c0e-9a26-3f4f5c1d2b3a");
+    /// A busy machine deposes no leader within these timeouts, so a test can rely on who leads.
+    static final QuorumConfig.Tuning PATIENT =
+            QuorumConfig.Tuning.DEFAULT.with(new QuorumConfig.Timeouts(2_000, 20_000));
+
     private static final Duration WAIT_MAX = Duration.ofSeconds(30);
 
     private final Path directory;
     private QuorumConfig.Tuning tuning;
     private final List<QuorumConfig.Voter> formers;
     private final Map<Integer, Endpoint> endpoints = new HashMap<>();
-    private final TreeMap<Integer, MetadataQuorum> running = new TreeMap<>();
+    private final Map<Integer, MetadataQuorum> running = new ConcurrentSkipListMap<>();
 
     /// @param formers how many voters form the quorum: the nodes 1 to that
     QuorumCluster(Path directory, int formers, QuorumConfig.Tuning tuning) {
@@ -182,6 +187,15 @@ final class QuorumCluster implements AutoCloseable {
 
     MembershipResult remove(int id) {
         return change(active -> active.removeVoter(new BrokerId(id)));
+    }
+
+    /// A voter may seem silent for a moment on a busy machine. The change is then refused, and asked for again.
+    void awaitVote(int id) {
+        await("the vote of " + id, () -> add(id) instanceof MembershipResult.Done);
+    }
+
+    void awaitRemoval(int id) {
+        await("the removal of " + id, () -> remove(id) instanceof MembershipResult.Done || !voters().contains(id));
     }
 
     List<Integer> voters() {

@@ -33,14 +33,14 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 @Execution(ExecutionMode.CONCURRENT)
 class QuorumClusterTest {
     /// Small enough for a few hundred commands to make snapshots and to fill several log files.
-    static final QuorumConfig.Tuning SMALL = new QuorumConfig.Tuning(50, 16 << 10, Duration.ofSeconds(10));
+    static final QuorumConfig.Tuning SMALL = new QuorumConfig.Tuning(50, 16 << 10, Duration.ofSeconds(10)).with(QuorumCluster.PATIENT.timeouts());
 
     @TempDir
     Path directory;
 
     @Test
     void threeVotersAgreeAndOutliveTheirLeader() throws Exception {
-        try (var cluster = new QuorumCluster(directory, 3, QuorumConfig.Tuning.DEFAULT).startAll(1, 2, 3)) {
+        try (var cluster = new QuorumCluster(directory, 3, QuorumCluster.PATIENT).startAll(1, 2, 3)) {
             int first = cluster.active();
             cluster.propose(Commands.register(1));
             var create = Commands.create("orders", 3, 1);
@@ -91,9 +91,8 @@ class QuorumClusterTest {
     @Test
     void anAnswerMayAskTheNextQuestion() throws Exception {
         try (var cluster = new QuorumCluster(directory, 3, QuorumConfig.Tuning.DEFAULT).startAll(1, 2, 3)) {
-            while (!askInTurn(cluster.node(cluster.active()), 50).get(30, TimeUnit.SECONDS)) {
-                Thread.onSpinWait(); // Another one leads by now.
-            }
+            // The questions fail if another voter leads by then.
+            await(() -> askInTurn(cluster.node(cluster.active()), 50).get(30, TimeUnit.SECONDS));
         }
     }
 

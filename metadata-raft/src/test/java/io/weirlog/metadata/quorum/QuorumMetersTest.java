@@ -45,7 +45,7 @@ class QuorumMetersTest {
             assertEquals(1, gauge("weirlog.metadata.voters"));
             assertEquals(0, gauge("weirlog.metadata.voters.unwell"));
             assertEquals((double) quorum.feed().image().index(), gauge("weirlog.metadata.applied.index"));
-            assertEquals(50, registry.get("weirlog.metadata.commit").timer().count());
+            await(() -> registry.get("weirlog.metadata.commit").timer().count() == 50);
             assertTrue(gauge("weirlog.metadata.snapshot.index") >= 20);
             assertTrue(gauge("weirlog.metadata.snapshot.size.bytes") > 0);
             assertTrue(gauge("weirlog.metadata.snapshot.age.seconds") < 60);

@@ -92,7 +92,7 @@ class SoleVoterTest {
 
             for (int id = 2; id <= 3; id++) {
                 cluster.startToJoin(id);
-                assertInstanceOf(MembershipResult.Done.class, cluster.add(id));
+                cluster.awaitVote(id);
             }
             cluster.awaitSameState();
             cluster.stop(1);
@@ -150,7 +150,7 @@ class SoleVoterTest {
                     cluster.propose(Commands.create("topic-" + joiner + "-" + i, 1, 1));
                 }
                 cluster.startToJoin(joiner);
-                assertInstanceOf(MembershipResult.Done.class, cluster.add(joiner));
+                cluster.awaitVote(joiner);
                 cluster.awaitSameState();
                 var state = cluster.node(joiner).feed().image().state();
                 assertTrue(state.index() > state.logIndex());

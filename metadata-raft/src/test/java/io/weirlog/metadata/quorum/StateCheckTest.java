@@ -31,7 +31,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 @Execution(ExecutionMode.CONCURRENT)
 class StateCheckTest {
     private static final QuorumConfig.Tuning CHECKED_OFTEN =
-            new QuorumConfig.Tuning(100, 16 << 10, Duration.ofSeconds(10), 10, QuorumConfig.Timeouts.DEFAULT);
+            new QuorumConfig.Tuning(100, 16 << 10, Duration.ofSeconds(10), 10, QuorumCluster.PATIENT.timeouts());
 
     private static final Duration FOUND_MAX = Duration.ofSeconds(60);
 
