@@ -65,13 +65,13 @@ class BatchFuzzTest {
     /// Returns what the heap handed out meanwhile.
     private long assertTaken(String what, ByteBuffer batch, Target target) {
         var allocatedBefore = thread.getCurrentThreadAllocatedBytes();
-        var began = System.nanoTime();
+        var began = thread.getCurrentThreadCpuTime();
         try {
             target.take(batch);
         } catch (Exception | StackOverflowError | OutOfMemoryError | AssertionError e) {
             throw new AssertionError(what, e);
         }
-        var millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - began);
+        var millis = TimeUnit.NANOSECONDS.toMillis(thread.getCurrentThreadCpuTime() - began);
         var allocated = thread.getCurrentThreadAllocatedBytes() - allocatedBefore;
         assertTrue(millis <= MILLIS_MAX, what + " took " + millis + " ms");
         return allocated;

@@ -1,5 +1,6 @@
 package io.weirlog.log;
 
+import org.junit.jupiter.api.parallel.Isolated;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// What many logs of two segments cost that nobody uses. The long run is `-Dweirlog.many.logs=10000`.
 @EnabledOnOs(value = OS.LINUX, disabledReason = "it reads /proc")
 @Tag("slow")
+@Isolated("measures the heap and the open files of the process")
 class ManyLogsTest {
     private static final int LOGS = Integer.getInteger("weirlog.many.logs", 300);
     private static final int HEAP_BYTES_EACH_MAX = 8192;

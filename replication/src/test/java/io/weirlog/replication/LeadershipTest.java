@@ -31,7 +31,7 @@ class LeadershipTest extends ThreeBrokers {
         controller().elect(TWO);
         await(() -> broker(TWO).view(ID).orElseThrow() instanceof PartitionView.Leading);
         assertTrue(broker(ONE).view(ID).orElseThrow() instanceof PartitionView.Leading);
-        assertFalse(leads(ONE, 0, Duration.ofMillis(700)));
+        assertFalse(leads(ONE, 0, lagMax.plusMillis(100)));
         assertTrue(leads(TWO, 1, PATIENCE));
     }
 
@@ -43,7 +43,7 @@ class LeadershipTest extends ThreeBrokers {
         // In the other order the follower can connect again in between.
         reachable.remove(ONE);
         transport(THREE).cut(ONE);
-        assertFalse(leads(ONE, 0, Duration.ofMillis(700)));
+        assertFalse(leads(ONE, 0, lagMax.plusMillis(100)));
         assertEquals(ALL, controller().current().metadata().inSync());
         withoutController.clear();
         assertTrue(leads(ONE, 0, PATIENCE));

@@ -15,12 +15,6 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 /// A partition with which nothing happens gets no ticks.
 @Execution(ExecutionMode.CONCURRENT)
 class RestTest extends ThreeBrokers {
-    private static final Duration LAG_MAX = Duration.ofSeconds(3);
-
-    RestTest() {
-        lagMax = LAG_MAX;
-    }
-
     @Test
     @Tag("slow")
     void afterARestAFollowerThatHangsGetsItsWholeTimeAndThenLeaves() throws Exception {
@@ -28,14 +22,14 @@ class RestTest extends ThreeBrokers {
         appended(ONE);
         awaitSameLogs(ALL, 2);
         var restNanos = System.nanoTime();
-        await(() -> since(restNanos).compareTo(LAG_MAX.plusMillis(500)) > 0);
+        await(() -> since(restNanos).compareTo(lagMax.plusMillis(500)) > 0);
         disk.silence(folder.resolve(THREE.toString()));
         try {
             var appendNanos = System.nanoTime();
             var _ = append(ONE, Acks.ALL);
             await(() -> controller().current().metadata().inSync().equals(List.of(ONE, TWO)));
             var waited = since(appendNanos);
-            assertTrue(waited.compareTo(LAG_MAX.dividedBy(2)) > 0, "it had to leave after " + waited);
+            assertTrue(waited.compareTo(lagMax.dividedBy(2)) > 0, "it had to leave after " + waited);
         } finally {
             disk.answer();
         }

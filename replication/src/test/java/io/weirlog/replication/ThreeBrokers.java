@@ -66,7 +66,7 @@ abstract class ThreeBrokers {
     /// The same for single data directories.
     final Set<Path> fullDirectories = ConcurrentHashMap.newKeySet();
     /// `replica.lag.time.max.ms` of the brokers that start. A test that expects no follower to lag raises it.
-    Duration lagMax = Duration.ofMillis(600);
+    Duration lagMax = Duration.ofSeconds(3);
 
     Duration retentionInterval = Duration.ofMinutes(1);
 

@@ -120,7 +120,7 @@ class ChangingTopicsTest {
         for (var i = 0; i < 10; i++) {
             broker.createTopic("other-" + i, 1);
         }
-        var options = ProducerOptions.builder().maxBlock(Duration.ofSeconds(1)).build();
+        var options = ProducerOptions.builder().maxBlock(FailingBroker.BRIEF).build();
         try (var producer = client.producer(options)) {
             producer.send("t", "old").join();
             broker.close();

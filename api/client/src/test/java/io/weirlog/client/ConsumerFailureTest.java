@@ -25,7 +25,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 @Execution(ExecutionMode.CONCURRENT)
 class ConsumerFailureTest {
     private static final Duration STEP = Duration.ofMillis(100);
-    private static final Duration HASTE = Duration.ofMillis(300);
+    private static final Duration HASTE = FailingBroker.BRIEF;
     private static final PartitionRef P0 = new PartitionRef("t", 0);
 
     private final InMemoryBroker broker = InMemoryBroker.start();

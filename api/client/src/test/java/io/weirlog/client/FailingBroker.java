@@ -13,6 +13,9 @@ import org.junit.jupiter.api.BeforeEach;
 /// A producer without idempotence, and a broker that refuses, vanishes or is slow.
 abstract class FailingBroker {
     static final Duration PATIENCE = Duration.ofSeconds(20);
+    /// A test lets this timeout expire, but a busy machine must connect and send within it.
+    static final Duration BRIEF = Duration.ofSeconds(2);
+
     static final Problem OVERLOADED =
             Problems.problem(Status.Code.RESOURCE_EXHAUSTED, ErrorReason.ERROR_REASON_OVERLOADED, "full");
     static final Problem MALFORMED =

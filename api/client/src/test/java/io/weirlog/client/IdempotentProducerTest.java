@@ -166,7 +166,7 @@ class IdempotentProducerTest {
     @Test
     void whatIsNotAnsweredInTimeIsUnknownAndTheRestGoesOn() {
         broker.react(new Reaction.Hold(new Reaction.AppendAndBreak()));
-        var options = eager().deliveryTimeout(Duration.ofMillis(500)).build();
+        var options = eager().deliveryTimeout(FailingBroker.BRIEF).build();
         try (var producer = client.producer(options)) {
             var first = producer.send("t", "a");
             Await.until("it is on its way", () -> broker.heldCount() == 1);
@@ -182,7 +182,7 @@ class IdempotentProducerTest {
     @Test
     void whatIsLostForGoodLeavesNoGap() {
         broker.react(new Reaction.Hold(new Reaction.Break()));
-        var options = eager().deliveryTimeout(Duration.ofMillis(500)).build();
+        var options = eager().deliveryTimeout(FailingBroker.BRIEF).build();
         try (var producer = client.producer(options)) {
             var first = producer.send("t", "a");
             Await.until("it is on its way", () -> broker.heldCount() == 1);

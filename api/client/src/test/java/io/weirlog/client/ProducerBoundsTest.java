@@ -21,7 +21,7 @@ class ProducerBoundsTest extends FailingBroker {
         broker.react(new Reaction.Hold(new Reaction.Accept()));
         var options = eager().batchBytes(1_000)
                 .bufferBytes(10_000)
-                .maxBlock(Duration.ofMillis(200))
+                .maxBlock(BRIEF)
                 .build();
         try (var producer = client.producer(options)) {
             var sent = new ArrayList<CompletableFuture<Acknowledgement>>();

@@ -183,8 +183,8 @@ class ProducerGuardsTest extends FailingBroker {
     @Test
     void callbacksThatSendTakeNoLongerTogetherThanOneMay() {
         var options = eager().linger(Duration.ofMillis(100))
-                .deliveryTimeout(Duration.ofMillis(500))
-                .maxBlock(Duration.ofSeconds(1));
+                .deliveryTimeout(BRIEF)
+                .maxBlock(BRIEF);
         try (var producer = client.producer(options.build())) {
             producer.send("t", "known").join();
             broker.close();
@@ -193,7 +193,7 @@ class ProducerGuardsTest extends FailingBroker {
                             .handle((acknowledgement, failure) ->
                                     producer.send("failed", "lost").isDone()))
                     .toArray(CompletableFuture<?>[]::new);
-            CompletableFuture.allOf(sent).orTimeout(10, TimeUnit.SECONDS).join();
+            CompletableFuture.allOf(sent).orTimeout(20, TimeUnit.SECONDS).join();
         }
     }
 

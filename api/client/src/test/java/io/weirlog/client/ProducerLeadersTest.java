@@ -294,8 +294,8 @@ class ProducerLeadersTest extends FailingBroker {
     @Test
     void nothingIsSentToABrokerThatDoesNotAnswer() {
         broker.mute(true);
-        var options = eager().deliveryTimeout(Duration.ofMillis(600))
-                .requestTimeout(Duration.ofMillis(200))
+        var options = eager().deliveryTimeout(Duration.ofSeconds(4))
+                .requestTimeout(Duration.ofSeconds(1))
                 .build();
         try (var producer = client.producer(options)) {
             assertEquals(

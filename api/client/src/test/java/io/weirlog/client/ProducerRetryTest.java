@@ -22,7 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// What a producer without idempotence sends again, and what it tells of the rest.
-@Isolated("has deadlines of a few hundred milliseconds")
+@Isolated("has deadlines of a few seconds")
 class ProducerRetryTest extends FailingBroker {
     @Test
     void sendsAgainWhatWasSurelyNotAppended() {
@@ -116,7 +116,7 @@ class ProducerRetryTest extends FailingBroker {
     @Test
     void whatIsOnItsWayTooLongIsUnknown() {
         broker.react(new Reaction.Swallow());
-        var options = eager().deliveryTimeout(Duration.ofMillis(300)).build();
+        var options = eager().deliveryTimeout(BRIEF).build();
         try (var producer = client.producer(options)) {
             var failure = ProducerTest.failure(producer.send("t", "a"));
             assertEquals(UNKNOWN, failure.outcome());
@@ -129,11 +129,11 @@ class ProducerRetryTest extends FailingBroker {
 
     @Test
     void whatIsRefusedTooLongIsNotAppended() {
-        for (var i = 0; i < 100; i++) {
-            broker.react(Reaction.refuse(OVERLOADED));
-        }
-        // The pauses double: whatever their spread, no attempt begins in the last quarter of this.
-        var options = eager().deliveryTimeout(Duration.ofSeconds(1)).build();
+        var refusal = OVERLOADED.toBuilder();
+        refusal.getRetryDelayBuilder().setSeconds(BRIEF.toSeconds());
+        broker.react(Reaction.refuse(refusal.build()), Reaction.refuse(refusal.build()));
+        // The advised pause leaves much time for the second attempt, and none for a third.
+        var options = eager().deliveryTimeout(BRIEF.multipliedBy(2)).build();
         try (var producer = client.producer(options)) {
             var failure = ProducerTest.failure(producer.send("t", "a"));
             assertEquals(NOT_APPENDED, failure.outcome());
@@ -145,10 +145,10 @@ class ProducerRetryTest extends FailingBroker {
     @Test
     void whatIsRefusedSlowlyIsNotTriedWithoutTime() {
         broker.check(records -> {
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(300));
+            LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(1));
             return Optional.of(OVERLOADED);
         });
-        var options = eager().deliveryTimeout(Duration.ofMillis(900)).build();
+        var options = eager().deliveryTimeout(Duration.ofSeconds(3)).build();
         try (var producer = client.producer(options)) {
             var failure = ProducerTest.failure(producer.send("t", "a"));
             assertEquals(NOT_APPENDED, failure.outcome());
@@ -158,7 +158,7 @@ class ProducerRetryTest extends FailingBroker {
     @Test
     void whatWaitsTooLongIsNotAppended() {
         broker.react(new Reaction.Swallow());
-        var options = eager().deliveryTimeout(Duration.ofMillis(300)).build();
+        var options = eager().deliveryTimeout(BRIEF).build();
         try (var producer = client.producer(options)) {
             var unused = producer.send("t", "a");
             Await.until("the first is in flight", () -> broker.appendsSeen() == 1);

@@ -142,7 +142,7 @@ class TransactionalProducerTest {
     @Test
     void whereNobodyTellsOfTheCommitItIsInDoubt() {
         coordinator.loseCommits(Integer.MAX_VALUE);
-        var brief = withTimeout(client, Duration.ofMillis(300));
+        var brief = withTimeout(client, FailingBroker.BRIEF);
         var failure = assertThrows(TransactionInDoubtException.class, () -> sendOne(brief));
         assertEquals(Optional.of(AppendOutcome.APPEND_OUTCOME_UNKNOWN), failure.outcome());
         var asked = coordinator.asked();
@@ -196,7 +196,7 @@ class TransactionalProducerTest {
     void whatIsStillOnItsWayDoesNotJoinTheNextTransaction() {
         broker.react(new Reaction.Hold(new Reaction.Accept()));
         coordinator.hearOfNothing();
-        var brief = withTimeout(client, Duration.ofMillis(300));
+        var brief = withTimeout(client, FailingBroker.BRIEF);
         assertThrows(TransactionAbortedException.class, () -> sendOne(brief));
         assertEquals(List.of("init 0", "abort 0", "init 1"), coordinator.asked());
     }

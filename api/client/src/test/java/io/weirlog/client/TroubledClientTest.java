@@ -93,7 +93,7 @@ class TroubledClientTest {
             client.producer().send("t", "first").join();
             tokenFailures.set(1_000);
             var failure = failure(client.producer(
-                            ProducerOptions.builder().deliveryTimeout(SHORT).build())
+                            ProducerOptions.builder().deliveryTimeout(FailingBroker.BRIEF).build())
                     .send("t", "second"));
             assertEquals(Status.Code.UNAUTHENTICATED, failure.code());
             assertEquals(Optional.of(AppendOutcome.APPEND_OUTCOME_NOT_APPENDED), failure.outcome());
@@ -112,7 +112,7 @@ class TroubledClientTest {
             assertEquals(List.of("a"), broker.values("t", 0));
             broker.close();
             failure(client.producer(
-                            ProducerOptions.builder().deliveryTimeout(SHORT).build())
+                            ProducerOptions.builder().deliveryTimeout(FailingBroker.BRIEF).build())
                     .send("t", "b"));
             assertThrows(WeirlogException.class, () -> client.admin().deleteTopic("t"));
             assertEquals(List.of(), stranger.values("t", 0));
@@ -157,7 +157,7 @@ class TroubledClientTest {
                 var producer = writer.producer()) {
             IntStream.range(0, 10).forEach(i -> producer.send("t", "v").join());
         }
-        try (var client = builder().requestTimeout(Duration.ofSeconds(1)).build();
+        try (var client = builder().requestTimeout(FailingBroker.BRIEF).build();
                 var consumer = client.consumer(
                         reading().bufferRecords(1).maxPollRecords(1).build())) {
             assertEquals(1, consumer.poll(WAIT).size());
