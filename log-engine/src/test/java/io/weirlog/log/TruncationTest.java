@@ -51,7 +51,7 @@ class TruncationTest {
     }
 
     @ParameterizedTest
-    @Tag("slow")
+    @Tag("long")
     @ValueSource(longs = {0, 1, 6, 20, 39})
     void aTruncationThatIsCutShortLeavesALogBetweenOldAndNewAtMoreOffsets(long offset) throws Exception {
         interruptTruncation(offset);
@@ -101,7 +101,7 @@ class TruncationTest {
     }
 
     @ParameterizedTest
-    @Tag("slow")
+    @Tag("long")
     @ValueSource(longs = {0, 5, 6, 1000})
     void aFullTruncationThatIsCutShortLeavesOldRecordsOrTheNewLogAtMoreOffsets(long start) throws Exception {
         interruptFullTruncation(start);

@@ -44,7 +44,7 @@ class AcknowledgedRecordsTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("long")
     void whoeverIsTrustedHoldsThemWithAllSeeds() {
         runSeeds(SEEDS);
     }
