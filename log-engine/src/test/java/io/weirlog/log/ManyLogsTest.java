@@ -1,6 +1,5 @@
 package io.weirlog.log;
 
-import org.junit.jupiter.api.parallel.Isolated;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -17,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /// What many logs of two segments cost that nobody uses. The long run is `-Dweirlog.many.logs=10000`.
 @EnabledOnOs(value = OS.LINUX, disabledReason = "it reads /proc")

@@ -1,13 +1,12 @@
 package io.weirlog.metadata;
 
-import io.weirlog.testing.Await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.weirlog.metadata.command.MetadataEvent;
 import io.weirlog.metadata.core.MetadataState;
+import io.weirlog.testing.Await;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 
 /// A listener that follows the events and checks that they lead to the images it is shown.
 public class Recorder implements MetadataListener {

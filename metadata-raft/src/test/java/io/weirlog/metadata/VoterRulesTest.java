@@ -17,15 +17,11 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /// The rules against the plain question: does every change that they allow leave a quorum that works?
 class VoterRulesTest {
     private static final int SEEDS = 2_000;
-    
 
     private record Case(QuorumDescription quorum, Set<Integer> down) {
         int size() {

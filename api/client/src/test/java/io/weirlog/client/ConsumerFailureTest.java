@@ -49,9 +49,10 @@ class ConsumerFailureTest {
         try (var producer = client.producer(
                 ProducerOptions.builder().linger(Duration.ofMinutes(1)).build())) {
             for (var i = from; i < to; i++) {
-                var unused = producer.send("t", Integer.toString(i));
+                var sent = producer.send("t", Integer.toString(i));
                 if (i % 10 == 9) {
                     producer.flush(Duration.ofSeconds(20));
+                    sent.join();
                 }
             }
         }

@@ -2,6 +2,7 @@ package io.weirlog.client;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -19,10 +20,8 @@ class ProducerBoundsTest extends FailingBroker {
     @Test
     void aFullBufferHoldsSendersBackAndThenRefuses() {
         broker.react(new Reaction.Hold(new Reaction.Accept()));
-        var options = eager().batchBytes(1_000)
-                .bufferBytes(10_000)
-                .maxBlock(BRIEF)
-                .build();
+        var options =
+                eager().batchBytes(1_000).bufferBytes(10_000).maxBlock(BRIEF).build();
         try (var producer = client.producer(options)) {
             var sent = new ArrayList<CompletableFuture<Acknowledgement>>();
             while (sent.isEmpty() || !sent.get(sent.size() - 1).isCompletedExceptionally()) {
@@ -55,12 +54,13 @@ class ProducerBoundsTest extends FailingBroker {
         broker.react(new Reaction.Hold(new Reaction.Accept()));
         var options = eager().bufferBytes(1_000).maxBlock(PATIENCE).build();
         try (var producer = client.producer(options)) {
-            var unused = producer.send(ProducerRecord.of("t", new byte[800]));
+            var first = producer.send(ProducerRecord.of("t", new byte[800]));
             var blocked = CompletableFuture.supplyAsync(
                     () -> producer.send(ProducerRecord.of("t", new byte[800])).join());
             Await.until("the first is held", () -> broker.heldCount() == 1);
             assertFalse(blocked.isDone());
             broker.release();
+            assertEquals(OptionalLong.of(0), first.join().offset());
             assertEquals(
                     OptionalLong.of(1),
                     blocked.orTimeout(20, TimeUnit.SECONDS).join().offset());
@@ -113,7 +113,7 @@ class ProducerBoundsTest extends FailingBroker {
         new Thread(producer::close).start();
         Await.until("it is being closed", () -> {
             try {
-                var unused = producer.send("t", "b");
+                assertNotNull(producer.send("t", "b"));
                 return false;
             } catch (IllegalStateException closed) {
                 return true;

@@ -182,9 +182,8 @@ class ProducerGuardsTest extends FailingBroker {
     /// As to a topic for records that failed, which nobody has written to before the broker went.
     @Test
     void callbacksThatSendTakeNoLongerTogetherThanOneMay() {
-        var options = eager().linger(Duration.ofMillis(100))
-                .deliveryTimeout(BRIEF)
-                .maxBlock(BRIEF);
+        var options =
+                eager().linger(Duration.ofMillis(100)).deliveryTimeout(BRIEF).maxBlock(BRIEF);
         try (var producer = client.producer(options.build())) {
             producer.send("t", "known").join();
             broker.close();

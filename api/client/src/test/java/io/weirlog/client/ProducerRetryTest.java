@@ -141,15 +141,16 @@ class ProducerRetryTest extends FailingBroker {
         }
     }
 
-    /// The third attempt would still be in flight when the time is over.
+    /// A second attempt would still be in flight when the time is over. The producer reserves at most 500 ms for one.
     @Test
     void whatIsRefusedSlowlyIsNotTriedWithoutTime() {
-        broker.check(records -> {
-            LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(1));
-            return Optional.of(OVERLOADED);
-        });
-        var options = eager().deliveryTimeout(Duration.ofSeconds(3)).build();
+        var options = eager().deliveryTimeout(BRIEF).build();
         try (var producer = client.producer(options)) {
+            producer.send("t", "opens the stream").join();
+            broker.check(records -> {
+                LockSupport.parkNanos(BRIEF.minusMillis(500).toNanos());
+                return Optional.of(OVERLOADED);
+            });
             var failure = ProducerTest.failure(producer.send("t", "a"));
             assertEquals(NOT_APPENDED, failure.outcome());
         }
@@ -160,10 +161,11 @@ class ProducerRetryTest extends FailingBroker {
         broker.react(new Reaction.Swallow());
         var options = eager().deliveryTimeout(BRIEF).build();
         try (var producer = client.producer(options)) {
-            var unused = producer.send("t", "a");
+            var first = producer.send("t", "a");
             Await.until("the first is in flight", () -> broker.appendsSeen() == 1);
             assertEquals(
                     NOT_APPENDED, ProducerTest.failure(producer.send("t", "b")).outcome());
+            assertEquals(UNKNOWN, ProducerTest.failure(first).outcome());
             producer.close(Duration.ZERO);
         }
     }

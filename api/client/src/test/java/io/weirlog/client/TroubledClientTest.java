@@ -92,8 +92,9 @@ class TroubledClientTest {
         try (var client = builder().build()) {
             client.producer().send("t", "first").join();
             tokenFailures.set(1_000);
-            var failure = failure(client.producer(
-                            ProducerOptions.builder().deliveryTimeout(FailingBroker.BRIEF).build())
+            var failure = failure(client.producer(ProducerOptions.builder()
+                            .deliveryTimeout(FailingBroker.BRIEF)
+                            .build())
                     .send("t", "second"));
             assertEquals(Status.Code.UNAUTHENTICATED, failure.code());
             assertEquals(Optional.of(AppendOutcome.APPEND_OUTCOME_NOT_APPENDED), failure.outcome());
@@ -111,8 +112,9 @@ class TroubledClientTest {
             client.producer().send("t", "a").join();
             assertEquals(List.of("a"), broker.values("t", 0));
             broker.close();
-            failure(client.producer(
-                            ProducerOptions.builder().deliveryTimeout(FailingBroker.BRIEF).build())
+            failure(client.producer(ProducerOptions.builder()
+                            .deliveryTimeout(FailingBroker.BRIEF)
+                            .build())
                     .send("t", "b"));
             assertThrows(WeirlogException.class, () -> client.admin().deleteTopic("t"));
             assertEquals(List.of(), stranger.values("t", 0));

@@ -39,7 +39,8 @@ class HungLogTest {
             try {
                 var hung = cluster.start(1);
                 cluster.tune(electionAfter(3_000)).startAll(2, 3);
-                var first = awaitPresent("leader", () -> cluster.node(2).describe().leader());
+                var first =
+                        awaitPresent("leader", () -> cluster.node(2).describe().leader());
                 assumeTrue(first.equals(new BrokerId(1)), "another voter was faster");
 
                 assertInstanceOf(MetadataReply.BrokerRegistered.class, cluster.propose(Commands.register(7)));

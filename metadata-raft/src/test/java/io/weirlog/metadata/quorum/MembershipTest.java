@@ -11,7 +11,6 @@ import io.weirlog.common.BrokerId;
 import io.weirlog.metadata.Commands;
 import io.weirlog.metadata.MembershipResult;
 import io.weirlog.metadata.MembershipResult.Reason;
-import io.weirlog.metadata.QuorumConfig;
 import io.weirlog.metadata.QuorumRole;
 import io.weirlog.metadata.QuorumStartException;
 import io.weirlog.metadata.VoterRules;
@@ -205,7 +204,10 @@ class MembershipTest {
     void refusesWhatWouldRiskTheQuorum() throws Exception {
         try (var cluster = new QuorumCluster(directory, 3, QuorumCluster.PATIENT).startAll(1, 2, 3)) {
             cluster.propose(Commands.register(1));
-            await("all voters have answered", () -> cluster.node(cluster.active()).describe().voters().stream().allMatch(VoterRules::isWell));
+            await(
+                    "all voters have answered",
+                    () -> cluster.node(cluster.active()).describe().voters().stream()
+                            .allMatch(VoterRules::isWell));
             assertEquals(Reason.NOT_A_VOTER, refused(cluster.remove(9)));
             assertEquals(Reason.JOINER_UNREACHABLE, refused(cluster.add(4)), "nobody listens there");
             assertEquals(List.of(1, 2, 3), cluster.voters());

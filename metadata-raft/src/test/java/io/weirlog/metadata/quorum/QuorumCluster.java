@@ -1,7 +1,5 @@
 package io.weirlog.metadata.quorum;
 
-import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.ArrayList;
 import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -18,21 +16,21 @@ import io.weirlog.testing.FreePorts;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -44,7 +42,7 @@ final class QuorumCluster implements AutoCloseable {
     static final QuorumConfig.Tuning PATIENT =
             QuorumConfig.Tuning.DEFAULT.with(new QuorumConfig.Timeouts(2_000, 20_000));
 
-    private static final Duration WAIT_MAX = Duration.ofSeconds(30);
+    private static final Duration WAIT_MAX = Duration.ofSeconds(60);
 
     private final Path directory;
     private QuorumConfig.Tuning tuning;

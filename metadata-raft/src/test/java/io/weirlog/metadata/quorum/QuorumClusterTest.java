@@ -33,7 +33,8 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 @Execution(ExecutionMode.CONCURRENT)
 class QuorumClusterTest {
     /// Small enough for a few hundred commands to make snapshots and to fill several log files.
-    static final QuorumConfig.Tuning SMALL = new QuorumConfig.Tuning(50, 16 << 10, Duration.ofSeconds(10)).with(QuorumCluster.PATIENT.timeouts());
+    static final QuorumConfig.Tuning SMALL =
+            new QuorumConfig.Tuning(50, 16 << 10, Duration.ofSeconds(10)).with(QuorumCluster.PATIENT.timeouts());
 
     @TempDir
     Path directory;

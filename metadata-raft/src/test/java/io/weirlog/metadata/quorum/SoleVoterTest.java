@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.common.BrokerId;
 import io.weirlog.metadata.Commands;
-import io.weirlog.metadata.MembershipResult;
 import io.weirlog.metadata.QuorumConfig;
 import io.weirlog.metadata.QuorumRole;
 import io.weirlog.metadata.VoterHistory;
