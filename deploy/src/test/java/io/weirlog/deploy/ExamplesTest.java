@@ -79,7 +79,8 @@ class ExamplesTest {
     @Test
     @Tag("long")
     void java() throws Exception {
-        var local = System.getProperty("localRepository", System.getProperty("user.home") + "/.m2/repository");
+        var usual = System.getProperty("user.home") + "/.m2/repository";
+        var local = System.getProperty("localRepository", System.getProperty("maven.repo.local", usual));
         var repository = copies.resolve("repository");
         Files.createDirectory(repository);
         var linked = "ln -s LOCAL/* . && rm -f io && mkdir io && ln -s LOCAL/io/* io && rm -f io/weirlog";

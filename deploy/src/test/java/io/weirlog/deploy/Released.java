@@ -105,7 +105,7 @@ public enum Released {
     private static void build(String commit, Path folder) throws InterruptedException {
         var command = new ArrayList<>(List.of("deploy/src/test/released/build", commit, folder.toString()));
         // Surefire says which one the build around it uses.
-        var repository = System.getProperty("localRepository");
+        var repository = System.getProperty("localRepository", System.getProperty("maven.repo.local"));
         if (repository != null) {
             command.add("-Dmaven.repo.local=" + repository);
         }

@@ -42,7 +42,7 @@ public final class Await {
                 throw new AssertionError("not within " + max.toSeconds() + " s: " + what.get(), new TimeoutException());
             }
             if (Thread.currentThread().isInterrupted()) {
-                throw new AssertionError("interrupted while waiting: " + what.get());
+                throw new AssertionError("interrupted while waiting: " + what.get(), new TimeoutException());
             }
             LockSupport.parkNanos(LOOK_AGAIN.toNanos());
         }

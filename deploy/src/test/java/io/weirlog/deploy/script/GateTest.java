@@ -102,7 +102,7 @@ class GateTest extends StandIns {
                 "GATE_RUN=41 .ci/run",
                 "chaos: skipped: hung disk: needs loop devices\nchaos: PASSED: no anomaly, 1 skipped\nci: ",
                 "000041 --minutes 5");
-        assertEquals(List.of("build", "SLOW", "chaos 41 5", "LONG"), begun());
+        assertEquals(List.of("build", "SLOW", "chaos 41 5", "LONG", "LONG"), begun());
     }
 
     @Test

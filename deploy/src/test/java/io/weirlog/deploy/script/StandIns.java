@@ -19,7 +19,9 @@ abstract class StandIns {
         mkdir -p "$2"
         echo "$(cat $1.methods 2>/dev/null || echo 45) of their 100 test methods ran" >"$2/summary"
         echo "7 passed, 0 failed, 0 skipped" >>"$2/summary"
-        [ ! -e $1.exit ] || exit "$(cat $1.exit)"
+        code=$(cat $1.exit 2>/dev/null || echo 0)
+        # Without an end, no class is left.
+        [ "$code$3" = 3 ] || exit "$code"
         """;
 
     private static final String MAVEN = """

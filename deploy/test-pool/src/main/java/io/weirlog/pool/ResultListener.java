@@ -91,7 +91,9 @@ final class ResultListener implements TestExecutionListener {
                         .anyMatch(cause -> cause.getClass().getName().endsWith("TimeoutException")
                                 || String.valueOf(cause.getMessage()).startsWith("DEADLINE_EXCEEDED"))
                 && Arrays.stream(failure.getSuppressed())
-                        .noneMatch(other -> other instanceof AssertionError && !isTimeout(other));
+                        .filter(other -> other instanceof AssertionError
+                                || other.toString().contains("InvariantViolation"))
+                        .allMatch(ResultListener::isTimeout);
     }
 
     private void note(String verdict, TestIdentifier test, String reason) {

@@ -28,6 +28,8 @@ final class TestPool {
     static final int FAILED = 1;
     static final int NOT_FINISHED = 3;
     private static final double BUSY_LOAD = 0.8;
+    /// The workers of one processor need up to this much memory.
+    private static final long PROCESSOR_BYTES = 3L << 30;
 
     /// @param folder gets the output of each class, the [Ledger] and the summary
     /// @param startUntil no class starts later, except for its repetition
@@ -37,6 +39,7 @@ final class TestPool {
 
     private record Run(TestClass test, WorkerProcess worker, long millis, Result result) {}
 
+    private final OperatingSystemMXBean system = ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class);
     private final Options options;
     private final String commit;
     private final List<TestClass> classes = new ArrayList<>();
@@ -59,7 +62,8 @@ final class TestPool {
         var open = classes.stream()
                 .filter(test -> ledger.resultOf(test).filter(Result::hasPassed).isEmpty())
                 .sorted(Comparator.comparing(test -> ledger.resultOf(test).isPresent()));
-        schedule = new Schedule(options.tier(), Runtime.getRuntime().availableProcessors(), open.toList());
+        int processors = Math.clamp(system.getTotalMemorySize() / PROCESSOR_BYTES, 1, system.getAvailableProcessors());
+        schedule = new Schedule(options.tier(), processors, open.toList());
     }
 
     /// `.ci/pool` describes the arguments.
@@ -75,7 +79,7 @@ final class TestPool {
                         .toList());
         Runtime.getRuntime()
                 .addShutdownHook(
-                        new Thread(() -> ProcessHandle.current().descendants().forEach(ProcessHandle::destroy)));
+                        new Thread(() -> ProcessHandle.current().children().forEach(WorkerProcess::kill)));
         var selections =
                 new String(System.in.readAllBytes(), UTF_8).lines().distinct().toList();
         System.exit(new TestPool(options, arguments[0], selections).run());
@@ -83,7 +87,6 @@ final class TestPool {
 
     /// Returns the exit code.
     int run() throws IOException, InterruptedException, ExecutionException {
-        var system = ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class);
         boolean hasIdleTime = false;
         while (!schedule.isDone()) {
             if (!Instant.now().isBefore(options.startUntil())) {

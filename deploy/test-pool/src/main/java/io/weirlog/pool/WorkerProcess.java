@@ -19,6 +19,7 @@ import java.util.concurrent.TimeUnit;
 /// The pool's handle of a [Worker].
 final class WorkerProcess {
     private static final Duration STOP_MAX = Duration.ofMinutes(2);
+    private static final Path SETSID = Path.of("/usr/bin/setsid");
 
     private final String module;
     private final Process process;
@@ -32,6 +33,9 @@ final class WorkerProcess {
         this.module = module;
         var command = new ArrayList<>(List.of(root.resolve(".ci/junit").toString(), module));
         command.addAll(properties);
+        if (Files.isExecutable(SETSID)) {
+            command.addFirst(SETSID.toString());
+        }
         process = new ProcessBuilder(command).redirectErrorStream(true).start();
     }
 
@@ -45,8 +49,7 @@ final class WorkerProcess {
                 .flush();
         var result = results.poll(deadline.toMillis(), TimeUnit.MILLISECONDS);
         if (result == null) {
-            process.descendants().forEach(ProcessHandle::destroyForcibly);
-            process.destroyForcibly();
+            kill(process.toHandle());
             return Result.failure(test, "still running after " + deadline.toSeconds() + " s");
         }
         return result.orElseGet(() -> Result.failure(test, "its JVM has ended"));
@@ -54,15 +57,31 @@ final class WorkerProcess {
 
     /// Stops the worker, and the processes that tests have left behind. Returns whether it ended in order.
     boolean stop() throws InterruptedException {
-        var descendants = process.descendants().toList();
         try {
             process.getOutputStream().close();
             return process.waitFor(STOP_MAX) && process.exitValue() == 0;
         } catch (IOException _) {
             return false;
         } finally {
-            descendants.forEach(ProcessHandle::destroyForcibly);
-            process.toHandle().destroyForcibly();
+            kill(process.toHandle());
+        }
+    }
+
+    /// Kills the worker's process group. That includes orphans, and spares the keeper of a Kubernetes node, which has
+    /// to
+    /// clean up. macOS has no `setsid`.
+    static void kill(ProcessHandle worker) {
+        if (!Files.isExecutable(SETSID)) {
+            worker.descendants().forEach(ProcessHandle::destroyForcibly);
+        }
+        worker.destroyForcibly();
+        try {
+            new ProcessBuilder("sh", "-c", "kill -9 -" + worker.pid())
+                    .start()
+                    .onExit()
+                    .join();
+        } catch (IOException e) {
+            System.err.println("processes of the group " + worker.pid() + " may be left: " + e);
         }
     }
 
