@@ -13,6 +13,7 @@ import io.grpc.reflection.v1.ServerReflectionResponse;
 import io.weirlog.server.config.RequestKeys;
 import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.server.fixture.TestNode;
+import io.weirlog.testing.Await;
 import io.weirlog.testing.RawHttp2;
 import io.weirlog.v1.DescribeClusterRequest;
 import io.weirlog.v1.ErrorReason;
@@ -27,7 +28,6 @@ import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.HashMap;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -99,16 +99,14 @@ class CallLimitTest {
     }
 
     /// The stream's end is seen by the client a moment before it counts as one.
-    private static void awaitDescribed(TestNode node) throws InterruptedException {
-        var deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
-        while (true) {
+    private static void awaitDescribed(TestNode node) {
+        Await.await("a call is admitted", () -> {
             try {
                 describe(node);
-                return;
-            } catch (StatusRuntimeException e) {
-                assertTrue(System.nanoTime() - deadlineNanos < 0, e::getMessage);
-                TimeUnit.MILLISECONDS.sleep(10);
+                return true;
+            } catch (StatusRuntimeException refused) {
+                return false;
             }
-        }
+        });
     }
 }

@@ -6,7 +6,6 @@ import io.weirlog.server.config.NodeKeys;
 import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.testing.Await;
 import io.weirlog.v1.CreateTopicRequest;
-import io.weirlog.v1.DescribeTopicRequest;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -57,11 +56,7 @@ class CaughtUpReadinessTest {
                     () -> client.send(readiness, HttpResponse.BodyHandlers.ofString())
                                     .statusCode()
                             == 200);
-            var topic = cluster.node(2)
-                    .admin()
-                    .describeTopic(
-                            DescribeTopicRequest.newBuilder().setName(TOPIC).build())
-                    .getTopic();
+            var topic = cluster.node(2).describe(TOPIC);
             for (var partition : topic.getPartitionsList()) {
                 assertEquals(
                         List.of(1, 2),

@@ -6,10 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.common.BrokerId;
 import io.weirlog.metadata.image.Endpoint;
-import io.weirlog.server.config.EmbeddedConfigs;
 import io.weirlog.server.config.NodeConfig;
 import io.weirlog.server.config.NodeKeys;
 import io.weirlog.server.config.SecurityKeys;
+import io.weirlog.server.fixture.NodeSetup;
 import io.weirlog.server.fixture.TestAuthority;
 import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.server.fixture.TestNode;
@@ -220,7 +220,9 @@ class ClientPortTest {
     }
 
     private static NodeConfig withKafka(Path folder, int port) {
-        return EmbeddedConfigs.with(folder, NodeKeys.KAFKA_PORT, port);
+        return NodeSetup.in(folder)
+                .with(NodeKeys.KAFKA_PORT, String.valueOf(port))
+                .config();
     }
 
     /// Binds nothing, and notes the calls to its listeners.

@@ -16,6 +16,7 @@ import io.weirlog.server.config.SecurityKeys;
 import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.server.tls.DevelopmentCa;
 import io.weirlog.server.tls.DevelopmentCa.Validity;
+import io.weirlog.testing.Await;
 import io.weirlog.v1.ClusterServiceGrpc;
 import io.weirlog.v1.DescribeClusterRequest;
 import io.weirlog.v1.ErrorReason;
@@ -26,10 +27,6 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketAddress;
 import java.net.SocketException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -206,25 +203,11 @@ class ConnectionLimitTest {
     }
 
     /// Ends of connections are seen a moment later.
-    private void await(double wanted, String metric) throws Exception {
-        var deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
-        while (value(metric) != wanted) {
-            assertTrue(System.nanoTime() - deadlineNanos < 0, () -> metric + " is not " + wanted);
-            TimeUnit.MILLISECONDS.sleep(20);
-        }
+    private void await(double wanted, String metric) {
+        Await.await(metric + " is " + wanted, () -> value(metric) == wanted);
     }
 
-    private double value(String metric) throws Exception {
-        var uri = "http://127.0.0.1:" + cluster.node(1).node.httpPort().orElseThrow() + "/metrics";
-        try (var http = HttpClient.newHttpClient()) {
-            var request = HttpRequest.newBuilder(URI.create(uri))
-                    .timeout(Duration.ofSeconds(10))
-                    .build();
-            var body = http.send(request, HttpResponse.BodyHandlers.ofString()).body();
-            return body.lines()
-                    .filter(line -> line.startsWith(metric))
-                    .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' '))))
-                    .sum();
-        }
+    private double value(String metric) {
+        return cluster.node(1).samples(metric, "").sum();
     }
 }

@@ -40,12 +40,7 @@ class DeleteRecordsTest {
     void whatIsDeletedIsGoneEverywhereAlsoAfterARestart() throws Exception {
         try (var cluster = new TestCluster(folder, 3, 1)) {
             cluster.start(1, 2, 3);
-            cluster.node(1)
-                    .admin()
-                    .createTopic(CreateTopicRequest.newBuilder()
-                            .setName(TOPIC)
-                            .addReplicas(Replicas.newBuilder().addAllBrokerIds(List.of(2, 1, 3)))
-                            .build());
+            cluster.node(1).createOn(TOPIC, 2, 1, 3);
             for (int i = 0; i < 10; i++) {
                 assertTrue(cluster.node(2)
                         .append(TOPIC, 0, "value " + i)
@@ -148,13 +143,7 @@ class DeleteRecordsTest {
     }
 
     private static int leader(TestCluster cluster) {
-        return cluster.node(1)
-                .admin()
-                .describeTopic(DescribeTopicRequest.newBuilder().setName(TOPIC).build())
-                .getTopic()
-                .getPartitions(0)
-                .getLeader()
-                .getBrokerId();
+        return cluster.node(1).describe(TOPIC).getPartitions(0).getLeader().getBrokerId();
     }
 
     private static int readable(TestCluster cluster, long from) {

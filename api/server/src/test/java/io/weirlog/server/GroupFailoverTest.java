@@ -9,7 +9,6 @@ import io.weirlog.server.fixture.TestNode;
 import io.weirlog.server.group.OffsetsTopic;
 import io.weirlog.v1.AlterTopicRequest;
 import io.weirlog.v1.CommitOffsetsRequest;
-import io.weirlog.v1.DescribeTopicRequest;
 import io.weirlog.v1.ElectLeadersRequest;
 import io.weirlog.v1.ElectionKind;
 import io.weirlog.v1.FetchOffsetsRequest;
@@ -50,14 +49,7 @@ class GroupFailoverTest {
     }
 
     private static int ledBy(TestNode node, int broker) {
-        return (int) node
-                .admin()
-                .describeTopic(DescribeTopicRequest.newBuilder()
-                        .setName(OffsetsTopic.NAME)
-                        .build())
-                .getTopic()
-                .getPartitionsList()
-                .stream()
+        return (int) node.describe(OffsetsTopic.NAME).getPartitionsList().stream()
                 .filter(partition -> partition.getLeader().getBrokerId() == broker)
                 .count();
     }

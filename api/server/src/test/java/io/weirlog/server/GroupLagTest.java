@@ -10,6 +10,7 @@ import io.weirlog.server.config.NodeKeys;
 import io.weirlog.server.config.TopicKeys;
 import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.server.fixture.TestNode;
+import io.weirlog.testing.Await;
 import io.weirlog.v1.AppendRequest;
 import io.weirlog.v1.Commit;
 import io.weirlog.v1.CommitOffsetsRequest;
@@ -27,14 +28,10 @@ import io.weirlog.v1.GroupSubscription;
 import io.weirlog.v1.OffsetCommit;
 import io.weirlog.v1.Record;
 import io.weirlog.v1.RecordList;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -158,33 +155,22 @@ class GroupLagTest {
         var seconds =
                 "weirlog_group_lag_seconds\\{group=\"postmen\",node=\"[12]\",topic=\"letters\"} 14[45]\\d\\d\\..*";
         var members = "weirlog_group_members\\{group=\"postmen\",node=\"[12]\"} 0\\.0";
-        var deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
-        var told = metrics();
-        while (!(has(told, records) && has(told, seconds) && has(told, members))
-                && System.nanoTime() - deadlineNanos < 0) {
-            TimeUnit.MILLISECONDS.sleep(50);
-            told = metrics();
-        }
-        var shown = told.lines().filter(line -> line.contains("weirlog_group")).toList();
-        assertTrue(has(told, records) && has(told, seconds) && has(told, members), shown::toString);
+        Await.await(() -> groupMetrics().toString(), () -> {
+            var told = groupMetrics();
+            return has(told, records) && has(told, seconds) && has(told, members);
+        });
     }
 
-    private static boolean has(String metrics, String line) {
-        return metrics.lines().anyMatch(told -> told.matches(line));
+    private static boolean has(List<String> metrics, String line) {
+        return metrics.stream().anyMatch(told -> told.matches(line));
     }
 
     /// Of both brokers: one of them coordinates the group.
-    private String metrics() throws Exception {
-        var all = new StringBuilder();
-        try (var client = HttpClient.newHttpClient()) {
-            for (int id = 1; id <= 2; id++) {
-                var port = cluster.node(id).node.httpPort().orElseThrow();
-                var request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + "/metrics"))
-                        .build();
-                all.append(client.send(request, BodyHandlers.ofString()).body());
-            }
-        }
-        return all.toString();
+    private List<String> groupMetrics() {
+        return (cluster.node(1).metrics() + cluster.node(2).metrics())
+                .lines()
+                .filter(line -> line.contains("weirlog_group"))
+                .toList();
     }
 
     @Test

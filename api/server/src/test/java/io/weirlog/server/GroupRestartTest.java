@@ -7,7 +7,7 @@ import io.grpc.StatusRuntimeException;
 import io.weirlog.server.config.RequestKeys;
 import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.server.fixture.TestNode;
-import io.weirlog.v1.CreateTopicRequest;
+import io.weirlog.testing.Await;
 import io.weirlog.v1.FetchOffsetsRequest;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -54,9 +54,8 @@ class GroupRestartTest {
     private void produce() {
         for (int number = 0; !stopping; number++) {
             var partition = number % PARTITIONS;
-            while (!append(partition, "v" + number)) {
-                Thread.onSpinWait();
-            }
+            var value = "v" + number;
+            Await.await("an append", () -> append(partition, value));
             LockSupport.parkNanos(PACE_NANOS);
         }
     }
@@ -120,11 +119,10 @@ class GroupRestartTest {
     }
 
     private void await(String what, BooleanSupplier condition) {
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(40);
-        while (!condition.getAsBoolean()) {
-            assertTrue(System.nanoTime() < deadline, () -> what + " does not come about");
+        Await.await(what, () -> {
             tend();
-        }
+            return condition.getAsBoolean();
+        });
     }
 
     private void awaitProgress(String what) {
@@ -150,13 +148,7 @@ class GroupRestartTest {
             for (int id = 1; id <= NODES; id++) {
                 running.put(id, cluster.node(id));
             }
-            cluster.node(1)
-                    .admin()
-                    .createTopic(CreateTopicRequest.newBuilder()
-                            .setName(TOPIC)
-                            .setPartitions(PARTITIONS)
-                            .setReplicationFactor(NODES)
-                            .build());
+            cluster.createTopic(TOPIC, PARTITIONS);
             var producer = Thread.ofPlatform().start(this::produce);
             awaitProgress("reading");
             for (int id = 1; id <= NODES; id++) {

@@ -9,7 +9,6 @@ import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.v1.CheckHealthRequest;
 import io.weirlog.v1.CommitOffsetsRequest;
-import io.weirlog.v1.DescribeTopicRequest;
 import io.weirlog.v1.FetchOffsetsRequest;
 import io.weirlog.v1.HealthProblem;
 import io.weirlog.v1.HealthProblemKind;
@@ -31,13 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 class GrowingClusterTest {
     private static boolean hasReplicas(TestNode node, int count) {
         return List.of(InternalTopics.OFFSETS, InternalTopics.TRANSACTIONS).stream()
-                .flatMap(name -> node
-                        .admin()
-                        .describeTopic(
-                                DescribeTopicRequest.newBuilder().setName(name).build())
-                        .getTopic()
-                        .getPartitionsList()
-                        .stream())
+                .flatMap(name -> node.describe(name).getPartitionsList().stream())
                 .allMatch(partition -> partition.getInSyncReplicasCount() == count);
     }
 

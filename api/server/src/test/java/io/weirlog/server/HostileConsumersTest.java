@@ -9,6 +9,7 @@ import io.grpc.ClientCall;
 import io.grpc.Metadata;
 import io.grpc.stub.StreamObserver;
 import io.weirlog.server.fixture.TestNode;
+import io.weirlog.testing.Await;
 import io.weirlog.v1.ConsumeInitial;
 import io.weirlog.v1.ConsumeRequest;
 import io.weirlog.v1.ConsumeResponse;
@@ -26,7 +27,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -284,10 +284,7 @@ class HostileConsumersTest {
             requests.onNext(ConsumeRequest.newBuilder().setInitial(of(LARGE)).build());
             streams.add(requests);
         }
-        long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
-        while (assigned.get() < IDLE_STREAMS && failed.get() == 0 && System.nanoTime() - deadlineNanos < 0) {
-            TimeUnit.MILLISECONDS.sleep(5);
-        }
+        Await.await("all streams are assigned", () -> assigned.get() >= IDLE_STREAMS || failed.get() > 0);
         assertEquals(0, failed.get());
         assertEquals(IDLE_STREAMS, assigned.get());
         var bytesEach = (usedBytes() - before) / IDLE_STREAMS;

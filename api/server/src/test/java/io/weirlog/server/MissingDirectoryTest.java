@@ -8,9 +8,6 @@ import io.weirlog.client.PartitionRef;
 import io.weirlog.common.BrokerId;
 import io.weirlog.server.config.NodeKeys;
 import io.weirlog.server.fixture.TestCluster;
-import java.io.IOException;
-import java.net.URI;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -86,11 +83,11 @@ class MissingDirectoryTest {
         var path = second.resolve("partitions").toString();
         var gauge = "weirlog_data_directory_offline{directory=\"" + path + "\",node=\"2\"} ";
         await(() -> offlineDirectories().equals(List.of(path)));
-        assertTrue(metrics().contains(gauge + "1.0"));
+        assertTrue(cluster.node(2).metrics().contains(gauge + "1.0"));
 
         cluster.start(3);
         await(() -> offlineDirectories().isEmpty());
-        assertTrue(metrics().contains(gauge + "0.0"));
+        assertTrue(cluster.node(2).metrics().contains(gauge + "0.0"));
     }
 
     private List<String> offlineDirectories() {
@@ -98,14 +95,6 @@ class MissingDirectoryTest {
                 .filter(disk -> disk.failure().isPresent())
                 .map(disk -> disk.path())
                 .toList();
-    }
-
-    private String metrics() throws IOException {
-        var port = cluster.node(2).node.httpPort().orElseThrow();
-        try (var page =
-                URI.create("http://127.0.0.1:" + port + "/metrics").toURL().openStream()) {
-            return new String(page.readAllBytes(), StandardCharsets.UTF_8);
-        }
     }
 
     @Test

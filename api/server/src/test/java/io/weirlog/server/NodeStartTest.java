@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.log.storage.FileStorage;
 import io.weirlog.log.storage.SmallFiles;
-import io.weirlog.server.config.EmbeddedConfigs;
+import io.weirlog.server.config.ConfigKey;
 import io.weirlog.server.config.NodeConfig;
 import io.weirlog.server.config.NodeKeys;
 import io.weirlog.server.config.StorageKeys;
@@ -59,7 +59,7 @@ class NodeStartTest {
     void portInUse() throws IOException {
         try (var taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             assertRefused(
-                    EmbeddedConfigs.with(dataDir, NodeKeys.CLIENT_PORT, taken.getLocalPort()),
+                    configWith(dataDir, NodeKeys.CLIENT_PORT, taken.getLocalPort()),
                     "cannot listen on 127.0.0.1:" + taken.getLocalPort());
         }
         assertStarts();
@@ -84,14 +84,14 @@ class NodeStartTest {
     @Tag("slow")
     void folderOfAnotherNode() throws NodeStartException {
         assertStarts();
-        assertRefused(EmbeddedConfigs.with(dataDir, NodeKeys.NODE_ID, 7), "belongs to node 1, this is node 7");
+        assertRefused(configWith(dataDir, NodeKeys.NODE_ID, 7), "belongs to node 1, this is node 7");
         assertStarts();
     }
 
     @Test
     void folderOfAnotherCluster() throws NodeStartException {
         assertStarts();
-        assertRefused(EmbeddedConfigs.with(dataDir, NodeKeys.CLUSTER_ID, "elsewhere"), "not to elsewhere");
+        assertRefused(configWith(dataDir, NodeKeys.CLUSTER_ID, "elsewhere"), "not to elsewhere");
         assertStarts();
     }
 
@@ -108,7 +108,7 @@ class NodeStartTest {
         var paths = List.of(folders).stream()
                 .map(folder -> dataDir.resolve(folder).toString())
                 .toList();
-        return EmbeddedConfigs.with(dataDir.resolve("home"), NodeKeys.DATA_DIRS, String.join(",", paths));
+        return configWith(dataDir.resolve("home"), NodeKeys.DATA_DIRS, String.join(",", paths));
     }
 
     @Test
@@ -135,8 +135,7 @@ class NodeStartTest {
     @Tag("slow")
     void dataDirectoriesOfOthersAreRefusedByName() throws IOException, NodeStartException {
         TestNode.start(spread("a", "b")).close();
-        try (var other =
-                TestNode.start(EmbeddedConfigs.with(dataDir.resolve("x"), NodeKeys.DATA_DIRS, dataDir.resolve("c")))) {
+        try (var other = TestNode.start(configWith(dataDir.resolve("x"), NodeKeys.DATA_DIRS, dataDir.resolve("c")))) {
             assertRefused(spread("a", "c"), dataDir.resolve("c") + " is in use");
             other.createTopic("still-alive", 1, Map.of());
         }
@@ -277,7 +276,7 @@ class NodeStartTest {
     @Test
     @Tag("slow")
     void tellsWatchersHowItAndTheClusterAre() throws Exception {
-        var config = EmbeddedConfigs.with(dataDir, NodeKeys.HTTP_PORT, 0);
+        var config = configWith(dataDir, NodeKeys.HTTP_PORT, 0);
         try (var node = TestNode.start(config);
                 var client = HttpClient.newHttpClient()) {
             node.createTopic("orders", 3, Map.of());
@@ -329,5 +328,9 @@ class NodeStartTest {
         var message = Optional.ofNullable(refused.getMessage()).orElse("");
         assertTrue(message.contains(part), message);
         assertFalse(message.contains("\n"), message);
+    }
+
+    private static NodeConfig configWith(Path folder, ConfigKey<?> key, Object value) {
+        return NodeSetup.in(folder).with(key, value.toString()).config();
     }
 }

@@ -373,12 +373,7 @@ class RecordsOverHttpTest {
                 socket.close();
             }
         }
-        var again = get(2, "/v1/topics");
-        long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
-        while (again.statusCode() != 200 && System.nanoTime() - deadlineNanos < 0) {
-            again = get(2, "/v1/topics");
-        }
-        ok(again);
+        Await.await("a place", () -> get(2, "/v1/topics").statusCode() == 200);
     }
 
     /// Whoever waits for records and goes away leaves the place to others at once.

@@ -17,6 +17,7 @@ import io.weirlog.server.config.NodeKeys;
 import io.weirlog.server.config.RequestKeys;
 import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.server.fixture.TestNode;
+import io.weirlog.testing.Await;
 import io.weirlog.v1.CreateTopicRequest;
 import io.weirlog.v1.Header;
 import io.weirlog.v1.ProduceAppend;
@@ -29,16 +30,11 @@ import io.weirlog.v1.RecordList;
 import io.weirlog.v1.Replicas;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -161,46 +157,30 @@ class RequestWatchTest {
         var record = Record.newBuilder()
                 .setValue(ByteString.copyFrom(new byte[900_000]))
                 .addHeaders(HEADER);
-        var sent = 0;
-        var deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
-        do {
-            assertTrue(System.nanoTime() - deadlineNanos < 0, "nothing is slow");
+        var sent = new AtomicInteger();
+        Await.await("a slow append", () -> {
             requests.onNext(ProduceRequest.newBuilder()
                     .setAppend(ProduceAppend.newBuilder()
-                            .setCorrelationId(++sent)
+                            .setCorrelationId(sent.incrementAndGet())
                             .setTopic("orders")
                             .setPartition(0)
                             .setRecords(RecordList.newBuilder().addRecords(record)))
                     .build());
             var result = responses.next(ProduceResponse::hasResult).getResult();
             assertTrue(result.hasAppended(), result::toString);
-        } while (!told.getAsBoolean());
+            return told.getAsBoolean();
+        });
         requests.onCompleted();
         responses.completion();
-        return sent;
+        return sent.get();
     }
 
     /// It is counted a moment after it was answered.
-    private static void await(double wanted, TestCluster cluster, int node, String name, String label)
-            throws Exception {
-        var deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
-        while (value(cluster, node, name, label) != wanted) {
-            assertTrue(System.nanoTime() - deadlineNanos < 0, () -> name + " of " + label + " is not " + wanted);
-            TimeUnit.MILLISECONDS.sleep(20);
-        }
+    private static void await(double wanted, TestCluster cluster, int node, String name, String label) {
+        Await.await(name + " of " + label + " is " + wanted, () -> value(cluster, node, name, label) == wanted);
     }
 
-    private static double value(TestCluster cluster, int node, String name, String label) throws Exception {
-        var uri = "http://127.0.0.1:" + cluster.node(node).node.httpPort().orElseThrow() + "/metrics";
-        try (var http = HttpClient.newHttpClient()) {
-            var request = HttpRequest.newBuilder(URI.create(uri))
-                    .timeout(Duration.ofSeconds(10))
-                    .build();
-            var body = http.send(request, HttpResponse.BodyHandlers.ofString()).body();
-            return body.lines()
-                    .filter(line -> line.startsWith(name + "{") && line.contains("\"" + label + "\""))
-                    .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' '))))
-                    .sum();
-        }
+    private static double value(TestCluster cluster, int node, String name, String label) {
+        return cluster.node(node).samples(name + "{", "\"" + label + "\"").sum();
     }
 }

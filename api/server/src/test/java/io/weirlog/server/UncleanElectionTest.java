@@ -6,8 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.v1.CheckHealthRequest;
-import io.weirlog.v1.CreateTopicRequest;
-import io.weirlog.v1.DescribeTopicRequest;
 import io.weirlog.v1.ElectLeadersRequest;
 import io.weirlog.v1.ElectionKind;
 import io.weirlog.v1.ElectionOutcome;
@@ -15,7 +13,6 @@ import io.weirlog.v1.HealthProblem;
 import io.weirlog.v1.HealthProblemKind;
 import io.weirlog.v1.Partition;
 import io.weirlog.v1.PartitionRef;
-import io.weirlog.v1.Replicas;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
@@ -37,12 +34,7 @@ class UncleanElectionTest {
     void theMostCompleteLogIsFoundAndTheLossTold() {
         try (var cluster = new TestCluster(folder, 4, 1)) {
             cluster.start(1, 2, 3, 4);
-            cluster.node(1)
-                    .admin()
-                    .createTopic(CreateTopicRequest.newBuilder()
-                            .setName(TOPIC)
-                            .addReplicas(Replicas.newBuilder().addAllBrokerIds(List.of(2, 3, 4)))
-                            .build());
+            cluster.node(1).createOn(TOPIC, 2, 3, 4);
             append(cluster, "a");
             cluster.stop(3);
             append(cluster, "b");
@@ -83,11 +75,7 @@ class UncleanElectionTest {
     }
 
     private static Partition describe(TestCluster cluster) {
-        return cluster.node(1)
-                .admin()
-                .describeTopic(DescribeTopicRequest.newBuilder().setName(TOPIC).build())
-                .getTopic()
-                .getPartitions(0);
+        return cluster.node(1).describe(TOPIC).getPartitions(0);
     }
 
     private static HealthProblem leaderless(TestCluster cluster) {

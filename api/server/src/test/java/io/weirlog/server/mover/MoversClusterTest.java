@@ -13,10 +13,6 @@ import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.v1.CreateTopicRequest;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.JobOutcome;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.net.URI;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -61,17 +57,12 @@ class MoversClusterTest extends MoverScenarios {
     private static long metric(String name, int... nodes) {
         long sum = 0;
         for (int node : nodes) {
-            var uri = URI.create(
-                    "http://127.0.0.1:" + cluster.node(node).node.httpPort().orElseThrow() + "/metrics");
-            try (var page = uri.toURL().openStream()) {
-                sum += new String(page.readAllBytes(), StandardCharsets.UTF_8)
-                        .lines()
-                        .filter(line -> line.replaceFirst("node=\"\\d+\",?", "").startsWith(name))
-                        .mapToLong(line -> (long) Double.parseDouble(line.substring(line.lastIndexOf(' '))))
-                        .sum();
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
+            sum += cluster.node(node)
+                    .metrics()
+                    .lines()
+                    .filter(line -> line.replaceFirst("node=\"\\d+\",?", "").startsWith(name))
+                    .mapToLong(line -> (long) Double.parseDouble(line.substring(line.lastIndexOf(' '))))
+                    .sum();
         }
         return sum;
     }

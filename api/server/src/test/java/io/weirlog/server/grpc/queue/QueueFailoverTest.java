@@ -18,7 +18,6 @@ import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.server.fixture.TestQueue;
 import io.weirlog.v1.ControlQueueRequest;
 import io.weirlog.v1.CreateTopicRequest;
-import io.weirlog.v1.DescribeTopicRequest;
 import io.weirlog.v1.ElectLeadersRequest;
 import io.weirlog.v1.ElectionKind;
 import io.weirlog.v1.ErrorReason;
@@ -194,13 +193,7 @@ class QueueFailoverTest {
     }
 
     private static boolean isInSync(TestCluster cluster, String topic) {
-        return cluster
-                .node(1)
-                .admin()
-                .describeTopic(DescribeTopicRequest.newBuilder().setName(topic).build())
-                .getTopic()
-                .getPartitionsList()
-                .stream()
+        return cluster.node(1).describe(topic).getPartitionsList().stream()
                 .allMatch(partition -> partition.getInSyncReplicasCount() == 3);
     }
 
