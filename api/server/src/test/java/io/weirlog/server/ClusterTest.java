@@ -17,7 +17,6 @@ import io.weirlog.v1.CreatePartitionsRequest;
 import io.weirlog.v1.CreateTopicRequest;
 import io.weirlog.v1.DeleteTopicRequest;
 import io.weirlog.v1.DescribeClusterRequest;
-import io.weirlog.v1.DescribeTopicRequest;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.HashMetadataRequest;
 import io.weirlog.v1.ListTopicsRequest;
@@ -55,7 +54,7 @@ class ClusterTest {
                 // What a node has created, it shows at once, and its leaders can be written to at once.
                 create(cluster.node(id), "topic-" + id, 3, 1);
                 assertTrue(names(cluster.node(id)).contains("topic-" + id));
-                writeToAll(cluster, describe(cluster.node(id), "topic-" + id), "hello");
+                writeToAll(cluster, cluster.node(id).describe("topic-" + id), "hello");
             }
             await(() ->
                     names(cluster.node(1)).size() == 3 && names(cluster.node(2)).size() == 3);
@@ -74,7 +73,7 @@ class ClusterTest {
         try (var cluster = new TestCluster(folder, 3, 3)) {
             cluster.start(1, 2, 3);
             create(cluster.node(1), "events", 6, 1);
-            var topic = describe(cluster.node(1), "events");
+            var topic = cluster.node(1).describe("events");
             assertEquals(
                     3,
                     new HashSet<>(topic.getPartitionsList().stream()
@@ -92,13 +91,13 @@ class ClusterTest {
                 cluster.start(id);
                 assertTrue(!isFenced(cluster.node(id), id));
                 assertTrue(names(cluster.node(id)).contains("while-" + id + "-was-gone"));
-                for (var partition : describe(cluster.node(id), "events").getPartitionsList()) {
+                for (var partition : cluster.node(id).describe("events").getPartitionsList()) {
                     if (partition.getReplicas(0) == id) {
                         assertEquals(List.of("before"), cluster.node(id).values("events", partition.getPartition()));
                     }
                 }
             }
-            writeToAll(cluster, describe(cluster.node(1), "events"), "after");
+            writeToAll(cluster, cluster.node(1).describe("events"), "after");
         }
     }
 
@@ -110,7 +109,7 @@ class ClusterTest {
             cluster.start(1, 2);
             for (int id = 1; id <= 2; id++) {
                 create(cluster.node(id), "topic-" + id, 4, 1);
-                var topic = describe(cluster.node(id), "topic-" + id);
+                var topic = cluster.node(id).describe("topic-" + id);
                 assertEquals(
                         2,
                         new HashSet<>(topic.getPartitionsList().stream()
@@ -130,9 +129,9 @@ class ClusterTest {
                                     .build()));
             cluster.start(1);
             await(() -> !isFenced(cluster.node(1), 2));
-            await(() -> describe(cluster.node(2), "topic-2").getPartitionsList().stream()
+            await(() -> cluster.node(2).describe("topic-2").getPartitionsList().stream()
                     .allMatch(partition -> namesPresentAddress(cluster, partition)));
-            writeToAll(cluster, describe(cluster.node(2), "topic-2"), "again");
+            writeToAll(cluster, cluster.node(2).describe("topic-2"), "again");
         }
     }
 
@@ -166,14 +165,6 @@ class ClusterTest {
     }
 
     @Test
-    void severalReplicasAreWrittenTo() throws Exception {
-        var cluster = SHARED.get();
-        var copied = SHARED.name("copied");
-        create(cluster.node(1), copied, 3, 3);
-        writeToAll(cluster, describe(cluster.node(1), copied), "one");
-    }
-
-    @Test
     @Tag("slow")
     void leadershipsComeBackToABrokerThatWasAway() throws Exception {
         try (var cluster =
@@ -181,12 +172,12 @@ class ClusterTest {
             cluster.start(1, 2, 3);
             create(cluster.node(1), "balanced", 6, 3);
             cluster.stop(3);
-            await(() -> describe(cluster.node(1), "balanced").getPartitionsList().stream()
+            await(() -> cluster.node(1).describe("balanced").getPartitionsList().stream()
                     .noneMatch(one -> one.getLeader().getBrokerId() == 3));
             cluster.start(3);
-            await(() -> describe(cluster.node(1), "balanced").getPartitionsList().stream()
+            await(() -> cluster.node(1).describe("balanced").getPartitionsList().stream()
                     .allMatch(one -> one.getLeader().getBrokerId() == one.getReplicas(0)));
-            writeToAll(cluster, describe(cluster.node(1), "balanced"), "one");
+            writeToAll(cluster, cluster.node(1).describe("balanced"), "one");
         }
     }
 
@@ -195,7 +186,8 @@ class ClusterTest {
     void newPartitionsCanBeWrittenToAtOnce() throws Exception {
         var cluster = SHARED.get();
         var growing = SHARED.name("growing");
-        create(cluster.node(1), growing, 1, 3);
+        create(cluster.node(1), growing, 3, 3);
+        writeToAll(cluster, cluster.node(1).describe(growing), "one");
         for (int count = 4; count <= 16; count += 4) {
             var grown = cluster.node(1 + count % 3)
                     .admin()
@@ -226,7 +218,7 @@ class ClusterTest {
                         .noneMatch(controller -> controller.getNodeId() == gone));
                 for (int id = 1; id <= 3; id++) {
                     create(cluster.node(id), "without-" + gone + "-by-" + id, 3, 3);
-                    writeToAll(cluster, describe(cluster.node(id), "without-" + gone + "-by-" + id), "one");
+                    writeToAll(cluster, cluster.node(id).describe("without-" + gone + "-by-" + id), "one");
                 }
                 await(() -> names(cluster.node(gone)).equals(names(cluster.node(1))));
             }
@@ -293,12 +285,6 @@ class ClusterTest {
     private static Problem refused(TestNode node, String topic, int partition) {
         return Problems.fromThrowable(
                 assertThrows(StatusRuntimeException.class, () -> node.appendToLeader(topic, partition, "one")));
-    }
-
-    private static Topic describe(TestNode node, String name) {
-        return node.admin()
-                .describeTopic(DescribeTopicRequest.newBuilder().setName(name).build())
-                .getTopic();
     }
 
     private static List<String> names(TestNode node) {
