@@ -9,9 +9,11 @@ import com.google.gson.Gson;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import com.google.protobuf.ByteString;
 import io.weirlog.server.config.NodeKeys;
 import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.server.http.HttpPort;
+import io.weirlog.v1.AppendRequest;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -245,9 +247,18 @@ class ConsoleOverHttpTest {
             cluster = own.with(NodeKeys.HTTP_PORT, "0").with(NodeKeys.HTTP_RECORDS_ENABLE, "true");
             own.start(1);
             own.node(1).createTopic("heavy", 1, Map.of());
+            var value = ByteString.copyFromUtf8("x".repeat(900_000));
             for (int i = 10; i < 60; i++) {
-                var record = Map.of("key", "k" + i, "value", "x".repeat(900_000));
-                ok(post(1, "/v1/topics/heavy/records", new Gson().toJson(Map.of("records", List.of(record)))));
+                var request = AppendRequest.newBuilder().setTopic("heavy");
+                request.getRecordsBuilder()
+                        .addRecordsBuilder()
+                        .setKey(ByteString.copyFromUtf8("k" + i))
+                        .setValue(value);
+                assertTrue(own.node(1)
+                        .producer()
+                        .append(request.build())
+                        .getResults(0)
+                        .hasAppended());
             }
             assertEquals(List.of("k19", "k29", "k39", "k49", "k59"), keysBackwards("/v1/topics/heavy/search?key=9"));
         } finally {

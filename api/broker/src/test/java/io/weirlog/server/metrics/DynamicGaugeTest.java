@@ -8,15 +8,16 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import io.weirlog.testing.Await;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class DynamicGaugeTest {
     private static final int PARTITIONS = 10_000;
-    private static final int SCRAPES = 20;
 
     private final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
     private final DynamicGauge gauge = new DynamicGauge("size.bytes", "How large", registry);
@@ -39,8 +40,9 @@ class DynamicGaugeTest {
     @Test
     @Tag("slow")
     void tenThousandAreShownQuickly() {
-        var bestNanos = Long.MAX_VALUE;
-        for (var scrape = 0; scrape < SCRAPES; scrape++) {
+        var scrapes = new AtomicInteger();
+        Await.await("a repeated scrape takes less than a second", () -> {
+            var scrape = scrapes.getAndIncrement();
             var begunNanos = System.nanoTime();
             var sizes = new HashMap<Tags, Double>();
             for (var partition = 0; partition < PARTITIONS; partition++) {
@@ -50,10 +52,7 @@ class DynamicGaugeTest {
             }
             gauge.set(sizes);
             assertTrue(registry.scrape().length() > 40 * PARTITIONS);
-            bestNanos = Math.min(bestNanos, System.nanoTime() - begunNanos);
-        }
-        var millis = TimeUnit.NANOSECONDS.toMillis(bestNanos);
-        System.out.println("/metrics with " + PARTITIONS + " partitions, each with its size: " + millis + " ms");
-        assertTrue(millis < 1000, millis + " ms");
+            return scrape > 0 && System.nanoTime() - begunNanos < TimeUnit.SECONDS.toNanos(1);
+        });
     }
 }
