@@ -17,7 +17,6 @@ import io.weirlog.v1.ConsumeResponse;
 import io.weirlog.v1.ConsumerServiceGrpc;
 import io.weirlog.v1.CreateTopicRequest;
 import io.weirlog.v1.Credit;
-import io.weirlog.v1.DescribeTopicRequest;
 import io.weirlog.v1.ExplicitPartition;
 import io.weirlog.v1.ExplicitPartitions;
 import io.weirlog.v1.ProduceAppend;
@@ -49,7 +48,8 @@ abstract class StreamRelay {
             Credit.newBuilder().setRecords(1_000_000).setBytes(1 << 30).build();
 
     @RegisterExtension
-    static final Shared<TestCluster> SHARED = Shared.cluster("relay", StreamRelay::startCluster);
+    static final Shared<TestCluster> SHARED =
+            Shared.cluster("relay", StreamRelay::startCluster).untilClassEnds();
 
     private final List<StreamObserver<?>> streams = new ArrayList<>();
     TestCluster cluster;
@@ -224,9 +224,7 @@ abstract class StreamRelay {
 
     int leaderOf(int partition) {
         return cluster.node(1)
-                .admin()
-                .describeTopic(DescribeTopicRequest.newBuilder().setName(orders).build())
-                .getTopic()
+                .describe(orders)
                 .getPartitions(partition)
                 .getLeader()
                 .getBrokerId();

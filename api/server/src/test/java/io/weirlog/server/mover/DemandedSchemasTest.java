@@ -56,12 +56,13 @@ class DemandedSchemasTest {
 
     @RegisterExtension
     static final Shared<TestNode> SHARED = Shared.node(
-            "demands",
-            folder -> NodeSetup.in(folder)
-                    .withSchemas()
-                    .with(NodeKeys.HTTP_PORT, "0")
-                    .with(NodeKeys.HTTP_RECORDS_ENABLE, "true")
-                    .start());
+                    "demands",
+                    folder -> NodeSetup.in(folder)
+                            .withSchemas()
+                            .with(NodeKeys.HTTP_PORT, "0")
+                            .with(NodeKeys.HTTP_RECORDS_ENABLE, "true")
+                            .start())
+            .untilClassEnds();
 
     private final TestNode node = SHARED.get();
 
