@@ -1,6 +1,8 @@
 package io.weirlog.testing;
 
 import java.time.Duration;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
@@ -9,6 +11,7 @@ import java.util.function.Supplier;
 /// is long: a busy machine is no fault.
 public final class Await {
     private static final Duration MAX = Duration.ofSeconds(60);
+    private static final Duration SILENCE_MAX = Duration.ofSeconds(20);
     private static final Duration LOOK_AGAIN = Duration.ofMillis(20);
 
     private Await() {}
@@ -16,6 +19,15 @@ public final class Await {
     @FunctionalInterface
     public interface Condition<E extends Exception> {
         boolean holds() throws E;
+    }
+
+    /// Takes the next element that another thread adds.
+    public static <T> T next(BlockingQueue<T> queue) throws InterruptedException {
+        var element = queue.poll(SILENCE_MAX.toSeconds(), TimeUnit.SECONDS);
+        if (element == null) {
+            throw new AssertionError("nothing came for " + SILENCE_MAX.toSeconds() + " s", new TimeoutException());
+        }
+        return element;
     }
 
     /// Where the line that waits says enough.

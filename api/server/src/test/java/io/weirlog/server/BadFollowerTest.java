@@ -19,18 +19,13 @@ import io.weirlog.internal.v1.FollowResponse;
 import io.weirlog.internal.v1.ReplicationServiceGrpc;
 import io.weirlog.server.config.NodeKeys;
 import io.weirlog.server.fixture.TestCluster;
+import io.weirlog.testing.Await;
 import io.weirlog.v1.CreateTopicRequest;
 import io.weirlog.v1.Replicas;
 import io.weirlog.v1.Topic;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -67,7 +62,7 @@ class BadFollowerTest {
         }
 
         Object next() throws InterruptedException {
-            return Objects.requireNonNull(came.poll(20, TimeUnit.SECONDS), "nothing came");
+            return Await.next(came);
         }
 
         void endsWith(String part) throws InterruptedException {
@@ -103,10 +98,10 @@ class BadFollowerTest {
                 strangers(channel);
                 assertEquals(3, refused(cluster, "stream"), "broker 99 may just have registered");
                 violations(channel, topic);
-                assertEquals(1, refused(cluster, "acknowledgement"));
+                Await.await(() -> refused(cluster, "acknowledgement") == 1);
                 assertEquals(0, refused(cluster, "opening"), "any restart may cause one");
-                assertEquals(1, refused(cluster, "credit"));
-                assertEquals(2, refused(cluster, "message"));
+                Await.await(() -> refused(cluster, "credit") == 1);
+                Await.await(() -> refused(cluster, "message") == 2);
             } finally {
                 channel.shutdownNow();
             }
@@ -208,18 +203,9 @@ class BadFollowerTest {
         assertTrue(cluster.node(1).append("t", 0, "value").getFirst().hasAppended());
     }
 
-    private static int refused(TestCluster cluster, String kind) throws Exception {
-        try (var http = HttpClient.newHttpClient()) {
-            var request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:"
-                            + cluster.node(1).node.httpPort().orElseThrow() + "/metrics"))
-                    .build();
-            return (int) http.send(request, HttpResponse.BodyHandlers.ofString())
-                    .body()
-                    .lines()
-                    .filter(line ->
-                            line.startsWith("weirlog_replication_refused_total") && line.contains("\"" + kind + "\""))
-                    .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' ') + 1)))
-                    .sum();
-        }
+    private static int refused(TestCluster cluster, String kind) {
+        return (int) cluster.node(1)
+                .samples("weirlog_replication_refused_total", "\"" + kind + "\"")
+                .sum();
     }
 }

@@ -177,12 +177,14 @@ class LimitedClientsTest {
     void theNextRequestWaitsAndHoldsNothing() {
         limit("caller", "bytes_written_per_second", 100_000);
         var caller = new Caller(leader, "caller");
+        var firstNanos = System.nanoTime();
         caller.append(50_000, 20_000);
         assertEquals(0, caller.toldMillis(), "less than a second's worth");
         var begunNanos = System.nanoTime();
-        caller.append(150_000, 20_000);
+        caller.append(450_000, 20_000);
         var told = caller.toldMillis();
-        assertTrue(told > 500 && told <= 1_010, () -> told + " ms");
+        var repaidMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - firstNanos);
+        assertTrue(told > 3_990 - repaidMillis && told <= 4_010, () -> told + " ms");
         var before = end(leader);
         assertEquals(
                 Status.Code.DEADLINE_EXCEEDED,
@@ -224,7 +226,7 @@ class LimitedClientsTest {
     /// The broker that the client is connected to charges it, and no other.
     @Test
     void whatIsPassedOnIsChargedOnce() {
-        limit("relayed", "bytes_written_per_second", 100_000);
+        limit("relayed", "bytes_written_per_second", 1_000);
         var there = new Caller(other, "relayed");
         var here = new Caller(leader, "relayed");
         there.append(150_000, 20_000);

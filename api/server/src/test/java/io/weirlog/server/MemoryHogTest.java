@@ -14,6 +14,7 @@ import io.grpc.netty.NettyChannelBuilder;
 import io.weirlog.server.config.RequestKeys;
 import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.server.fixture.TestNode;
+import io.weirlog.testing.Await;
 import io.weirlog.v1.AppendRequest;
 import io.weirlog.v1.AppendResponse;
 import io.weirlog.v1.CreateTopicRequest;
@@ -160,7 +161,7 @@ class MemoryHogTest {
             int place = i;
             futures.get(i).addListener(() -> done.add(place), Runnable::run);
         }
-        return Objects.requireNonNull(done.poll(20, TimeUnit.SECONDS), "none is answered");
+        return Await.next(done);
     }
 
     private static Problem refusal(ListenableFuture<AppendResponse> append) {

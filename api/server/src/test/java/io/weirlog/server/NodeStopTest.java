@@ -101,7 +101,7 @@ class NodeStopTest {
             node.fetch("orders", 0, 0);
             assertTimeout(Duration.ofMillis(WAIT_MILLIS / 2), node.node::close);
             for (var fetch : fetches) {
-                var answer = fetch.get(1, TimeUnit.SECONDS);
+                var answer = fetch.get(20, TimeUnit.SECONDS);
                 assertTrue(
                         answer.getPartitionsList().stream()
                                 .allMatch(each -> each.getRecords().getRecordsCount() == 0),

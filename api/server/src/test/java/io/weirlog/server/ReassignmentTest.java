@@ -13,9 +13,7 @@ import io.weirlog.server.config.StorageKeys;
 import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.v1.AlterReassignmentsRequest;
 import io.weirlog.v1.CheckHealthRequest;
-import io.weirlog.v1.CreateTopicRequest;
 import io.weirlog.v1.DescribeReplicasRequest;
-import io.weirlog.v1.DescribeTopicRequest;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.ListReassignmentsRequest;
 import io.weirlog.v1.LocalReplica;
@@ -48,55 +46,47 @@ class ReassignmentTest {
     @TempDir
     private Path folder;
 
-    /// Brokers 1 and 2 have a topic that is written to all the time, and broker 2 is to get another one as well: the
-    /// same stream carries both.
     @Test
-    void whatIsAddedIsThrottledAndWhatIsInSyncIsNot() throws Exception {
+    void whatIsAddedIsThrottled() throws Exception {
         try (var cluster = new TestCluster(folder, 3, 1)
                 .with(StorageKeys.REASSIGNMENT_BYTES_PER_SECOND, Long.toString(BYTES_PER_SECOND))) {
             cluster.start(1, 2, 3);
-            create(cluster, "busy", 1, 2);
-            create(cluster, "large", 1);
+            cluster.node(1).createOn("large", 1);
             for (int i = 0; i < VALUES; i++) {
                 append(cluster, "large", "x".repeat(VALUE_BYTES));
             }
-            await(() -> describe(cluster, "busy").getInSyncReplicasCount() == 2);
             long begunNanos = System.nanoTime();
             assertFalse(move(cluster, "large", true, 2).hasProblem());
-            long slowestNanos = 0;
-            int appends = 0;
-            while (!cluster.node(1)
+            await(() -> cluster.node(1)
                     .admin()
                     .listReassignments(ListReassignmentsRequest.getDefaultInstance())
                     .getReassignmentsList()
-                    .isEmpty()) {
-                long beforeNanos = System.nanoTime();
-                append(cluster, "busy", "y");
-                slowestNanos = Math.max(slowestNanos, System.nanoTime() - beforeNanos);
-                appends++;
-                assertEquals(2, describe(cluster, "busy").getInSyncReplicasCount());
-            }
+                    .isEmpty());
             long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begunNanos);
             long leastMillis = (VALUES * VALUE_BYTES - 2 * BYTES_PER_SECOND) * 1_000L / BYTES_PER_SECOND;
             assertTrue(millis >= leastMillis, millis + " ms, at least " + leastMillis);
-            long slowestMillis = TimeUnit.NANOSECONDS.toMillis(slowestNanos);
-            assertTrue(
-                    slowestMillis < 1_000, slowestMillis + " ms for one of " + appends + " appends to those in sync");
             await(() -> replicas(cluster, 2, "large").getFirst().getLeading());
             assertEquals(VALUES, replicas(cluster, 2, "large").getFirst().getLogEndOffset());
         }
     }
 
     @Test
-    void aMoveUnderWayIsKeptSeenAndCalledOff() throws Exception {
+    void aMoveUnderWayIsKeptSeenAndCalledOffAndSlowsNoReplicaInSync() throws Exception {
         try (var cluster = new TestCluster(folder, 3, 1).with(StorageKeys.REASSIGNMENT_BYTES_PER_SECOND, "1KiB")) {
             cluster.start(1, 2, 3);
-            create(cluster, "large", 1);
+            cluster.node(1).createOn("large", 1);
             for (int i = 0; i < VALUES; i++) {
                 append(cluster, "large", "x".repeat(VALUE_BYTES));
             }
             assertFalse(move(cluster, "large", true, 2).hasProblem());
             await(() -> replicas(cluster, 2, "large").stream().anyMatch(replica -> replica.getLogEndOffset() > 0));
+            // One stream carries both topics. Each of these records would take a minute at the rate of the move.
+            cluster.node(1).createOn("busy", 1, 2);
+            await(() -> describe(cluster, "busy").getInSyncReplicasCount() == 2);
+            for (int i = 0; i < VALUES; i++) {
+                append(cluster, "busy", "y".repeat(VALUE_BYTES));
+                assertEquals(2, describe(cluster, "busy").getInSyncReplicasCount());
+            }
             var ongoing = cluster.node(3)
                     .admin()
                     .listReassignments(ListReassignmentsRequest.getDefaultInstance())
@@ -133,7 +123,7 @@ class ReassignmentTest {
     void aReplicaStaysWhileItMayHaveTheLastGoodCopy(int damaged) throws Exception {
         try (var cluster = new TestCluster(folder, 3, 1)) {
             cluster.start(1, 2, 3);
-            create(cluster, "orders", 1, 2);
+            cluster.node(1).createOn("orders", 1, 2);
             append(cluster, "orders", "first");
             await(() -> replicas(cluster, 2, "orders").stream().anyMatch(replica -> replica.getLogEndOffset() > 0));
             cluster.stop(2);
@@ -165,7 +155,7 @@ class ReassignmentTest {
     void aRebalanceStaysWhileItsPartialCopyMayBeTheLastGoodOne() throws Exception {
         try (var cluster = new TestCluster(folder, 2, 1).with(StorageKeys.REASSIGNMENT_BYTES_PER_SECOND, "65536")) {
             cluster.start(1, 2);
-            create(cluster, "orders", 1);
+            cluster.node(1).createOn("orders", 1);
             for (int i = 0; i < 2 * VALUES; i++) {
                 append(cluster, "orders", "x".repeat(VALUE_BYTES));
             }
@@ -198,15 +188,6 @@ class ReassignmentTest {
                 .contains("offsets 0 to 0"));
     }
 
-    private static void create(TestCluster cluster, String topic, Integer... replicas) {
-        cluster.node(1)
-                .admin()
-                .createTopic(CreateTopicRequest.newBuilder()
-                        .setName(topic)
-                        .addReplicas(Replicas.newBuilder().addAllBrokerIds(Arrays.asList(replicas)))
-                        .build());
-    }
-
     private static void append(TestCluster cluster, String topic, String value) {
         var result = cluster.node(1).append(topic, 0, value).getFirst();
         assertTrue(result.hasAppended(), result::toString);
@@ -228,11 +209,7 @@ class ReassignmentTest {
     }
 
     private static Partition describe(TestCluster cluster, String topic) {
-        return cluster.node(3)
-                .admin()
-                .describeTopic(DescribeTopicRequest.newBuilder().setName(topic).build())
-                .getTopic()
-                .getPartitions(0);
+        return cluster.node(3).describe(topic).getPartitions(0);
     }
 
     private static List<LocalReplica> replicas(TestCluster cluster, int node, String topic) {

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
 import io.grpc.stub.StreamObserver;
+import io.weirlog.testing.Await;
 import io.weirlog.v1.Problem;
 import io.weirlog.wire.Problems;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -12,8 +13,6 @@ import java.util.function.Predicate;
 
 /// Collects what a stream sends, to be asked for with a deadline.
 public final class StreamProbe<T> implements StreamObserver<T> {
-    private static final long DEADLINE_SECONDS = 20;
-
     private final LinkedBlockingQueue<Event<T>> events = new LinkedBlockingQueue<>();
 
     private sealed interface Event<T> {
@@ -40,7 +39,7 @@ public final class StreamProbe<T> implements StreamObserver<T> {
     }
 
     public T next() throws InterruptedException {
-        var event = poll();
+        var event = Await.next(events);
         return switch (event) {
             case Event.Message<T>(var message) -> message;
             case Event.Failed<T>(var failure) -> fail("the stream failed", failure);
@@ -58,7 +57,7 @@ public final class StreamProbe<T> implements StreamObserver<T> {
     }
 
     public Problem failure() throws InterruptedException {
-        for (var event = poll(); ; event = poll()) {
+        for (var event = Await.next(events); ; event = Await.next(events)) {
             if (event instanceof Event.Failed<T>(var failure)) {
                 return Problems.fromThrowable(failure);
             }
@@ -67,17 +66,12 @@ public final class StreamProbe<T> implements StreamObserver<T> {
     }
 
     public void completion() throws InterruptedException {
-        for (var event = poll(); !(event instanceof Event.Completed<T>); event = poll()) {
+        for (var event = Await.next(events); !(event instanceof Event.Completed<T>); event = Await.next(events)) {
             assertTrue(event instanceof Event.Message<T>, "the stream failed instead of completing");
         }
     }
 
     boolean isSilentFor(long millis) throws InterruptedException {
         return events.poll(millis, TimeUnit.MILLISECONDS) == null;
-    }
-
-    private Event<T> poll() throws InterruptedException {
-        var event = events.poll(DEADLINE_SECONDS, TimeUnit.SECONDS);
-        return event == null ? fail("nothing came for " + DEADLINE_SECONDS + " s") : event;
     }
 }

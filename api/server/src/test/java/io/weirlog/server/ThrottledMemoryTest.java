@@ -8,6 +8,7 @@ import io.grpc.stub.StreamObserver;
 import io.weirlog.server.config.RequestKeys;
 import io.weirlog.server.fixture.NodeSetup;
 import io.weirlog.server.fixture.TestNode;
+import io.weirlog.testing.Await;
 import io.weirlog.v1.AccessServiceGrpc;
 import io.weirlog.v1.AlterQuotaRequest;
 import io.weirlog.v1.AppendRequest;
@@ -25,7 +26,6 @@ import java.nio.file.Path;
 import java.util.Queue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -54,7 +54,7 @@ class ThrottledMemoryTest {
                 produce(node, ends);
             }
             for (int i = 0; i < 4; i++) {
-                assertEquals(ErrorReason.ERROR_REASON_QUOTA_EXCEEDED, ends.poll(20, TimeUnit.SECONDS));
+                assertEquals(ErrorReason.ERROR_REASON_QUOTA_EXCEEDED, Await.next(ends));
             }
             var request = AppendRequest.newBuilder().setTopic("orders").setRecords(records(RECORD_BYTES));
             assertTrue(node.producer().append(request.build()).getResults(0).hasAppended());
@@ -84,7 +84,7 @@ class ThrottledMemoryTest {
                 .setInitial(ProduceInitial.newBuilder().setClientId("slow"))
                 .build());
         requests.onNext(append(50_000));
-        assertTrue(held.await(20, TimeUnit.SECONDS));
+        Await.await("the stream is held", () -> held.getCount() == 0);
         requests.onNext(append(RECORD_BYTES));
     }
 

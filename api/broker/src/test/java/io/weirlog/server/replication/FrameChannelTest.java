@@ -16,6 +16,7 @@ import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.weirlog.testing.Await;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
@@ -101,10 +102,10 @@ class FrameChannelTest {
             sender.flush();
         }
         for (var message : sent) {
-            assertArrayEquals(message, there.messages.poll(20, TimeUnit.SECONDS));
+            assertArrayEquals(message, Await.next(there.messages));
         }
         sender.close("that was all");
-        assertEquals("that was all", there.ends.poll(20, TimeUnit.SECONDS));
+        assertEquals("that was all", Await.next(there.ends));
     }
 
     /// Each of the reads that follow may wait for the disk again, and the leader would hear nothing meanwhile.

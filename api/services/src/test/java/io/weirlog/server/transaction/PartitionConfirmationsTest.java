@@ -22,6 +22,7 @@ import io.weirlog.server.peer.NodeIdentity;
 import io.weirlog.server.relay.Relay;
 import io.weirlog.server.relay.RelayedRpc;
 import io.weirlog.server.tls.NodeTls;
+import io.weirlog.testing.Await;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
@@ -110,7 +111,7 @@ class PartitionConfirmationsTest {
 
     /// Lets the next question leave.
     private void ask() throws InterruptedException {
-        Optional.ofNullable(questions.poll(30, TimeUnit.SECONDS)).orElseThrow().run();
+        Await.next(questions).run();
     }
 
     private static Confirmation answer(CompletableFuture<Confirmation> asked) throws Exception {

@@ -12,6 +12,7 @@ import io.grpc.stub.StreamObserver;
 import io.weirlog.metadata.access.ScramMechanism;
 import io.weirlog.server.security.BrokerAuthenticator;
 import io.weirlog.server.security.ScramClient;
+import io.weirlog.testing.Await;
 import io.weirlog.v1.AccessServiceGrpc;
 import io.weirlog.v1.AclOperation;
 import io.weirlog.v1.AclResourceType;
@@ -69,7 +70,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -140,7 +140,7 @@ class SecuredCallsTest {
         }
 
         Object next() throws InterruptedException {
-            return Optional.ofNullable(all.poll(20, TimeUnit.SECONDS)).orElse("nothing came");
+            return Await.next(all);
         }
     }
 

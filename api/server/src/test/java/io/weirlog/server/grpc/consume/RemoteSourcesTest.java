@@ -19,6 +19,7 @@ import io.weirlog.server.peer.NodeIdentity;
 import io.weirlog.server.relay.Relay;
 import io.weirlog.server.request.RequestMemory;
 import io.weirlog.server.tls.NodeTls;
+import io.weirlog.testing.Await;
 import io.weirlog.v1.Assigned;
 import io.weirlog.v1.Batch;
 import io.weirlog.v1.ConsumeRequest;
@@ -39,7 +40,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -74,8 +74,7 @@ class RemoteSourcesTest {
                 sources.flush(1_000);
                 var partitions = 0;
                 while (partitions <= STREAM_PARTITIONS_MAX) {
-                    var begun = Optional.ofNullable(streams.poll(20, TimeUnit.SECONDS))
-                            .orElseThrow();
+                    var begun = Await.next(streams);
                     assertTrue(begun <= STREAM_PARTITIONS_MAX, begun + " in one stream");
                     partitions += begun;
                 }

@@ -32,6 +32,7 @@ import io.weirlog.server.relay.RelayedRpc;
 import io.weirlog.server.request.ProblemException;
 import io.weirlog.server.request.RequestMemory;
 import io.weirlog.server.tls.NodeTls;
+import io.weirlog.testing.Await;
 import io.weirlog.v1.AppendOutcome;
 import io.weirlog.v1.AppendResult;
 import io.weirlog.v1.ErrorReason;
@@ -55,6 +56,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -71,6 +73,18 @@ class ProduceLinkTest {
     private final LocalFeed feed = new LocalFeed();
     private final LinkedBlockingQueue<StreamObserver<ProduceResponse>> opened = new LinkedBlockingQueue<>();
     private final LinkedBlockingQueue<ProduceRequest> received = new LinkedBlockingQueue<>();
+    private final AtomicLong nowNanos = new AtomicLong();
+    private final ReplicationClock clock = new ReplicationClock() {
+        @Override
+        public long nanoTime() {
+            return nowNanos.get();
+        }
+
+        @Override
+        public long wallMillis() {
+            return 0;
+        }
+    };
     private Relay relay = relay(1);
 
     @AfterEach
@@ -98,14 +112,14 @@ class ProduceLinkTest {
         var dependencies = new ProduceForwarder.Dependencies(
                 relay,
                 new TopicLookup(feed, new BrokerId(1), CompletableFuture::new, Runnable::run),
-                ReplicationClock.SYSTEM,
+                clock,
                 methods.produce());
         var link = new ProduceLink(dependencies, LEADER, RelayedRpc.PRODUCE, "test");
         assertTrue(link.open(Context.ROOT));
         return link;
     }
 
-    private static CompletableFuture<AppendResult> append(ProduceLink link, long timeoutNanos) {
+    private CompletableFuture<AppendResult> append(ProduceLink link, long timeoutNanos) {
         var builder = new RecordBatchBuilder(Compression.NONE, 100);
         builder.append(1, null, new byte[10], List.of());
         var result = new CompletableFuture<AppendResult>();
@@ -115,7 +129,7 @@ class ProduceLinkTest {
                 Acks.ALL,
                 Optional.empty(),
                 false,
-                System.nanoTime() + timeoutNanos,
+                nowNanos.get() + timeoutNanos,
                 Optional.empty(),
                 Optional.empty(),
                 false,
@@ -184,12 +198,10 @@ class ProduceLinkTest {
     void whoTakesTheConnectionAndSaysNothingHasAppendedNothing() throws Exception {
         try (var silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
             use(silent.getLocalPort());
-            var begun = System.nanoTime();
-            assertFailed(
-                    append(link(), 30 * SECOND_NANOS),
-                    AppendOutcome.APPEND_OUTCOME_NOT_APPENDED,
-                    ErrorReason.ERROR_REASON_NO_LEADER);
-            assertTrue(System.nanoTime() - begun < 6 * SECOND_NANOS, "another way can still be tried");
+            var result = append(link(), 30 * SECOND_NANOS);
+            // The link gives up while another way can still be tried.
+            nowNanos.addAndGet(6 * SECOND_NANOS);
+            assertFailed(result, AppendOutcome.APPEND_OUTCOME_NOT_APPENDED, ErrorReason.ERROR_REASON_NO_LEADER);
             var fetch = relay.ask(RelayedRpc.FETCH, LEADER, methods.fetch(), FetchRequest.getDefaultInstance(), 200);
             var failure = assertThrows(ExecutionException.class, () -> fetch.get(5, TimeUnit.SECONDS));
             var relayed = assertInstanceOf(ProblemException.class, failure.getCause());
@@ -202,12 +214,7 @@ class ProduceLinkTest {
         var server = leader();
         try {
             use(server.getPort());
-            var begun = System.nanoTime();
-            assertFailed(
-                    append(link(), SECOND_NANOS / 2),
-                    AppendOutcome.APPEND_OUTCOME_UNKNOWN,
-                    ErrorReason.ERROR_REASON_TIMED_OUT);
-            assertTrue(System.nanoTime() - begun < 3 * SECOND_NANOS, "the deadline is kept");
+            assertTimesOut(append(link(), SECOND_NANOS / 2));
         } finally {
             server.shutdownNow();
         }
@@ -232,13 +239,14 @@ class ProduceLinkTest {
         }
     }
 
+    private void assertTimesOut(CompletableFuture<AppendResult> result) throws Exception {
+        awaitAppend();
+        nowNanos.addAndGet(3 * SECOND_NANOS);
+        assertFailed(result, AppendOutcome.APPEND_OUTCOME_UNKNOWN, ErrorReason.ERROR_REASON_TIMED_OUT);
+    }
+
     private void awaitAppend() throws InterruptedException {
-        while (true) {
-            var request = received.poll(10, TimeUnit.SECONDS);
-            if (request != null && request.hasAppend()) {
-                return;
-            }
-        }
+        Await.await("an append", () -> Await.next(received).hasAppend());
     }
 
     @Test
@@ -267,11 +275,8 @@ class ProduceLinkTest {
                     append(link, SECOND_NANOS),
                     AppendOutcome.APPEND_OUTCOME_NOT_APPENDED,
                     ErrorReason.ERROR_REASON_OVERLOADED);
-            assertFailed(first, AppendOutcome.APPEND_OUTCOME_UNKNOWN, ErrorReason.ERROR_REASON_TIMED_OUT);
-            assertFailed(
-                    append(link, SECOND_NANOS / 4),
-                    AppendOutcome.APPEND_OUTCOME_UNKNOWN,
-                    ErrorReason.ERROR_REASON_TIMED_OUT);
+            assertTimesOut(first);
+            assertTimesOut(append(link, SECOND_NANOS / 4));
         } finally {
             server.shutdownNow();
         }
