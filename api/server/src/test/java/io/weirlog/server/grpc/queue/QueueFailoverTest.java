@@ -39,6 +39,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -50,9 +51,13 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(180)
 class QueueFailoverTest {
     private static final String NAME = "jobs";
+    private static final long PACE_NANOS = 50_000_000;
 
     @TempDir
     private Path folder;
+
+    /// Workers run at full speed only then. Otherwise they would starve the broker that starts.
+    private volatile boolean brokerIsStopping;
 
     private static TestQueue at(TestCluster cluster, int broker) {
         return new TestQueue(cluster.node(broker).channel, NAME);
@@ -146,7 +151,9 @@ class QueueFailoverTest {
                     .toList();
             try {
                 for (int id = 1; id <= 3; id++) {
+                    brokerIsStopping = true;
                     cluster.stopBeforeItsClients(id);
+                    brokerIsStopping = false;
                     cluster.start(id);
                     brokers.set(id - 1, at(cluster, id));
                     int before = handled.size();
@@ -168,10 +175,13 @@ class QueueFailoverTest {
     }
 
     /// Repeats a failed request at another broker.
-    private static void work(List<TestQueue> brokers, Collection<String> handled, AtomicBoolean stop) {
+    private void work(List<TestQueue> brokers, Collection<String> handled, AtomicBoolean stop) {
         List<Job> jobs = List.of();
         var id = UUID.randomUUID();
         for (int calls = 0, failures = 0; !stop.get() || failures > 0; calls++) {
+            if (!brokerIsStopping) {
+                LockSupport.parkNanos(PACE_NANOS);
+            }
             var queue = brokers.get(calls % brokers.size());
             try {
                 var taken = queue.stub()
