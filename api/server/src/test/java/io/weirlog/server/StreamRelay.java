@@ -48,8 +48,7 @@ abstract class StreamRelay {
             Credit.newBuilder().setRecords(1_000_000).setBytes(1 << 30).build();
 
     @RegisterExtension
-    static final Shared<TestCluster> SHARED =
-            Shared.cluster("relay", StreamRelay::startCluster).untilClassEnds();
+    static final Shared<TestCluster> SHARED = Shared.cluster("relay", StreamRelay::startCluster);
 
     private final List<StreamObserver<?>> streams = new ArrayList<>();
     TestCluster cluster;
