@@ -17,6 +17,7 @@ import io.grpc.protobuf.ProtoMethodDescriptorSupplier;
 import io.weirlog.server.ServerProblems;
 import io.weirlog.server.request.ServiceBuilder;
 import io.weirlog.v1.WriteRequest;
+import io.weirlog.wire.Framed;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -118,6 +119,9 @@ public final class RequestDecoder {
             public void onMessage(@Nullable Q message) {
                 if (message == null || broken) {
                     broken = true;
+                    if (message instanceof Framed<?> framed) {
+                        framed.close();
+                    }
                 } else {
                     super.onMessage(message);
                 }
