@@ -189,7 +189,7 @@ public final class InboundRequest extends ServerStreamTracer {
         return own == null ? bytes() : 0;
     }
 
-    private long bytes() {
+    long bytes() {
         return ended ? 0 : arriving + complete + frames * FRAME_BYTES + sharedBytes;
     }
 

@@ -6,6 +6,7 @@ import io.grpc.Metadata;
 import io.grpc.ServerStreamTracer;
 import io.grpc.Status;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.http2.DefaultHttp2Headers;
 import io.netty.handler.codec.http2.Http2Connection;
@@ -175,6 +176,8 @@ final class InboundRequests extends Http2FrameListenerDecorator {
     public int onDataRead(ChannelHandlerContext context, int streamId, ByteBuf data, int padding, boolean endOfStream)
             throws Http2Exception {
         var request = request(handler.connection().stream(streamId));
+        // A connection's only frame is not copied, because it is usually a whole message that is parsed at once.
+        var mayWait = heldBytes > 0 || (request != null && request.bytes() > 0);
         if (request != null && !request.isEnded()) {
             var before = request.heldBytes();
             request.arrived(data.readableBytes());
@@ -187,11 +190,31 @@ final class InboundRequests extends Http2FrameListenerDecorator {
                 throw refusal(context, streamId, problem.get(), Http2Error.REFUSED_STREAM);
             }
         }
-        var processed = super.onDataRead(context, streamId, data, padding, endOfStream);
-        if (endOfStream) {
-            sentAll(streamId);
+        var kept = mayWait ? compact(data, context.alloc()) : data.retain();
+        try {
+            var processed = super.onDataRead(context, streamId, kept, padding, endOfStream);
+            if (endOfStream) {
+                sentAll(streamId);
+            }
+            return processed;
+        } finally {
+            kept.release();
         }
-        return processed;
+    }
+
+    /// Returns a frame in memory of its counted size, which the caller must release.
+    ///
+    /// gRPC keeps each frame until its message is parsed, and a slice keeps the whole buffer that it was read into.
+    /// That buffer may hold other calls' data, and the decoder rounds its size up to a power of two.
+    static ByteBuf compact(ByteBuf frame, ByteBufAllocator allocator) {
+        var whole = frame;
+        while (whole.unwrap() != null) {
+            whole = whole.unwrap();
+        }
+        var bytes = frame.readableBytes();
+        return whole.capacity() == bytes
+                ? frame.retain()
+                : allocator.directBuffer(bytes, bytes).writeBytes(frame, frame.readerIndex(), bytes);
     }
 
     private static String limit(RequestMemory.Room room) {
