@@ -41,7 +41,11 @@ final class HeavyCalls implements AutoCloseable {
     private final ManagedChannel channel;
 
     HeavyCalls(String from, InetSocketAddress node) {
-        this.channel = NettyChannelBuilder.forAddress(node)
+        this.channel = channel(from, node);
+    }
+
+    static ManagedChannel channel(String from, InetSocketAddress node) {
+        return NettyChannelBuilder.forAddress(node)
                 .localSocketPicker(new NettyChannelBuilder.LocalSocketPicker() {
                     @Override
                     public SocketAddress createSocketAddress(SocketAddress remote, Attributes attributes) {
