@@ -57,8 +57,8 @@ class ArchiveVerifyTest {
 
             var output = shop.run(1, "archive verify --repair --archive " + copy);
             assertSays(keys.getFirst(), output);
-            assertSays(keys.get(3), output);
-            assertSays("not repaired: orders-0, offsets 1-", output);
+            // Without a manifest, nothing proves that the damaged object was committed. Its offset counts as missing.
+            assertSays("not repaired: orders-0, offsets 1-2", output);
             assertSays("unfinished copy", output);
             assertFalse(output.contains("given up"), output);
         }
