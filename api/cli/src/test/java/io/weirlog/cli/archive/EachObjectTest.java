@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Each object of a small backup is removed or gets a flipped bit, one at a time.
-@Tag("slow")
+@Tag("long")
 class EachObjectTest {
     private static final List<String> TOPICS = List.of("orders", "prices", "paged");
 
