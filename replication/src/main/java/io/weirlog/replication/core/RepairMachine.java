@@ -44,6 +44,7 @@ public final class RepairMachine {
     private static final int STALLED_ROUNDS_MIN = 8;
 
     private final RepairPace pace = new RepairPace();
+    private final RoomWait roomWait = new RoomWait();
     private Outage outage = Outage.NONE;
     private long outageMillis;
     private boolean isWanted;
@@ -150,6 +151,10 @@ public final class RepairMachine {
 
     public RepairPace pace() {
         return pace;
+    }
+
+    public RoomWait roomWait() {
+        return roomWait;
     }
 
     /// Returns the number of rounds since the log was closed, except early ones.

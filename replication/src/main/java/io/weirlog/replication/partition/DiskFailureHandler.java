@@ -9,6 +9,7 @@ import io.weirlog.replication.append.AppendResult;
 import io.weirlog.replication.core.RepairMachine;
 import io.weirlog.replication.core.RepairMachine.Effect;
 import io.weirlog.replication.core.RepairMachine.Outage;
+import io.weirlog.replication.core.RoomWait;
 import io.weirlog.replication.core.Standing;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -19,7 +20,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Takes a partition out of service when its disk or log fails, and brings it back. [RepairMachine] chooses the
-/// remedy, and decides when a damaged log is reopened or replaced.
+/// remedy, and decides when a log is reopened or replaced.
 ///
 /// ```
 /// out of service because              until
@@ -40,9 +41,6 @@ import org.slf4j.LoggerFactory;
 public final class DiskFailureHandler {
     private static final Logger LOG = LoggerFactory.getLogger(DiskFailureHandler.class);
 
-    /// The pause before a log that hit a full disk is reopened while it is still full. Each reopening reads its tail.
-    private static final long REOPEN_MILLIS = 30_000;
-
     private static final String AWAITS_LEADER =
             "its log is damaged and offline until its records can come from its leader";
 
@@ -56,13 +54,6 @@ public final class DiskFailureHandler {
     private @Nullable Repair repair;
     /// Whether the replica is out of service until its disk has room again.
     private volatile boolean awaitsRoom;
-    /// The number of bytes that the replica must write as soon as it resumes.
-    private long awaitedBytes;
-
-    /// The time when the replica stopped for lack of room, or last began to follow without room.
-    private long followedMillis;
-    /// The time when the replica stopped for lack of room, or its log was last reopened without room.
-    private long reopenedMillis;
 
     /// Brings a damaged replica back into service.
     private record Repair(Predicate<PartitionAssignment> isHarmless, Runnable reopen, Runnable replace) {}
@@ -190,9 +181,7 @@ public final class DiskFailureHandler {
     void outOfRoom(String message, long neededBytes) {
         LOG.warn("{} is offline: {}", host.name(), message);
         awaitsRoom = true;
-        awaitedBytes = neededBytes;
-        followedMillis = services.nowMillis();
-        reopenedMillis = followedMillis;
+        machine.roomWait().begun(neededBytes, services.nowMillis());
         host.stop(message);
     }
 
@@ -242,29 +231,14 @@ public final class DiskFailureHandler {
             host.signalIfSettled();
         }
         resumeIfThereIsRoom();
-        reopenWithoutRoom();
-        followWithoutRoom();
+        awaitingRoom()
+                .ifPresent(
+                        openLog -> run(machine.roomWait().meanwhile(stateOf(openLog), services.nowMillis()), openLog));
     }
 
     /// Whether the replica waits for room with a log from which records can be deleted. Thread-safe.
     public boolean mayFreeRoom(PartitionLog openLog) {
         return awaitsRoom && published.isFailed() && !openLog.isPoisoned();
-    }
-
-    /// Reopens a log whose write has failed, so that it can delete records. That may be the only way to free space.
-    private void reopenWithoutRoom() {
-        var nowMillis = services.nowMillis();
-        if (!awaitsRoom || !published.isFailed() || roles.isLogBusy() || nowMillis - reopenedMillis < REOPEN_MILLIS) {
-            return;
-        }
-        log.current()
-                .filter(openLog -> openLog.isPoisoned() && openLog.mayBeReopened())
-                .ifPresent(poisoned -> {
-                    reopenedMillis = nowMillis;
-                    stopFollowing();
-                    var _ = log.letGo();
-                    host.reopen(poisoned);
-                });
     }
 
     /// Begins the role of a newly opened log, unless the replica still waits for disk space.
@@ -274,18 +248,6 @@ public final class DiskFailureHandler {
         } else {
             awaitsRoom = false;
             roles.take(openLog);
-        }
-    }
-
-    /// Follows the leader even without room, because its log start arrives only over the replication stream.
-    private void followWithoutRoom() {
-        var nowMillis = services.nowMillis();
-        if (awaitsRoom
-                && !roles.hasRole()
-                && !roles.isLogBusy()
-                && nowMillis - followedMillis >= FollowerRole.WITHOUT_ROOM_RETRY_MILLIS) {
-            followedMillis = nowMillis;
-            log.current().filter(this::mayFreeRoom).ifPresent(roles::follow);
         }
     }
 
@@ -322,30 +284,52 @@ public final class DiskFailureHandler {
         leaveIfFailed();
     }
 
-    /// Resumes in the role that the metadata now assign. A leader usually resumes without room: its election means that
-    /// no better replica was left, and leading rarely needs disk space.
+    /// Returns the log of a replica that waits for room, unless a disk thread is changing it.
+    private Optional<PartitionLog> awaitingRoom() {
+        return awaitsRoom && published.isFailed() && !roles.isLogBusy() ? log.current() : Optional.empty();
+    }
+
+    private RoomWait.Log stateOf(PartitionLog openLog) {
+        return new RoomWait.Log(openLog.isPoisoned(), openLog.mayBeReopened(), roles.hasRole());
+    }
+
     private void resumeIfThereIsRoom() {
-        var current = log.current();
-        if (!awaitsRoom || current.isEmpty() || !published.isFailed() || roles.isLogBusy()) {
-            return;
+        awaitingRoom().ifPresent(openLog -> {
+            var step = machine.roomWait()
+                    .resume(
+                            stateOf(openLog),
+                            () -> host.assignment().isLedBy(services.self()) && roles.hasRoomToLead(openLog),
+                            bytes -> services.room().mayResume(openLog.directory())
+                                    && (bytes == 0 || services.room().mayWrite(openLog.directory(), bytes)));
+            run(step, openLog);
+        });
+    }
+
+    private void run(RoomWait.Step step, PartitionLog openLog) {
+        switch (step) {
+            case WAIT -> {}
+            case FOLLOW -> roles.follow(openLog);
+            case RESUME -> {
+                endWaitForRoom();
+                roles.take(openLog);
+            }
+            case REOPEN -> {
+                stopFollowing();
+                var _ = log.letGo();
+                host.reopen(openLog);
+            }
+            case REOPEN_AND_RESUME -> {
+                endWaitForRoom();
+                var _ = log.letGo();
+                published.publish(new PartitionView.Opening());
+                host.reopen(openLog);
+            }
         }
-        var openLog = current.get();
-        var needsNone =
-                host.assignment().isLedBy(services.self()) && !openLog.isPoisoned() && roles.hasRoomToLead(openLog);
-        var hasRoom = services.room().mayResume(openLog.directory())
-                && (awaitedBytes == 0 || services.room().mayWrite(openLog.directory(), awaitedBytes));
-        if (!openLog.mayBeReopened() || (!needsNone && !hasRoom)) {
-            return;
-        }
+    }
+
+    private void endWaitForRoom() {
         LOG.info("{} resumes: its disk has free space", host.name());
         awaitsRoom = false;
         stopFollowing();
-        if (openLog.isPoisoned()) {
-            var _ = log.letGo();
-            published.publish(new PartitionView.Opening());
-            host.reopen(openLog);
-        } else {
-            roles.take(openLog);
-        }
     }
 }

@@ -15,6 +15,7 @@ import io.weirlog.replication.core.FollowerEvent;
 import io.weirlog.replication.core.FollowerMessage;
 import io.weirlog.replication.core.FollowerPartition;
 import io.weirlog.replication.core.LogOutline;
+import io.weirlog.replication.core.RoomWait;
 import io.weirlog.replication.core.StreamSession;
 import io.weirlog.replication.directory.KeptTails;
 import io.weirlog.replication.execution.CallerRunsExecutor;
@@ -36,8 +37,6 @@ import org.slf4j.LoggerFactory;
 public final class FollowerRole implements PartitionRole, LeaderLink.User {
     private static final Logger LOG = LoggerFactory.getLogger(FollowerRole.class);
     private static final long RETRY_MILLIS = 200;
-    /// How often a replica with a full disk asks for its leader's log start. Each time, the leader also sends batches.
-    static final long WITHOUT_ROOM_RETRY_MILLIS = 5_000;
 
     private static final String DISK_NEARLY_FULL =
             "its disk has too little space for a follower: it resumes " + PartitionView.Failed.UNTIL_ROOM;
@@ -84,7 +83,7 @@ public final class FollowerRole implements PartitionRole, LeaderLink.User {
         this.hasRoom = !published.isFailed();
         this.link = services.links().to(assignment.leader().orElseThrow());
         this.follower = new FollowerPartition(
-                options(assignment, services.self(), hasRoom ? RETRY_MILLIS : WITHOUT_ROOM_RETRY_MILLIS),
+                options(assignment, services.self(), hasRoom ? RETRY_MILLIS : RoomWait.FOLLOW_MILLIS),
                 LogOutline.of(openLog),
                 published.highWatermark(),
                 lastSession,

@@ -12,6 +12,7 @@ import io.weirlog.replication.core.RepairMachine.ClosedLog;
 import io.weirlog.replication.core.RepairMachine.Effect;
 import io.weirlog.replication.core.RepairMachine.Outage;
 import io.weirlog.replication.core.RepairMachine.Remedy;
+import io.weirlog.replication.core.RoomWait.Step;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -251,6 +252,27 @@ class RepairMachineTest {
     @Test
     void aFailedSyncIsNeverRepaired() {
         walk(() -> assertEquals(Remedy.FAIL_DIRECTORY, RepairMachine.storageFailed(either(), either(), true)));
+    }
+
+    @Test
+    void aLogWithoutRoomServesOnlyIfItCanWriteOrLead() {
+        walk(() -> {
+            var wait = new RepairMachine().roomWait();
+            wait.begun(100, 0);
+            var log = new RoomWait.Log(either(), either(), either());
+            var mayLead = either();
+            var free = any(List.of(99, 100));
+            var mayServe = log.mayBeReopened() && (free == 100 || (mayLead && !log.isPoisoned()));
+            var resumed = log.isPoisoned() ? Step.REOPEN_AND_RESUME : Step.RESUME;
+            assertEquals(mayServe ? resumed : Step.WAIT, wait.resume(log, () -> mayLead, bytes -> bytes <= free));
+
+            var pause = log.isPoisoned() ? RoomWait.REOPEN_MILLIS : RoomWait.FOLLOW_MILLIS;
+            var freeing = log.isPoisoned() ? Step.REOPEN : Step.FOLLOW;
+            var mayFree = log.isPoisoned() ? log.mayBeReopened() : !log.hasRole();
+            assertEquals(Step.WAIT, wait.meanwhile(log, pause - 1));
+            assertEquals(mayFree ? freeing : Step.WAIT, wait.meanwhile(log, pause));
+            assertEquals(Step.WAIT, wait.meanwhile(log, 2 * pause - 1));
+        });
     }
 
     private Standing anyStanding() {
