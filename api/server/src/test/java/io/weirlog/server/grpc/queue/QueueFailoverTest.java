@@ -170,7 +170,10 @@ class QueueFailoverTest {
             assertEquals(handled.size(), Set.copyOf(handled).size());
             var figures = at(cluster, 1).figures();
             assertEquals(handled.size(), figures.getDone());
-            assertEquals(150_000 - handled.size(), figures.getReady(), figures::toString);
+            assertEquals(150_000 - handled.size(), figures.getReady() + figures.getLeased(), figures::toString);
+            // A new coordinator cannot take back a lease of its predecessor that has reached no worker, so that lease
+            // runs out. Each stop can do this to the one take of each worker.
+            assertTrue(figures.getLeased() <= 3L * workers.size(), figures::toString);
         }
     }
 
