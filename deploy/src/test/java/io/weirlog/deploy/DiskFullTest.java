@@ -1,5 +1,6 @@
 package io.weirlog.deploy;
 
+import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -127,6 +128,37 @@ class DiskFullTest {
                 records.deleteTopic("ballast");
                 records.awaitTaken("large");
                 records.assertReadable("large", 0, taken[0] + 1);
+            });
+        }
+    }
+
+    @Test
+    void theOnlyNodeStartsAfterAnotherProgramHasTakenTheLastByte() throws Exception {
+        try (var disk = SmallDisk.mount(folder.resolve("data"))) {
+            var config = List.of("disk.reserve=32MiB");
+            var ballast = disk.root().resolve("disk-ballast").toFile();
+            var taken = new int[1];
+            withNode(disk, config, (records, _) -> {
+                records.create("small");
+                assertEquals(Optional.empty(), records.append("small"));
+                records.create("large");
+                await("the ballast is whole", () -> ballast.length() == 8 << 20);
+                taken[0] = records.fill(0);
+                assertTrue(disk.root().toFile().getUsableSpace() <= 24 << 20, "producers lose no space to it");
+            });
+            disk.fillUp();
+            withNode(disk, config, (records, node) -> {
+                assertTrue(node.output().contains("has released its ballast"), node::output);
+                records.awaitReadable("large", taken[0]);
+                records.deleteTopic("large");
+                records.awaitTaken("small");
+                records.assertReadable("small", 0, 2);
+                await("the ballast is whole again", () -> ballast.length() == 8 << 20);
+
+                disk.delete(folder.resolve("data/of-somebody-else"));
+                disk.fillUp();
+                await("the running node releases it", () -> !ballast.exists());
+                records.create("new");
             });
         }
     }

@@ -32,7 +32,12 @@ class DiskAlertsTest implements Watched {
         var mounted = folder.resolve("disk");
         disk = SmallDisk.mount(mounted);
         cluster = new WatchedCluster(
-                folder, 1, disk.prefix(), "disk.reserve=48MiB", "data.dirs=" + mounted + "," + folder.resolve("other"));
+                folder,
+                1,
+                disk.prefix(),
+                "disk.reserve=48MiB",
+                "disk.ballast=1MiB",
+                "data.dirs=" + mounted + "," + folder.resolve("other"));
     }
 
     @AfterEach

@@ -310,6 +310,7 @@ public record NodeConfig(
     /// @param reassignmentBytesPerSecond the rate limit for sending to replicas that are being added; empty: none
     /// @param directoryMoveBytesPerSecond replaces that rate for moves between directories, if it is present
     /// @param diskReserveBytes the space that producers must leave free on each directory's disk
+    /// @param diskBallastBytesMax the part of that space that the node may hold as a file
     /// @param metricsPerPartition whether metrics report partition sizes as well as topic sizes
     /// @param groupLag the granularity of the group lag metrics
     /// @param groupLagInterval how often group lag is measured
@@ -325,6 +326,7 @@ public record NodeConfig(
             OptionalLong reassignmentBytesPerSecond,
             OptionalLong directoryMoveBytesPerSecond,
             long diskReserveBytes,
+            long diskBallastBytesMax,
             boolean metricsPerPartition,
             LagDetail groupLag,
             Duration groupLagInterval,

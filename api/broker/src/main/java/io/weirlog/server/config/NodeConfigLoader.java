@@ -335,6 +335,7 @@ public final class NodeConfigLoader {
                         .orElseGet(() -> value(settings, StorageKeys.REASSIGNMENT_BYTES_PER_SECOND)),
                 throttle(settings, StorageKeys.LOG_DIRS_THROTTLED_RATE).orElse(OptionalLong.empty()),
                 value(settings, StorageKeys.DISK_RESERVE),
+                value(settings, StorageKeys.DISK_BALLAST),
                 value(settings, TopicKeys.METRICS_PER_PARTITION),
                 value(settings, TopicKeys.METRICS_GROUP_LAG),
                 value(settings, TopicKeys.METRICS_GROUP_LAG_INTERVAL),

@@ -41,6 +41,12 @@ public final class StorageKeys {
             "256MiB",
             "The space that producers must leave free on the disk of a data directory. When no more is left, appends"
                     + " to its partitions are refused; reading and deleting go on."));
+    public static final ConfigKey<Long> DISK_BALLAST = KEYS.key(
+            "disk.ballast",
+            ConfigTypes.bytesLong(0, 16 * GIB),
+            "32MiB",
+            "The part of disk.reserve, at most a quarter, that the node holds as a file on each disk and releases when"
+                    + " the disk is full.");
     public static final ConfigKey<Integer> HIGH_WATERMARK_CHECKPOINT_INTERVAL_MS = KEYS.key(
             "replica.high.watermark.checkpoint.interval.ms",
             ConfigTypes.integer(10, 600_000),

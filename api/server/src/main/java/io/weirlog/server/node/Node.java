@@ -129,6 +129,10 @@ public final class Node implements AutoCloseable {
                 http.serve(broker.get());
                 broker.get().start(new Endpoint(internalName(), internal.port()));
             }
+            metadata.ballast()
+                    .keep(
+                            config.logs().diskBallastBytesMax(),
+                            () -> live.current().logs().diskReserveBytes());
             AdvertisedHosts.warnings(
                             config.nodeId(),
                             Map.of(ListenerNames.INTERNAL, new Endpoint(internalName(), internal.port())))

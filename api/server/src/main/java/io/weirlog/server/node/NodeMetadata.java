@@ -22,6 +22,7 @@ import io.weirlog.server.balance.BalanceCalls;
 import io.weirlog.server.balance.Rebalancer;
 import io.weirlog.server.config.LiveConfig;
 import io.weirlog.server.config.NodeConfig;
+import io.weirlog.server.config.Role;
 import io.weirlog.server.controller.Controller;
 import io.weirlog.server.controller.ControllerApi;
 import io.weirlog.server.controller.Controllers;
@@ -36,6 +37,7 @@ import io.weirlog.server.controller.VoterCalls;
 import io.weirlog.server.grpc.admin.QuorumApi;
 import io.weirlog.server.http.Readiness;
 import io.weirlog.server.metrics.ClusterMeters;
+import io.weirlog.server.node.directory.Ballast;
 import io.weirlog.server.partition.DiskReserve;
 import io.weirlog.server.peer.BrokerFanOut;
 import io.weirlog.server.peer.NodeConnections;
@@ -84,6 +86,7 @@ final class NodeMetadata implements BrokerMetadata, AutoCloseable {
     private final NodeIdentity identity;
     private final NodeTls tls;
     private final DiskWatchdog disks;
+    private final Ballast ballast;
     private final ResourceStack resources = new ResourceStack();
     private final Optional<MetadataQuorum> quorum;
     private final NodeConnections connections;
@@ -115,6 +118,7 @@ final class NodeMetadata implements BrokerMetadata, AutoCloseable {
         this.config = liveConfig.started();
         this.identity = identity;
         this.tls = tls;
+        ballast = resources.opened(new Ballast(roots(config), DiskReserve.DISKS));
         startsEmpty = !Files.exists(directory.resolve("raft"));
         Set<BrokerId> apart = ConcurrentHashMap.newKeySet();
         quorum = new QuorumStart(config, identity, tls, directory, executor)
@@ -182,6 +186,14 @@ final class NodeMetadata implements BrokerMetadata, AutoCloseable {
         }
     }
 
+    private static List<Path> roots(NodeConfig config) {
+        var roots = new ArrayList<>(List.of(config.dataDir()));
+        if (config.is(Role.BROKER)) {
+            roots.addAll(config.logs().directories());
+        }
+        return roots;
+    }
+
     private void compareHistories(MetadataQuorum own, Set<BrokerId> apart) {
         var calls = new VoterCalls(identity, connections);
         services.add(() -> calls.definition(own));
@@ -226,7 +238,7 @@ final class NodeMetadata implements BrokerMetadata, AutoCloseable {
                 identity,
                 liveConfig,
                 feed::image,
-                new SettingChecks.Machine(DiskReserve.DISKS, OpenFileLimit::ofThisProcess));
+                new SettingChecks.Machine(ballast::usableBytes, OpenFileLimit::ofThisProcess));
     }
 
     /// Returns the controller services that other nodes call.
@@ -368,6 +380,11 @@ final class NodeMetadata implements BrokerMetadata, AutoCloseable {
     /// Watches the disk of the metadata, and those that a broker adds.
     DiskWatchdog disks() {
         return disks;
+    }
+
+    /// Holds space on the disks of the metadata and of the partitions.
+    Ballast ballast() {
+        return ballast;
     }
 
     @Override

@@ -22,8 +22,8 @@ import io.weirlog.server.config.ArchiveConfig;
 import io.weirlog.server.config.NodeConfig;
 import io.weirlog.server.grpc.LocalCalls;
 import io.weirlog.server.network.PooledBuffers;
+import io.weirlog.server.node.directory.Ballast;
 import io.weirlog.server.node.directory.BrokerDirectories;
-import io.weirlog.server.partition.DiskReserve;
 import io.weirlog.server.peer.NodeIdentity;
 import io.weirlog.server.replication.BrokerTransport;
 import io.weirlog.server.replication.StreamThreads;
@@ -47,12 +47,14 @@ final class SystemDevices implements BrokerDevices, AutoCloseable {
     private final StreamThreads streamThreads = resources.opened(new StreamThreads());
     private final Map<Path, DiskWatch> watches = new LinkedHashMap<>();
     private final BrokerId self;
+    private final Ballast ballast;
     private final NodeClock clock;
     private final BrokerDirectories directories;
     private final BrokerTransport transport;
 
     SystemDevices(NodeConfig config, NodeIdentity identity, NodeMetadata metadata) throws NodeStartException {
         this.self = config.nodeId();
+        this.ballast = metadata.ballast();
         clock = new NodeClock(
                 ReplicationClock.SYSTEM,
                 config.dataDir(),
@@ -124,7 +126,7 @@ final class SystemDevices implements BrokerDevices, AutoCloseable {
 
     @Override
     public long usableBytes(Path directory) {
-        return DiskReserve.DISKS.applyAsLong(directory);
+        return ballast.usableBytes(directory);
     }
 
     @Override

@@ -17,6 +17,7 @@ import java.util.UUID;
 /// node.lock         held by the running process
 /// clean-stop        shows that the broker last stopped with all logs flushed; absent while it runs
 /// retention-time    the latest time that retention has trusted
+/// disk-ballast      space that is kept for a full disk ([Ballast])
 /// metadata/         the quorum's log and snapshots
 /// ```
 /// It also holds the partitions ([BrokerDirectory]), unless `data.dirs` names other places.
@@ -112,6 +113,11 @@ public final class NodeDirectory implements AutoCloseable {
         DirectoryFiles.write(
                 root.resolve(PROPERTIES),
                 "format.version=" + FORMAT_VERSION + "\ncluster.id=" + clusterId + "\nnode.id=" + nodeId + "\n");
+    }
+
+    /// Whether a node has written its identity file to the directory.
+    static boolean isIdentified(Path root) {
+        return Files.exists(root.resolve(PROPERTIES));
     }
 
     public String clusterId() {

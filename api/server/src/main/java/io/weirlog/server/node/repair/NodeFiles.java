@@ -3,6 +3,7 @@ package io.weirlog.server.node.repair;
 import io.weirlog.common.DirectoryLock;
 import io.weirlog.log.storage.FileStorage;
 import io.weirlog.log.storage.Storage;
+import io.weirlog.server.node.directory.Ballast;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -71,6 +72,7 @@ final class NodeFiles {
     static List<String> contentOf(Path directory) throws IOException {
         return STORAGE.list(directory).stream()
                 .filter(name -> !LOCKS.contains(name) && !name.equals("lost+found") && !name.matches(REMOVED))
+                .filter(name -> !name.equals(Ballast.NAME))
                 .sorted()
                 .toList();
     }
