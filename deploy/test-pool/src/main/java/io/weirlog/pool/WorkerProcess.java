@@ -19,7 +19,9 @@ import java.util.concurrent.TimeUnit;
 /// The pool's handle of a [Worker].
 final class WorkerProcess {
     private static final Duration STOP_MAX = Duration.ofMinutes(2);
-    private static final Path SETSID = Path.of("/usr/bin/setsid");
+    /// This command gives a worker its own process group. A session would do that too, but Linux divides the
+    /// processors by sessions: three nodes would get no more than one thread, and `nice` would have no effect.
+    private static final Path TIMEOUT = Path.of("/usr/bin/timeout");
 
     private final String module;
     private final Process process;
@@ -33,8 +35,8 @@ final class WorkerProcess {
         this.module = module;
         var command = new ArrayList<>(List.of(root.resolve(".ci/junit").toString(), module));
         command.addAll(properties);
-        if (Files.isExecutable(SETSID)) {
-            command.addFirst(SETSID.toString());
+        if (Files.isExecutable(TIMEOUT)) {
+            command.addAll(0, List.of(TIMEOUT.toString(), "0"));
         }
         process = new ProcessBuilder(command).redirectErrorStream(true).start();
     }
@@ -67,11 +69,10 @@ final class WorkerProcess {
         }
     }
 
-    /// Kills the worker's process group. That includes orphans, and spares the keeper of a Kubernetes node, which has
-    /// to
-    /// clean up. macOS has no `setsid`.
+    /// Kills the worker's process group. That includes orphans, and spares the keeper of a Kubernetes node, which
+    /// has to clean up. macOS has no `timeout`.
     static void kill(ProcessHandle worker) {
-        if (!Files.isExecutable(SETSID)) {
+        if (!Files.isExecutable(TIMEOUT)) {
             worker.descendants().forEach(ProcessHandle::destroyForcibly);
         }
         worker.destroyForcibly();
