@@ -18,6 +18,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CancellationException;
@@ -194,7 +195,8 @@ class BackupDrillsTest extends DrillBase {
                     .toPartition(i % 2)
                     .withHeader("from", "shop".getBytes(StandardCharsets.UTF_8)));
         }
-        await(() -> operator.improvise("log export invoices --archive " + store())
+        // Without a time, an export also has the uploads after the last checkpoint.
+        await(() -> operator.improvise("log export invoices --archive " + store() + " --at " + Instant.now())
                 .err()
                 .contains("exported 4 records"));
         return records(INVOICES, 4);

@@ -38,15 +38,10 @@ record Checkpoint(CheckpointKey key, CheckpointRecord body, List<PackedReader> r
     private static final int KEPT_MAX = 100;
     private static final int READERS = CheckpointRecord.READERS_FIELD_NUMBER;
 
-    /// Adds the settled positions and the landmarks, which build on the previous checkpoint.
-    ///
-    /// @param keys the keys of the existing checkpoints
-    Checkpoint continuing(
-            Optional<Checkpoint> previous, List<CheckpointKey> keys, List<CheckpointEnd> lagging, MetadataImage image) {
+    /// Adds the settled positions, which build on the previous checkpoint.
+    Checkpoint continuing(Optional<Checkpoint> previous, List<CheckpointEnd> lagging, MetadataImage image) {
         var positions = SettledPositions.next(previous, readers, lagging, image, key.millis());
-        var next = body.toBuilder().setEnds(positions.ends());
-        previous.ifPresent(known -> next.addAllLandmarks(PinnedCheckpoints.after(known, keys, image, key.millis())));
-        return new Checkpoint(key, next.build(), positions.readers());
+        return new Checkpoint(key, body.toBuilder().setEnds(positions.ends()).build(), positions.readers());
     }
 
     /// Returns this checkpoint with the keys of the earlier ones that a verification may expect.

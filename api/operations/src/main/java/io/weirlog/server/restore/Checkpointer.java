@@ -125,6 +125,9 @@ public final class Checkpointer implements AutoCloseable {
                 .setUploadIntervalMillis(context.config().interval().toMillis())
                 .setCheckpointIntervalMillis(intervalMillis)
                 .setSchemas(savedSchemas(context, backup));
+        if (previous.isPresent()) {
+            PinnedCheckpoints.addTo(body, backup, previous.get(), keys, image);
+        }
         var key = CheckpointKey.of(
                 backup.name(),
                 image.index(),
@@ -132,7 +135,7 @@ public final class Checkpointer implements AutoCloseable {
                 ThreadLocalRandom.current().nextInt());
         var readers = survey.mergedWith(previous.map(Checkpoint::readers).orElse(List.of()), image);
         var checkpoint = new Checkpoint(key, body.build(), readers)
-                .continuing(previous, keys, PartitionEnds.lagging(context.services(), image), image)
+                .continuing(previous, PartitionEnds.lagging(context.services(), image), image)
                 .namingKept(keys, context.ownership().keepMillis());
         context.store().put(key.text(), ObjectStore.Body.of(checkpoint.encode()));
         return checkpoint;
