@@ -2,8 +2,6 @@ package io.weirlog.deploy.cluster;
 
 import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.client.Controllers;
 import io.weirlog.client.NewTopic;
@@ -127,28 +125,11 @@ class QuorumFaultsTest {
         return counts;
     }
 
-    /// The node was killed while it wrote its log, refuses to start with it, and is replaced as the guide says.
+    /// The node was killed while it wrote its log. It cuts that write, and replaces itself if it had acknowledged it.
     private static void tornEnd(ServerProcesses servers, int node) throws Exception {
         servers.run(node).kill();
         tearLastEntry(servers.dataDir(node));
-        var refused = servers.launch(node);
-        assertNotEquals(0, refused.exitCode(), refused::output);
-        var remedy = "remove the voter, run `weirlog metadata set-aside` and add it again";
-        assertTrue(refused.output().contains(remedy), refused::output);
-
-        var bootstrap = servers.address(others(node).getFirst());
-        var id = Integer.toString(node);
-        try (var removal = Run.weirlog("controller", "remove", id, "-b", bootstrap)) {
-            removal.success();
-        }
-        Files.move(
-                servers.dataDir(node).resolve("metadata"), servers.dataDir(node).resolve("metadata.damaged"));
-        var joining = servers.launchJoining(node);
-        joining.line(line -> line.contains("waiting to be added to the controllers"));
-        var raft = servers.host(node) + ":7173";
-        try (var addition = Run.weirlog("controller", "add", id, "--address", raft, "-b", bootstrap)) {
-            addition.success();
-        }
+        servers.launch(node).line(line -> line.contains("had not finished"));
         servers.awaitReady(node);
         awaitAllInService(servers);
     }

@@ -58,11 +58,6 @@ public final class ServerProcesses implements AutoCloseable {
         return launch(id, all());
     }
 
-    /// Starts a node that is to be added to the controllers: it is not in its own list of them.
-    Run launchJoining(int id) {
-        return launch(id, all().filter(node -> node != id));
-    }
-
     /// Starts a node that knows of these controllers. It forms the quorum with them if it is one of them itself, and
     /// waits to be added to them otherwise.
     Run launchKnowing(int id, int... controllers) {

@@ -133,6 +133,10 @@ class VoterRestartsTest {
     private static ServerProcesses processes(Path disks) {
         var net = ProcessHandle.current().pid() % 250;
         return new ServerProcesses(
-                disks, BROKERS, id -> "127.83." + net + "." + id, id -> List.of(), List.of("http.port=off"));
+                disks,
+                BROKERS,
+                id -> "127.83." + net + "." + id,
+                id -> List.of(),
+                List.of("http.port=off", "controller.replace.delay=1h"));
     }
 }

@@ -20,7 +20,8 @@ class HelmMistakesTest extends OnKubernetes {
 
     @BeforeAll
     void install() throws Exception {
-        release.install("");
+        // A controller without its volume stays down until the test removes it.
+        release.install("--set-string 'config.controller\\.replace\\.delay=1h'");
         load = Load.start(release);
     }
 

@@ -128,6 +128,21 @@ public final class MetadataFiles {
         return new VoterHistory(voter, term(), voters, image.history(), image.index(), false);
     }
 
+    /// One past the last entry of the log or the snapshots. Empty if the log is damaged, so that its end is unknown.
+    public OptionalLong logEnd() throws IOException {
+        long end = snapshots().stream().mapToLong(one -> one.index() + 1).max().orElse(0);
+        for (var file : logFiles) {
+            var content = read(file);
+            if (content.damage().isPresent()) {
+                return OptionalLong.empty();
+            }
+            if (!content.entries().isEmpty()) {
+                end = Math.max(end, content.entries().getLast().index() + 1);
+            }
+        }
+        return OptionalLong.of(end);
+    }
+
     /// Receives one line of a dump.
     @FunctionalInterface
     public interface LineConsumer {

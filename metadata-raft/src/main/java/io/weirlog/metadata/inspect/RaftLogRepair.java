@@ -9,11 +9,11 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Optional;
 
-/// Truncates the torn tail of a sole voter's log on request, after saving a copy.
+/// Truncates the torn tail of a voter's log, after saving a copy.
 ///
-/// A sole voter acknowledges a command only after syncing it, so a write that a power failure tore was never
-/// acknowledged. The repair refuses a voter that has peers, because it may have acknowledged the entry to them and must
-/// not forget it. Such a voter must be removed and added again.
+/// A voter acknowledges an entry only after syncing it (M1). So an entry whose checksum never reached the disk was
+/// never acknowledged, and every start cuts it. Other damage at the end may have hit an acknowledged entry. It is cut
+/// only on request, and only for a sole voter: one that has peers must be removed and added again.
 public final class RaftLogRepair {
     private RaftLogRepair() {}
 
@@ -37,6 +37,23 @@ public final class RaftLogRepair {
             }
             return cutTornEnd(metadata, files, dryRun);
         });
+    }
+
+    /// Cuts the log if its only damage is a write that did not finish. The caller holds the node's lock.
+    ///
+    /// @throws MetadataFilesException if there are no metadata, or the log has further damage
+    public static Result cutUnfinishedWrite(Path metadata) throws IOException, MetadataFilesException {
+        var files = MetadataFiles.open(metadata);
+        if (files.logFiles().isEmpty()) {
+            return new Result.Whole();
+        }
+        var last = RaftLogFile.read(files.logFiles().getLast());
+        long index = RaftLogFile.firstIndex(last.file()) + last.entries().size();
+        // A closed file, or a snapshot that includes the entry, shows that the write had finished.
+        boolean isUnfinished = last.isOpen()
+                && last.damage().filter(RaftLogFile.Damage::isUnfinished).isPresent()
+                && files.snapshots().stream().allMatch(snapshot -> snapshot.index() < index);
+        return isUnfinished ? cutTornEnd(metadata, files, false) : new Result.Whole();
     }
 
     /// @throws MetadataFilesException if the log has other damage

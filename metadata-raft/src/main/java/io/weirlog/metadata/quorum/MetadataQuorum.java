@@ -29,6 +29,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -43,15 +44,18 @@ public final class MetadataQuorum implements AutoCloseable {
     private final CompletableFuture<Void> removed = new CompletableFuture<>();
     private final ExecutorService executor = Executors.newVirtualThreadPerTaskExecutor();
     private final Predicate<BrokerId> isApart;
+    private final LongSupplier reportedCommitEnd;
     private final RatisNode node;
     private final ProposingClient client;
     private final VoterChanges changes;
 
     private final QuorumMeters meters;
 
-    private MetadataQuorum(QuorumConfig config, MeterRegistry registry, Predicate<BrokerId> isApart)
+    private MetadataQuorum(
+            QuorumConfig config, MeterRegistry registry, Predicate<BrokerId> isApart, LongSupplier reportedCommitEnd)
             throws QuorumStartException {
         this.isApart = isApart;
+        this.reportedCommitEnd = reportedCommitEnd;
         this.folder = QuorumDirectory.open(config);
         try {
             this.node = RatisNode.start(config, folder.raftDirectory(), folder.joined(), registry, new Listener());
@@ -68,13 +72,16 @@ public final class MetadataQuorum implements AutoCloseable {
     ///
     /// @param registry receives the quorum's metrics
     public static MetadataQuorum start(QuorumConfig config, MeterRegistry registry) throws QuorumStartException {
-        return start(config, registry, _ -> false);
+        return start(config, registry, _ -> false, () -> 0);
     }
 
     /// Joins the quorum, and refuses the messages of each voter while it has another history.
-    public static MetadataQuorum start(QuorumConfig config, MeterRegistry registry, Predicate<BrokerId> isApart)
+    ///
+    /// @param reportedCommitEnd see [NodeListener#reportedCommitEnd]
+    public static MetadataQuorum start(
+            QuorumConfig config, MeterRegistry registry, Predicate<BrokerId> isApart, LongSupplier reportedCommitEnd)
             throws QuorumStartException {
-        return new MetadataQuorum(config, registry, isApart);
+        return new MetadataQuorum(config, registry, isApart, reportedCommitEnd);
     }
 
     /// Starts this member without reporting metrics.
@@ -257,6 +264,11 @@ public final class MetadataQuorum implements AutoCloseable {
         @Override
         public boolean isApart(BrokerId voter) {
             return isApart.test(voter);
+        }
+
+        @Override
+        public long reportedCommitEnd() {
+            return reportedCommitEnd.getAsLong();
         }
 
         @Override

@@ -15,8 +15,10 @@ import org.apache.ratis.protocol.RaftPeerId;
 final class ForeignVoters {
     private final LongSupplier ownTerm;
     private final Predicate<BrokerId> isApart;
+    private final LongSupplier reportedCommitEnd;
 
-    ForeignVoters(LongSupplier ownTerm, Predicate<BrokerId> isApart) {
+    ForeignVoters(LongSupplier ownTerm, Predicate<BrokerId> isApart, LongSupplier reportedCommitEnd) {
+        this.reportedCommitEnd = reportedCommitEnd;
         this.ownTerm = ownTerm;
         this.isApart = isApart;
     }
@@ -29,6 +31,17 @@ final class ForeignVoters {
                 isForeign(snapshot.getServerRequest(), snapshot.getLeaderTerm());
             default -> false;
         };
+    }
+
+    /// Whether the message asks for a vote that could begin another history: the candidate lacks a committed entry,
+    /// and so does this voter. Such a candidate wins only if some voter is an older copy.
+    ///
+    /// @param ownLastIndex a voter that has the entry lets Ratis answer, which also informs removed candidates
+    boolean wouldLoseEntries(Object message, LongSupplier ownLastIndex) {
+        long committedIndex = reportedCommitEnd.getAsLong() - 1;
+        return message instanceof RequestVoteRequestProto vote
+                && vote.getCandidateLastEntry().getIndex() < committedIndex
+                && ownLastIndex.getAsLong() < committedIndex;
     }
 
     private boolean isForeign(RaftRpcRequestProto request, long term) {

@@ -20,6 +20,9 @@ public interface NodeListener {
     /// Whether that voter is known to have another history, so that its messages must be refused.
     boolean isApart(BrokerId voter);
 
+    /// One past the last entry that another voter with this history has reported as committed; 0 without a report.
+    long reportedCommitEnd();
+
     void roleChanged(QuorumRole role);
 
     /// This member has stopped because it was removed from the quorum on request. This is not a failure.

@@ -74,7 +74,8 @@ public record RaftLogFile(Path file, List<Entry> entries, long end, Optional<Dam
 
     /// @param bytes the length from `position` to the last byte that is not zero
     /// @param entriesBehind the number of intact entries after the damage; if there are any, it is not a torn write
-    public record Damage(long position, long bytes, String problem, int entriesBehind) {}
+    /// @param isUnfinished whether the bytes are the beginning of one entry, and end before its checksum begins
+    public record Damage(long position, long bytes, String problem, int entriesBehind, boolean isUnfinished) {}
 
     /// Whether this is the open segment, to which Ratis appends.
     public boolean isOpen() {
@@ -93,7 +94,8 @@ public record RaftLogFile(Path file, List<Entry> entries, long end, Optional<Dam
             return new RaftLogFile(file, List.of(), 0, Optional.empty());
         }
         if (!Arrays.equals(Arrays.copyOf(data, HEADER.length), HEADER)) {
-            return new RaftLogFile(file, List.of(), 0, Optional.of(new Damage(0, used, "no header of a log file", 0)));
+            return new RaftLogFile(
+                    file, List.of(), 0, Optional.of(new Damage(0, used, "no header of a log file", 0, false)));
         }
         var entries = new ArrayList<Entry>();
         var bytes = ByteBuffer.wrap(data).position(HEADER.length);
@@ -105,7 +107,8 @@ public record RaftLogFile(Path file, List<Entry> entries, long end, Optional<Dam
                         position,
                         used - position,
                         "entry %s is not whole".formatted(nextIndex(file, entries)),
-                        entriesBehind(data, position + 1, used));
+                        entriesBehind(data, position + 1, used),
+                        isUnfinished(data, position, used));
                 return new RaftLogFile(file, entries, position, Optional.of(damage));
             }
             entries.add(entry);
@@ -155,6 +158,35 @@ public record RaftLogFile(Path file, List<Entry> entries, long end, Optional<Dam
         } catch (InvalidProtocolBufferException e) {
             return null;
         }
+    }
+
+    private static boolean isUnfinished(byte[] data, int start, int used) {
+        long length = 0;
+        int body = start;
+        for (byte piece = -1; piece < 0 && body < used; body++) {
+            if (body - start == VARINT_BYTES_MAX) {
+                return false;
+            }
+            piece = data[body];
+            length |= (long) (piece & 0x7f) << (7 * (body - start));
+        }
+        return body + length >= used
+                && (body == used || data[body] == TAG_OF_TERM)
+                && !hasWrongBitInLength(data, start);
+    }
+
+    /// A whole entry looks unfinished if a wrong bit has made its length too large.
+    private static boolean hasWrongBitInLength(byte[] data, int start) {
+        var changed = Arrays.copyOfRange(data, start, data.length);
+        for (int bit = 0; bit < Byte.SIZE * Math.min(VARINT_BYTES_MAX, changed.length); bit++) {
+            byte found = changed[bit / Byte.SIZE];
+            changed[bit / Byte.SIZE] = (byte) (found ^ (1 << (bit % Byte.SIZE)));
+            if (next(changed, ByteBuffer.wrap(changed)) != null) {
+                return true;
+            }
+            changed[bit / Byte.SIZE] = found;
+        }
+        return false;
     }
 
     private static int entriesBehind(byte[] data, int from, int to) {

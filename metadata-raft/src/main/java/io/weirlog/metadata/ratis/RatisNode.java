@@ -114,8 +114,11 @@ public final class RatisNode implements AutoCloseable {
                 .ifPresent(tls -> GrpcConfigKeys.TLS.setConf(parameters, RatisSettings.tls(tls)));
         var own = raftDirectory.resolve(config.clusterId().toString());
         FormerWrites.makeDurable(own.resolve("current"));
-        this.requests =
-                new VoterRequests(ownId, own, this::syncedIndex, new ForeignVoters(this::term, listener::isApart));
+        this.requests = new VoterRequests(
+                ownId,
+                own,
+                this::syncedIndex,
+                new ForeignVoters(this::term, listener::isApart, listener::reportedCommitEnd));
         GrpcConfigKeys.Server.setServicesCustomizer(parameters, new PeersOnly(config.tls(), requests));
         this.server = RaftServer.newBuilder()
                 .setServerId(ownId)

@@ -138,6 +138,9 @@ final class VoterRequests implements ServerInterceptor {
                 } else if (foreign.haveSent(message)) {
                     refuse(Status.FAILED_PRECONDITION.withDescription(
                             "controller " + self + " has another history of the metadata"));
+                } else if (foreign.wouldLoseEntries(message, syncedIndex)) {
+                    refuse(Status.FAILED_PRECONDITION.withDescription(
+                            "controller " + self + " knows of committed entries that the candidate lacks"));
                 } else if (!(message instanceof AppendEntriesRequestProto append)) {
                     super.onMessage(message);
                 } else if (append.getEntriesCount() == 0) {

@@ -11,12 +11,14 @@ import io.weirlog.metadata.Commands;
 import io.weirlog.metadata.QuorumConfig;
 import io.weirlog.metadata.QuorumStartException;
 import io.weirlog.metadata.quorum.MetadataQuorum;
+import io.weirlog.metadata.ratis.RaftLogFile;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -117,6 +119,36 @@ class MetadataFilesTest {
     }
 
     @Test
+    void aStartCutsEachUnfinishedWriteAndNoWrongBit() throws Exception {
+        try (var quorum = started(50_000)) {
+            quorum.client().propose(Commands.register(1)).get(20, TimeUnit.SECONDS);
+        }
+        deleteSnapshots();
+        var file = lastLogFile();
+        int end = (int) RaftLogFile.read(file).end();
+        var whole = Arrays.copyOf(Files.readAllBytes(file), end + 512);
+        Files.write(file, Arrays.copyOf(whole, end - 1));
+        int start = (int) RaftLogFile.read(file).end();
+
+        for (int bit = 8 * start; bit < 8 * end; bit++) {
+            var damaged = whole.clone();
+            damaged[bit / 8] ^= (byte) (1 << (bit % 8));
+            Files.write(file, damaged);
+            assertEquals(new RaftLogRepair.Result.Whole(), RaftLogRepair.cutUnfinishedWrite(directory), "bit " + bit);
+        }
+        for (int written = start + 1; written <= end - Integer.BYTES; written++) {
+            Files.write(file, Arrays.copyOf(Arrays.copyOf(whole, written), whole.length));
+            assertTrue(RaftLogFile.read(file).damage().orElseThrow().isUnfinished(), "up to " + written);
+        }
+        var snapshot = Files.createFile(file.resolveSibling("../sm/snapshot.1_1000"));
+        assertEquals(new RaftLogRepair.Result.Whole(), RaftLogRepair.cutUnfinishedWrite(directory), "it was applied");
+        Files.delete(snapshot);
+        assertInstanceOf(RaftLogRepair.Result.Cut.class, RaftLogRepair.cutUnfinishedWrite(directory));
+        assertEquals(start, Files.size(file));
+        started(50_000).close();
+    }
+
+    @Test
     void aDamagedMiddleIsNeverCut() throws Exception {
         try (var quorum = started(50_000)) {
             quorum.client().propose(Commands.register(1)).get(20, TimeUnit.SECONDS);
@@ -137,7 +169,7 @@ class MetadataFilesTest {
 
     /// Half an entry after the last one, in a file that was preallocated with zeros.
     private static void tear(Path file) throws IOException {
-        var content = io.weirlog.metadata.ratis.RaftLogFile.read(file);
+        var content = RaftLogFile.read(file);
         try (var log = new RandomAccessFile(file.toFile(), "rw")) {
             log.seek(content.end());
             log.write(new byte[] {100, 8, 1, 16, 9, 42, 42});
@@ -160,7 +192,7 @@ class MetadataFilesTest {
         try (var files =
                 Files.list(directory.resolve("raft").resolve(CLUSTER.toString()).resolve("current"))) {
             return files.filter(file -> String.valueOf(file.getFileName()).startsWith("log_"))
-                    .max(java.util.Comparator.comparingLong(io.weirlog.metadata.ratis.RaftLogFile::firstIndex))
+                    .max(java.util.Comparator.comparingLong(RaftLogFile::firstIndex))
                     .orElseThrow();
         }
     }

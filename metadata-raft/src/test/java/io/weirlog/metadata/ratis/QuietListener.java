@@ -17,6 +17,11 @@ final class QuietListener implements NodeListener {
     }
 
     @Override
+    public long reportedCommitEnd() {
+        return 0;
+    }
+
+    @Override
     public void storageReady() {}
 
     @Override

@@ -3,9 +3,11 @@ package io.weirlog.server.controller;
 import io.weirlog.common.BrokerId;
 import io.weirlog.v1.Controller;
 import io.weirlog.v1.DescribeQuorumResponse;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -19,6 +21,7 @@ import java.util.stream.Collectors;
 /// there is a quorum, in which this node does not vote     -> joins
 /// ... in which it votes, and it was never in service      -> takes its place: the others began without it
 /// ... in which it votes, and it was in service            -> waits to be removed: its log and its votes are lost
+/// ... and the active controller has missed it for a while -> has itself removed
 /// a founder does not answer                               -> waits: that founder may know of a quorum
 /// ```
 public final class BootstrapDecision {
@@ -29,6 +32,9 @@ public final class BootstrapDecision {
 
         /// The node starts outside the quorum and has to be added.
         record Joins() implements Result {}
+
+        /// The node asks the quorum to remove it, and joins once that is done.
+        record Leaves() implements Result {}
 
         /// @param why a sentence for the operator
         record Waits(String why) implements Result {}
@@ -41,9 +47,16 @@ public final class BootstrapDecision {
     /// node was waiting, no quorum can form without it.
     private final Set<BrokerId> empty = new HashSet<>();
 
+    private final Duration replaceDelay;
+
+    /// Since when an active controller has missed this voter in every round.
+    private OptionalLong missedSinceMillis = OptionalLong.empty();
+
     /// @param founders the quorum's founders according to this node's configuration
     /// @param partition the directory of any partition that this node stores; empty if it stores none
-    public BootstrapDecision(BrokerId self, Set<BrokerId> founders, Optional<String> partition) {
+    /// @param replaceDelay how long a voter that has lost its metadata leaves its removal to an operator
+    public BootstrapDecision(BrokerId self, Set<BrokerId> founders, Optional<String> partition, Duration replaceDelay) {
+        this.replaceDelay = replaceDelay;
         this.self = self;
         this.partition = partition;
         this.others = new TreeSet<>(founders);
@@ -51,7 +64,11 @@ public final class BootstrapDecision {
     }
 
     /// @param answers the responses of the other founders that answered in this round
-    public Result judge(Map<BrokerId, DescribeQuorumResponse> answers) {
+    /// @param nowMillis from a monotonic clock
+    public Result judge(Map<BrokerId, DescribeQuorumResponse> answers, long nowMillis) {
+        missedSinceMillis = answers.values().stream().anyMatch(this::missesSelf)
+                ? OptionalLong.of(missedSinceMillis.orElse(nowMillis))
+                : OptionalLong.empty();
         answers.forEach((node, answer) -> {
             if (!hasQuorum(answer)) {
                 empty.add(node);
@@ -76,7 +93,7 @@ public final class BootstrapDecision {
         return quorum.stream()
                 .filter(answer -> knowsAll(answer, answers.keySet()))
                 .findFirst()
-                .map(this::judge)
+                .map(answer -> judge(answer, nowMillis))
                 .orElseGet(() -> new Result.Waits(
                         "waiting for a majority of the controllers, to learn whether this one" + " has run before"));
     }
@@ -93,7 +110,13 @@ public final class BootstrapDecision {
                         || !answered.contains(new BrokerId(answer.getActiveNodeId())));
     }
 
-    private Result judge(DescribeQuorumResponse answer) {
+    /// Only the active controller knows whether a voter is in sync. One that is has this node's id, and runs elsewhere.
+    private boolean missesSelf(DescribeQuorumResponse answer) {
+        return answer.getControllersList().stream()
+                .anyMatch(voter -> voter.getNodeId() == self.value() && voter.hasInSync() && !voter.getInSync());
+    }
+
+    private Result judge(DescribeQuorumResponse answer, long nowMillis) {
         Optional<Controller> own = answer.getControllersList().stream()
                 .filter(controller -> controller.getNodeId() == self.value() && !controller.getJoining())
                 .findFirst();
@@ -103,9 +126,14 @@ public final class BootstrapDecision {
         if (own.get().hasRegistered() && !own.get().getRegistered()) {
             return new Result.Forms();
         }
-        return new Result.Waits(("this controller has lost its metadata, and must not vote. Run"
-                        + " weirlog controller remove %s; it then rejoins (or restore the lost directory)")
-                .formatted(self));
+        long leftMillis = replaceDelay.toMillis() - (nowMillis - missedSinceMillis.orElse(nowMillis));
+        if (missedSinceMillis.isPresent() && leftMillis <= 0) {
+            return new Result.Leaves();
+        }
+        return new Result.Waits(("this controller has lost its metadata, and must not vote. It leaves the quorum and"
+                        + " joins again by itself in %d s (controller.replace.delay). Before that,"
+                        + " weirlog controller remove %s does it at once")
+                .formatted(Math.ceilDiv(leftMillis, 1_000), self));
     }
 
     private static String names(Set<BrokerId> nodes) {

@@ -17,7 +17,10 @@ import io.weirlog.server.peer.NodeConnections;
 import io.weirlog.server.peer.NodeIdentity;
 import io.weirlog.server.request.ProblemException;
 import io.weirlog.server.request.ServiceBuilder;
+import io.weirlog.v1.DescribeQuorumRequest;
+import io.weirlog.v1.DescribeQuorumResponse;
 import io.weirlog.v1.ErrorReason;
+import io.weirlog.v1.QuorumServiceGrpc;
 import io.weirlog.wire.Problems;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -66,6 +69,24 @@ public record VoterCalls(NodeIdentity identity, NodeConnections connections) {
                 .exceptionallyCompose(failure -> Status.fromThrowable(failure).getCode() == Status.Code.UNIMPLEMENTED
                         ? CompletableFuture.completedFuture(Optional.empty())
                         : CompletableFuture.failedFuture(failure));
+    }
+
+    /// As [#ask], and then also fetches that voter's view of the quorum.
+    public CompletableFuture<Optional<VoterAnswer>> askWithQuorum(BrokerId voter, Endpoint address) {
+        return ask(voter, address)
+                .thenCompose(history -> history.isEmpty()
+                        ? CompletableFuture.completedFuture(Optional.empty())
+                        : describeQuorum(address)
+                                .thenApply(quorum -> Optional.of(new VoterAnswer(history.get(), quorum))));
+    }
+
+    /// Completes with an empty view if the call fails, so that the history still counts.
+    private CompletableFuture<DescribeQuorumResponse> describeQuorum(Endpoint address) {
+        return ServiceBuilder.<DescribeQuorumResponse>responseOf(
+                        response -> QuorumServiceGrpc.newStub(connections.channel(address))
+                                .withDeadlineAfter(ANSWER_MILLIS_MAX, TimeUnit.MILLISECONDS)
+                                .describeQuorum(DescribeQuorumRequest.getDefaultInstance(), response))
+                .exceptionally(_ -> DescribeQuorumResponse.getDefaultInstance());
     }
 
     private static DescribeVoterResponse encoded(VoterHistory own) {

@@ -8,6 +8,7 @@ import io.weirlog.common.BrokerId;
 import io.weirlog.server.controller.BootstrapDecision.Result;
 import io.weirlog.v1.Controller;
 import io.weirlog.v1.DescribeQuorumResponse;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -17,8 +18,10 @@ class BootstrapDecisionTest {
     private static final BrokerId ONE = new BrokerId(1);
     private static final BrokerId TWO = new BrokerId(2);
     private static final BrokerId THREE = new BrokerId(3);
+    private static final Duration DELAY = Duration.ofSeconds(60);
 
-    private final BootstrapDecision start = new BootstrapDecision(THREE, Set.of(ONE, TWO, THREE), Optional.empty());
+    private final BootstrapDecision start =
+            new BootstrapDecision(THREE, Set.of(ONE, TWO, THREE), Optional.empty(), DELAY);
 
     private static DescribeQuorumResponse empty(BrokerId node) {
         return DescribeQuorumResponse.newBuilder().setNodeId(node.value()).build();
@@ -37,54 +40,71 @@ class BootstrapDecisionTest {
 
     @Test
     void allWithoutMetadataFormTheQuorum() {
-        assertInstanceOf(Result.Waits.class, start.judge(Map.of()));
-        assertInstanceOf(Result.Waits.class, start.judge(Map.of(ONE, empty(ONE))));
-        assertEquals(new Result.Forms(), start.judge(Map.of(TWO, empty(TWO))), "1 has answered before");
+        assertInstanceOf(Result.Waits.class, start.judge(Map.of(), 0));
+        assertInstanceOf(Result.Waits.class, start.judge(Map.of(ONE, empty(ONE)), 0));
+        assertEquals(new Result.Forms(), start.judge(Map.of(TWO, empty(TWO)), 0), "1 has answered before");
     }
 
     /// As where a disk was not mounted: the quorum that knows them would be forgotten.
     @Test
     void whoeverHasPartitionsBeginsNoQuorum() {
-        var broker = new BootstrapDecision(THREE, Set.of(ONE, TWO, THREE), Optional.of("orders-0"));
-        var waits = assertInstanceOf(Result.Waits.class, broker.judge(Map.of(ONE, empty(ONE), TWO, empty(TWO))));
+        var broker = new BootstrapDecision(THREE, Set.of(ONE, TWO, THREE), Optional.of("orders-0"), DELAY);
+        var waits = assertInstanceOf(Result.Waits.class, broker.judge(Map.of(ONE, empty(ONE), TWO, empty(TWO)), 0));
         assertTrue(waits.why().contains("orders-0"), waits::why);
         var mounted = quorum(ONE, ONE, Map.of(ONE, true));
-        assertEquals(new Result.Joins(), broker.judge(Map.of(ONE, mounted, TWO, empty(TWO))));
+        assertEquals(new Result.Joins(), broker.judge(Map.of(ONE, mounted, TWO, empty(TWO)), 0));
     }
 
     /// As where a cluster of one is given two more controllers.
     @Test
     void aQuorumWithoutThisNodeIsJoined() {
         var alone = quorum(ONE, ONE, Map.of(ONE, true));
-        assertEquals(new Result.Joins(), start.judge(Map.of(ONE, alone, TWO, empty(TWO))));
+        assertEquals(new Result.Joins(), start.judge(Map.of(ONE, alone, TWO, empty(TWO)), 0));
     }
 
     @Test
     void aSilentFounderMayKnowOfAQuorum() {
-        var waits = assertInstanceOf(Result.Waits.class, start.judge(Map.of(TWO, empty(TWO))));
+        var waits = assertInstanceOf(Result.Waits.class, start.judge(Map.of(TWO, empty(TWO)), 0));
         assertTrue(waits.why().contains("controllers 1"), waits::why);
     }
 
     @Test
     void whoeverComesLateTakesItsPlace() {
         var begun = Map.of(ONE, true, TWO, true, THREE, false);
-        assertEquals(new Result.Forms(), start.judge(Map.of(ONE, quorum(ONE, ONE, begun))));
+        assertEquals(new Result.Forms(), start.judge(Map.of(ONE, quorum(ONE, ONE, begun)), 0));
     }
 
     @Test
     void whoeverHasLostItsLogDoesNotVoteAgain() {
         var before = Map.of(ONE, true, TWO, true, THREE, true);
-        var waits = assertInstanceOf(Result.Waits.class, start.judge(Map.of(ONE, quorum(ONE, ONE, before))));
+        var waits = assertInstanceOf(Result.Waits.class, start.judge(Map.of(ONE, quorum(ONE, ONE, before)), 0));
         assertTrue(waits.why().contains("weirlog controller remove 3"), waits::why);
         var removed = Map.of(ONE, true, TWO, true);
-        assertEquals(new Result.Joins(), start.judge(Map.of(ONE, quorum(ONE, ONE, removed))));
+        assertEquals(new Result.Joins(), start.judge(Map.of(ONE, quorum(ONE, ONE, removed)), 0));
+    }
+
+    @Test
+    void aVoterWithoutItsLogLeavesOnceItWasMissedForTheWholeDelay() {
+        assertInstanceOf(Result.Waits.class, start.judge(active(false), 0));
+        assertInstanceOf(Result.Waits.class, start.judge(active(true), 60_000), "its namesake runs");
+        assertInstanceOf(Result.Waits.class, start.judge(active(false), 70_000));
+        var waits = assertInstanceOf(Result.Waits.class, start.judge(active(false), 129_000));
+        assertTrue(waits.why().contains("by itself in 1 s"), waits::why);
+        assertEquals(new Result.Leaves(), start.judge(active(false), 130_000));
+    }
+
+    private static Map<BrokerId, DescribeQuorumResponse> active(boolean thirdIsInSync) {
+        var answer = quorum(ONE, ONE, Map.of(ONE, true, TWO, true)).toBuilder()
+                .addControllers(
+                        Controller.newBuilder().setNodeId(3).setRegistered(true).setInSync(thirdIsInSync));
+        return Map.of(ONE, answer.build());
     }
 
     @Test
     void theActiveControllerIsBelievedBeforeTheOthers() {
         var lagging = quorum(ONE, TWO, Map.of(ONE, true, TWO, true, THREE, false));
         var newest = quorum(TWO, TWO, Map.of(ONE, true, TWO, true, THREE, true));
-        assertInstanceOf(Result.Waits.class, start.judge(Map.of(ONE, lagging, TWO, newest)));
+        assertInstanceOf(Result.Waits.class, start.judge(Map.of(ONE, lagging, TWO, newest), 0));
     }
 
     @Test
@@ -94,6 +114,6 @@ class BootstrapDecisionTest {
                 .setLogEnd(100)
                 .addControllers(Controller.newBuilder().setNodeId(3))
                 .build();
-        assertInstanceOf(Result.Waits.class, start.judge(Map.of(ONE, searching, TWO, empty(TWO))));
+        assertInstanceOf(Result.Waits.class, start.judge(Map.of(ONE, searching, TWO, empty(TWO)), 0));
     }
 }

@@ -5,7 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.weirlog.client.ControllerDescription;
 import io.weirlog.metadata.ratis.RaftLogFile;
+import io.weirlog.server.config.ControllerKeys;
 import io.weirlog.server.config.NodeKeys;
+import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -25,7 +27,7 @@ class ControllerDrillsTest extends DrillBase {
     private static final String DATA = "weirlog-data";
 
     @Test
-    @Drill(of = LOST_DISK, runs = "controller remove")
+    @Drill(of = LOST_DISK)
     void aDiskIsLostWhileAnotherControllerLags() throws Exception {
         begin(cluster(3, 3));
         nodes.stop(2);
@@ -34,9 +36,9 @@ class ControllerDrillsTest extends DrillBase {
         nodes.stop(3);
         moveAway(dataDir(3));
 
+        nodes.with(3, ControllerKeys.CONTROLLER_REPLACE_DELAY, "1s");
         var started = launch(3);
         nodes.start(2);
-        operator.awaitSuccess("controller remove");
         started.join();
 
         assertThirdVotes();
@@ -131,14 +133,11 @@ class ControllerDrillsTest extends DrillBase {
                 operator.attempt("metadata repair weirlog-data", DATA, dataDir(1))
                         .code(),
                 "it runs");
-        nodes.stop(1);
-        var last = Collections.max(
-                find(dataDir(1).resolve("metadata"), "log_*"), Comparator.comparingLong(RaftLogFile::firstIndex));
-        try (var file = new RandomAccessFile(last.toFile(), "rw")) {
-            // Half an entry lies in space that was preallocated with zeros.
-            file.seek(RaftLogFile.read(last).end());
-            file.write(Arrays.copyOf(new byte[] {100, 8, 1, 16, 9, 42, 42}, 4096));
-        }
+        // Half an entry lies in space that was preallocated with zeros.
+        stopFirstAndAppend(new byte[] {100, 8, 1, 16, 9, 42, 42});
+        nodes.start(1);
+        // The first bytes of a write are missing, so the rest may as well be a damaged entry.
+        stopFirstAndAppend(new byte[] {0, 0, 0, 16, 9, 42, 42});
 
         operator.run("metadata repair --dry-run", DATA, dataDir(1));
         assertRefusesToStart(1, "weirlog metadata repair");
@@ -148,6 +147,16 @@ class ControllerDrillsTest extends DrillBase {
 
         topics.assertContinues(ORDERS, 0, 10);
         assertRecovered();
+    }
+
+    private void stopFirstAndAppend(byte[] bytes) throws IOException {
+        nodes.stop(1);
+        var last = Collections.max(
+                find(dataDir(1).resolve("metadata"), "log_*"), Comparator.comparingLong(RaftLogFile::firstIndex));
+        try (var file = new RandomAccessFile(last.toFile(), "rw")) {
+            file.seek(RaftLogFile.read(last).end());
+            file.write(Arrays.copyOf(bytes, 4096));
+        }
     }
 
     /// Without node 1, the quorum needs the vote of node 3, and the topic needs its replica.

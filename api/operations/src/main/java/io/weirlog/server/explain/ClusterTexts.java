@@ -33,7 +33,9 @@ final class ClusterTexts {
                         silent.size() + " of " + all + " controllers are unreachable or far behind: "
                                 + FindingTexts.names(silent) + ".",
                         "They are stopped or cut off from the active controller, or their disks are slow.",
-                        "Start them again, or replace them. Without a majority the metadata cannot be changed.",
+                        "Start them again, or replace them. One that runs with an empty disk or an older copy"
+                                + " leaves the quorum and joins again by itself; its log says when. Without a majority"
+                                + " the metadata cannot be changed.",
                         List.of(Commands.weirlog("controller list")),
                         Map.of());
             case ClusterFinding.OutOfService one -> outOfService(one);

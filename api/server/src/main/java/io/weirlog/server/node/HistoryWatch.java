@@ -8,6 +8,7 @@ import io.weirlog.metadata.quorum.MetadataQuorum;
 import io.weirlog.scheduler.Scheduler;
 import io.weirlog.server.Timers;
 import io.weirlog.server.controller.Controllers;
+import io.weirlog.server.controller.VoterAnswer;
 import io.weirlog.server.controller.VoterCalls;
 import java.time.Duration;
 import java.util.Optional;
@@ -18,7 +19,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Compares a running voter's history with those of the other controllers, and stops the voter if the cluster has
-/// continued without it. A healthy quorum makes one call per follower and term.
+/// continued without it or its directory went back. A healthy quorum makes one comparison per follower and term.
 final class HistoryWatch implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(HistoryWatch.class);
 
@@ -28,19 +29,23 @@ final class HistoryWatch implements AutoCloseable {
     private final MetadataQuorum quorum;
     private final Controllers controllers;
     private final VoterCalls calls;
+    private final VoterFindings findings;
     private final Set<BrokerId> apart;
+    private final long logEndAtStart;
     private final Set<BrokerId> asked = ConcurrentHashMap.newKeySet();
     private final ScheduledExecutorService timer = Timers.named("voter-histories");
 
     /// The last term whose leader has been compared.
     private volatile long comparedTerm;
 
-    /// @param apart the voters with another history, which this class keeps up to date; thread-safe
-    HistoryWatch(MetadataQuorum quorum, Controllers controllers, VoterCalls calls, Set<BrokerId> apart) {
+    /// @param findings which this class keeps up to date
+    HistoryWatch(MetadataQuorum quorum, Controllers controllers, VoterCalls calls, VoterFindings findings) {
         this.quorum = quorum;
         this.controllers = controllers;
         this.calls = calls;
-        this.apart = apart;
+        this.findings = findings;
+        this.apart = findings.apart();
+        this.logEndAtStart = quorum.describe().logEnd();
         var _ = Scheduler.every(INTERVAL, timer, "voter-histories", this::look);
     }
 
@@ -56,7 +61,7 @@ final class HistoryWatch implements AutoCloseable {
                 if (own.voters().contains(id)) {
                     calls.connections().retryNow(address);
                 }
-                var _ = calls.ask(id, address)
+                var _ = calls.askWithQuorum(id, address)
                         .thenAccept(answer -> compare(own, id, answer))
                         .whenComplete((_, _) -> asked.remove(id));
             }
@@ -74,14 +79,20 @@ final class HistoryWatch implements AutoCloseable {
         };
     }
 
-    private synchronized void compare(VoterHistory own, BrokerId id, Optional<VoterHistory> answer) {
+    private synchronized void compare(VoterHistory own, BrokerId id, Optional<VoterAnswer> answer) {
         if (timer.isShutdown()) {
             return;
         }
-        var verdict = answer.map(own::against).orElse(VoterHistory.Verdict.SAME);
+        var verdict = answer.map(VoterAnswer::history).map(own::against).orElse(VoterHistory.Verdict.SAME);
         if (verdict == VoterHistory.Verdict.SAME) {
             apart.remove(id);
-            if (answer.map(VoterHistory::confirmed).orElse(true)
+            answer.ifPresent(other -> findings.committed(other.quorum().getCommitEnd()));
+            if (answer.filter(this::showsOlderCopy).isPresent()) {
+                timer.shutdown();
+                quorum.supersede(
+                        "this controller's metadata are an older copy: it has acknowledged entries to controller " + id
+                                + " that it no longer has. Start this node again: it leaves the quorum, and joins again (M1)");
+            } else if (answer.map(other -> other.history().confirmed()).orElse(true)
                     && quorum.role().equals(new QuorumRole.Following(id))) {
                 comparedTerm = own.term();
             }
@@ -93,6 +104,14 @@ final class HistoryWatch implements AutoCloseable {
             quorum.supersede("the metadata went back: controller " + id + " has continued without this one's history."
                     + " Start this node again: it sets its metadata aside, and joins with its partitions (M5)");
         }
+    }
+
+    /// The active controller never sends acknowledged entries again, so an older copy's log stays as it was.
+    private boolean showsOlderCopy(VoterAnswer answer) {
+        var seen = quorum.describe();
+        return logEndAtStart > 0
+                && seen.logEnd() == logEndAtStart
+                && answer.showsLossOf(seen.self(), seen.term(), Math.max(seen.logEnd(), seen.commitEnd()));
     }
 
     @Override

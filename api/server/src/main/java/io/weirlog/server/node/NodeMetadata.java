@@ -59,12 +59,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
@@ -120,9 +118,9 @@ final class NodeMetadata implements BrokerMetadata, AutoCloseable {
         this.tls = tls;
         ballast = resources.opened(new Ballast(roots(config), DiskReserve.DISKS));
         startsEmpty = !Files.exists(directory.resolve("raft"));
-        Set<BrokerId> apart = ConcurrentHashMap.newKeySet();
+        var findings = new VoterFindings();
         quorum = new QuorumStart(config, identity, tls, directory, executor)
-                .start(meters, apart)
+                .start(meters, findings)
                 .map(resources::opened);
         disks = resources.opened(new DiskWatchdog(config.cluster().liveness().diskTimeoutMillis(), meters));
         connections = resources.opened(new NodeConnections(tls, executor));
@@ -180,7 +178,7 @@ final class NodeMetadata implements BrokerMetadata, AutoCloseable {
             var _ = quorum.get().removed().thenRunAsync(() -> followOthers(quorum.get(), feeds), executor);
             services.add(
                     new ControllerApi(identity, controllers, controller, router, feeds, quorum.get()::newestIndex));
-            compareHistories(quorum.get(), apart);
+            compareHistories(quorum.get(), findings);
             // A request that another node has forwarded is not forwarded again.
             services.add(new QuorumApi(config.nodeId(), quorum, feed::image, client, Optional::empty)::definition);
         }
@@ -194,10 +192,10 @@ final class NodeMetadata implements BrokerMetadata, AutoCloseable {
         return roots;
     }
 
-    private void compareHistories(MetadataQuorum own, Set<BrokerId> apart) {
+    private void compareHistories(MetadataQuorum own, VoterFindings findings) {
         var calls = new VoterCalls(identity, connections);
         services.add(() -> calls.definition(own));
-        resources.opened(new HistoryWatch(own, controllers, calls, apart));
+        resources.opened(new HistoryWatch(own, controllers, calls, findings));
     }
 
     private void checkNotFailed() throws NodeStartException {

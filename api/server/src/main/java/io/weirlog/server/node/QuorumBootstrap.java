@@ -23,6 +23,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -46,8 +47,9 @@ final class QuorumBootstrap {
 
     /// Polls the other controllers until their responses allow a decision.
     ///
+    /// @param leave asks the quorum to remove this node's lost vote, and returns whether it has done so
     /// @return whether this node forms the quorum with the others; it joins them otherwise
-    boolean awaitForms() throws NodeStartException {
+    boolean awaitForms(NodeConnections connections, BooleanSupplier leave) throws NodeStartException {
         var others = new TreeMap<BrokerId, Endpoint>();
         config.cluster()
                 .controllers()
@@ -55,19 +57,33 @@ final class QuorumBootstrap {
         var decision = new BootstrapDecision(
                 config.nodeId(),
                 others.keySet(),
-                QuorumIdentityCheck.anyPartition(config).map(Path::toString));
+                QuorumIdentityCheck.anyPartition(config).map(Path::toString),
+                config.cluster().liveness().replaceDelay());
         others.remove(config.nodeId());
-        try (var _ = Node.listen(
-                        config, new MemoryPlan(config), tls, List.of(new NothingYet(config.nodeId())), executor);
-                var connections = new NodeConnections(tls, executor)) {
+        try (var _ =
+                Node.listen(config, new MemoryPlan(config), tls, List.of(new NothingYet(config.nodeId())), executor)) {
             long reportedNanos = System.nanoTime();
             while (true) {
-                switch (decision.judge(ask(others, connections))) {
+                var answers = ask(others, connections);
+                switch (decision.judge(answers, TimeUnit.NANOSECONDS.toMillis(System.nanoTime()))) {
                     case BootstrapDecision.Result.Forms() -> {
                         return true;
                     }
                     case BootstrapDecision.Result.Joins() -> {
                         return false;
+                    }
+                    case BootstrapDecision.Result.Leaves() -> {
+                        if (leave.getAsBoolean()) {
+                            LOG.warn("this controller has lost its metadata: it has left the quorum, and joins again");
+                            return false;
+                        }
+                        if (System.nanoTime() - reportedNanos >= REPORT_INTERVAL.toNanos()) {
+                            reportedNanos = System.nanoTime();
+                            LOG.warn(
+                                    "this controller has lost its metadata, and the others have not removed it yet."
+                                            + " Run weirlog controller remove {} to see why",
+                                    config.nodeId());
+                        }
                     }
                     case BootstrapDecision.Result.Waits(var why) -> {
                         if (System.nanoTime() - reportedNanos >= REPORT_INTERVAL.toNanos()) {

@@ -1,12 +1,13 @@
 package io.weirlog.server.node;
 
 import io.micrometer.core.instrument.MeterRegistry;
-import io.weirlog.common.BrokerId;
 import io.weirlog.metadata.PreviousVoterState;
 import io.weirlog.metadata.QuorumConfig;
 import io.weirlog.metadata.QuorumStartException;
 import io.weirlog.metadata.codec.AtomicFile;
 import io.weirlog.metadata.image.Endpoint;
+import io.weirlog.metadata.inspect.MetadataFilesException;
+import io.weirlog.metadata.inspect.RaftLogRepair;
 import io.weirlog.metadata.quorum.MetadataQuorum;
 import io.weirlog.metadata.quorum.VoterMark;
 import io.weirlog.server.NodeStartException;
@@ -22,7 +23,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.Executor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,10 +33,11 @@ record QuorumStart(NodeConfig config, NodeIdentity identity, NodeTls tls, Path d
     private static final Logger LOG = LoggerFactory.getLogger(QuorumStart.class);
 
     /// @param meters the registry for metadata metrics
-    /// @param apart gets the voters with another history, whose messages the member refuses; thread-safe
-    Optional<MetadataQuorum> start(MeterRegistry meters, Set<BrokerId> apart) throws NodeStartException {
+    /// @param findings gets the answers of the other voters, by which the member refuses messages
+    Optional<MetadataQuorum> start(MeterRegistry meters, VoterFindings findings) throws NodeStartException {
         if (formerState() == PreviousVoterState.VOTER) {
-            compareHistories(apart);
+            cutUnfinishedWrite();
+            compareHistories(findings);
         }
         var former = formerState();
         if (!config.is(Role.CONTROLLER)) {
@@ -52,11 +53,13 @@ record QuorumStart(NodeConfig config, NodeIdentity identity, NodeTls tls, Path d
             return Optional.empty();
         }
         var founders = config.cluster().controllers();
-        boolean forms = former != PreviousVoterState.NONE
-                || !config.isFounderOfSeveral()
-                || new QuorumBootstrap(config, tls, executor).awaitForms();
+        boolean forms = former != PreviousVoterState.NONE || !config.isFounderOfSeveral() || awaitForms();
         try {
-            var quorum = MetadataQuorum.start(quorumConfig(forms ? founders : others()), meters, apart::contains);
+            var quorum = MetadataQuorum.start(
+                    quorumConfig(forms ? founders : others()),
+                    meters,
+                    findings.apart()::contains,
+                    findings.commitEnd()::get);
             try {
                 checkPort(quorum);
                 return Optional.of(quorum);
@@ -69,18 +72,46 @@ record QuorumStart(NodeConfig config, NodeIdentity identity, NodeTls tls, Path d
         }
     }
 
-    private void compareHistories(Set<BrokerId> apart) throws NodeStartException {
+    private void cutUnfinishedWrite() throws NodeStartException {
+        try {
+            if (MetadataQuorum.formerVoter(directory).equals(Optional.of(config.nodeId()))
+                    && RaftLogRepair.cutUnfinishedWrite(directory) instanceof RaftLogRepair.Result.Cut cut) {
+                LOG.warn(
+                        "the last write to {} had not finished: its {} bytes were cut, and {} is a copy of the file",
+                        cut.file(),
+                        cut.bytes(),
+                        cut.copy().orElseThrow());
+            }
+        } catch (MetadataFilesException e) {
+            LOG.debug("the log is not cut; the quorum's start reports the damage", e);
+        } catch (IOException e) {
+            throw new NodeStartException("cannot check the end of the log in " + directory + ": " + e, e);
+        }
+    }
+
+    private boolean awaitForms() throws NodeStartException {
+        try (var connections = new NodeConnections(tls, executor)) {
+            var voter = new ReturningVoter(new VoterCalls(identity, connections), directory, others());
+            return new QuorumBootstrap(config, tls, executor).awaitForms(connections, voter::tryToLeave);
+        }
+    }
+
+    private void compareHistories(VoterFindings findings) throws NodeStartException {
         try (var connections = new NodeConnections(tls, executor)) {
             var voter = new ReturningVoter(new VoterCalls(identity, connections), directory, others());
             if (!VoterMark.SUPERSEDED.isIn(directory)) {
-                apart.addAll(voter.compare());
+                voter.compare(findings);
             }
             if (VoterMark.SUPERSEDED.isIn(directory)) {
                 if (others().isEmpty()) {
                     throw new NodeStartException("the cluster has continued without the metadata in " + directory
                             + ": name its controllers in controller.quorum, so that this node can join them");
                 }
-                voter.leave();
+                // A listed node goes on asking before its Raft starts. Another one would answer as the former voter.
+                if (!voter.leave() && !config.isFounderOfSeveral()) {
+                    throw new NodeStartException("this controller must not vote with the metadata in " + directory
+                            + ", and the others have not removed it: start a majority of them, then this node");
+                }
                 LOG.warn(
                         "the cluster has continued without this controller's history: its metadata directory was moved"
                                 + " to {}, and the node joins with its partitions (M5)",

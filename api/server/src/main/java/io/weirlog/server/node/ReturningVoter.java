@@ -1,13 +1,13 @@
 package io.weirlog.server.node;
 
 import io.grpc.StatusRuntimeException;
-import io.weirlog.common.BrokerId;
 import io.weirlog.metadata.VoterHistory;
 import io.weirlog.metadata.image.Endpoint;
 import io.weirlog.metadata.inspect.MetadataFiles;
 import io.weirlog.metadata.inspect.MetadataFilesException;
 import io.weirlog.metadata.quorum.VoterMark;
 import io.weirlog.server.config.NodeConfig;
+import io.weirlog.server.controller.VoterAnswer;
 import io.weirlog.server.controller.VoterCalls;
 import io.weirlog.v1.DescribeQuorumRequest;
 import io.weirlog.v1.QuorumServiceGrpc;
@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -23,48 +24,86 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Finds out, before Raft starts, whether the cluster has continued without this voter's history. [HistoryWatch] asks
-/// the controllers that do not answer now.
+/// Finds out, before Raft starts, whether the cluster has continued without this voter's history or its directory went
+/// back, and takes such a voter out of the quorum. [HistoryWatch] asks the controllers that do not answer now.
 ///
 /// @param others the other controllers of `controller.quorum`
 record ReturningVoter(VoterCalls calls, Path directory, List<NodeConfig.Controller> others) {
     private static final Logger LOG = LoggerFactory.getLogger(ReturningVoter.class);
     private static final long FURTHER_ANSWERS_MILLIS_MAX = 500;
+    private static final Duration ELECTION_MAX = Duration.ofSeconds(5);
     private static final Duration LEAVE_MAX = Duration.ofSeconds(20);
     private static final long ANSWER_SECONDS_MAX = 5;
     private static final long PAUSE_MILLIS = 200;
 
-    /// Sets [VoterMark#SUPERSEDED] if the cluster has continued. Otherwise returns the voters with another history.
-    List<BrokerId> compare() throws IOException {
+    /// Sets [VoterMark#SUPERSEDED] if this voter must give up its metadata. Otherwise fills the findings.
+    void compare(VoterFindings findings) throws IOException, InterruptedException {
         var answers = answers();
         if (answers.isEmpty()) {
-            return List.of();
+            return;
         }
         VoterHistory own;
+        OptionalLong logEnd;
         try {
-            own = MetadataFiles.open(directory).history(calls.identity().nodeId());
+            var files = MetadataFiles.open(directory);
+            own = files.history(calls.identity().nodeId());
+            logEnd = files.logEnd();
         } catch (IOException | MetadataFilesException e) {
             LOG.debug("the metadata cannot be compared; the quorum's start reports any damage", e);
-            return List.of();
+            return;
         }
-        if (answers.stream().anyMatch(other -> own.against(other) == VoterHistory.Verdict.SUPERSEDED)) {
+        long deadlineNanos = System.nanoTime() + ELECTION_MAX.toNanos();
+        while (areElecting(own, answers) && System.nanoTime() - deadlineNanos < 0) {
+            TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
+            answers = answers();
+        }
+        if (answers.stream().anyMatch(answer -> supersedes(answer, own, logEnd))) {
             VoterMark.SUPERSEDED.set(directory);
-            return List.of();
+            return;
         }
-        return answers.stream()
-                .filter(other -> own.against(other) == VoterHistory.Verdict.APART)
-                .map(VoterHistory::id)
-                .toList();
+        for (var answer : answers) {
+            if (own.against(answer.history()) == VoterHistory.Verdict.SAME) {
+                findings.committed(answer.quorum().getCommitEnd());
+            } else {
+                findings.apart().add(answer.history().id());
+            }
+        }
+    }
+
+    /// Whether the others have no active controller yet, but need no vote of this one, which may be an older copy.
+    private static boolean areElecting(VoterHistory own, List<VoterAnswer> answers) {
+        long running = answers.stream()
+                .map(VoterAnswer::history)
+                .filter(other -> own.voters().contains(other.id()) && own.against(other) == VoterHistory.Verdict.SAME)
+                .count();
+        return 2 * running > own.voters().size()
+                && answers.stream().noneMatch(answer -> answer.history().confirmed());
+    }
+
+    private static boolean supersedes(VoterAnswer answer, VoterHistory own, OptionalLong logEnd) {
+        var verdict = own.against(answer.history());
+        if (verdict == VoterHistory.Verdict.SAME
+                && logEnd.isPresent()
+                && answer.showsLossOf(own.id(), own.term(), logEnd.getAsLong())) {
+            LOG.warn(
+                    "this controller's metadata are an older copy: it has acknowledged entry {} to controller {}, and"
+                            + " no longer has it. It leaves the quorum, and joins again (M1)",
+                    logEnd.getAsLong(),
+                    answer.history().id());
+            return true;
+        }
+        return verdict == VoterHistory.Verdict.SUPERSEDED;
     }
 
     /// A silent host must not hold up the start, so the active controller's answer suffices.
-    private List<VoterHistory> answers() {
-        var answers = new CopyOnWriteArrayList<VoterHistory>();
+    private List<VoterAnswer> answers() {
+        var answers = new CopyOnWriteArrayList<VoterAnswer>();
         var enough = new CompletableFuture<Boolean>();
         var all = others.stream()
-                .map(other -> calls.ask(other.id(), address(other)).thenAccept(answer -> {
+                .map(other -> calls.askWithQuorum(other.id(), address(other)).thenAccept(answer -> {
                     answer.ifPresent(answers::add);
-                    boolean isActive = answer.filter(VoterHistory::confirmed).isPresent();
+                    boolean isActive =
+                            answer.filter(one -> one.history().confirmed()).isPresent();
                     var _ = enough.completeOnTimeout(
                             true, isActive ? 0 : FURTHER_ANSWERS_MILLIS_MAX, TimeUnit.MILLISECONDS);
                 }))
@@ -74,13 +113,22 @@ record ReturningVoter(VoterCalls calls, Path directory, List<NodeConfig.Controll
         return List.copyOf(answers);
     }
 
-    /// Asks the quorum to remove this voter, which must not vote without its log. If that fails, the start later
-    /// waits for an operator, as after the loss of a disk.
-    void leave() throws InterruptedException {
+    /// Repeats [#tryToLeave] for a while, and returns whether it has succeeded.
+    boolean leave() throws InterruptedException {
         long deadlineNanos = System.nanoTime() + LEAVE_MAX.toNanos();
-        while (others.stream().noneMatch(this::hasLeft) && System.nanoTime() - deadlineNanos < 0) {
+        while (!tryToLeave()) {
+            if (System.nanoTime() - deadlineNanos >= 0) {
+                return false;
+            }
             TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
         }
+        return true;
+    }
+
+    /// Asks the quorum to remove this voter, which must not vote without its log. Raft must not run on this node: the
+    /// removal then commits only once a majority of the others has every committed entry.
+    boolean tryToLeave() {
+        return others.stream().anyMatch(this::hasLeft);
     }
 
     private boolean hasLeft(NodeConfig.Controller other) {
