@@ -6,6 +6,9 @@ node.id: 1
 # Made up once for the first start, and the same on all nodes.
 cluster.id: my-cluster
 
+# Recommended for a new cluster: see "Safe defaults" in configuration.md.
+#cluster.defaults: safe
+
 # The nodes that keep the metadata, the same on all nodes. Without it, this node is a cluster by itself.
 #controller.quorum: 1@node-1,2@node-2,3@node-3
 

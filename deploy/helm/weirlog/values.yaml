@@ -18,6 +18,10 @@ image:
 # again on the volumes of the one before finds its data.
 clusterId: ""
 
+# "safe" switches on the safe defaults, which new clusters should have: docs/configuration.md#safe-defaults.
+# The cluster stores the value, so only `weirlog config set cluster.defaults=compatible` switches them off again.
+clusterDefaults: ""
+
 # The domain of the cluster's names.
 clusterDomain: cluster.local
 

@@ -3,6 +3,9 @@
 weirlog.yaml: |
   cluster.id: {{ include "weirlog.clusterId" . | quote }}
   controller.quorum: {{ include "weirlog.quorum" . | quote }}
+  {{- if and .Values.clusterDefaults (not (hasKey .Values.config "cluster.defaults")) }}
+  cluster.defaults: {{ .Values.clusterDefaults }}
+  {{- end }}
   data.dir: /var/lib/weirlog
   {{- if or (has "IPv6" .Values.service.ipFamilies) (default "" .Values.service.ipFamilyPolicy | hasSuffix "DualStack") }}
   # Of both families, if the machine has both.

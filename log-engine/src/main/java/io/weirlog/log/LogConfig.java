@@ -20,6 +20,7 @@ import java.util.OptionalLong;
 /// @param messageBytesMax `max.message.bytes`: the largest batch, as it is stored
 /// @param decompressedBytesMax the maximum size of one batch's records after decompression
 /// @param retentionMillis `retention.ms`; empty: unlimited
+/// @param graceMillis how long after their writing records stay, whatever their timestamps; at most `retentionMillis`
 /// @param retentionBytes `retention.bytes`; empty: unlimited
 /// @param fileDeleteDelayMillis `file.delete.delay.ms`: how long a file that has left the log stays on disk
 /// @param timestampBeforeMaxMillis `message.timestamp.before.max.ms`: how far a record's time may be in the past
@@ -51,6 +52,7 @@ public record LogConfig(
         int messageBytesMax,
         int decompressedBytesMax,
         OptionalLong retentionMillis,
+        long graceMillis,
         OptionalLong retentionBytes,
         long fileDeleteDelayMillis,
         long timestampBeforeMaxMillis,
@@ -131,6 +133,7 @@ public record LogConfig(
         private int messageBytesMax = TopicDefaults.MAX_MESSAGE_BYTES;
         private int decompressedBytesMax = 64 << 20;
         private OptionalLong retentionMillis = OptionalLong.of(TopicDefaults.RETENTION_MS);
+        private long graceMillis;
         private OptionalLong retentionBytes = OptionalLong.empty();
         private long fileDeleteDelayMillis = TopicDefaults.FILE_DELETE_DELAY_MS;
         private long timestampBeforeMaxMillis = TopicDefaults.MESSAGE_TIMESTAMP_BEFORE_MAX_MS;
@@ -203,6 +206,11 @@ public record LogConfig(
 
         public Builder retentionMillis(OptionalLong value) {
             retentionMillis = value;
+            return this;
+        }
+
+        public Builder graceMillis(long value) {
+            graceMillis = value;
             return this;
         }
 
@@ -304,6 +312,7 @@ public record LogConfig(
                     messageBytesMax,
                     decompressedBytesMax,
                     retentionMillis,
+                    Math.min(graceMillis, retentionMillis.orElse(0)),
                     retentionBytes,
                     fileDeleteDelayMillis,
                     timestampBeforeMaxMillis,

@@ -13,6 +13,9 @@ import java.util.OptionalLong;
 /// time counts. So missing or wrong producer timestamps cannot keep a log for ever, and a clock that was set back
 /// cannot delete it.
 ///
+/// With [LogConfig#graceMillis] a segment also stays for that long after its last write, so that wrong timestamps
+/// cannot delete new records. Local copies of archived records need no grace.
+///
 /// A tiered log goes by its [LocalRetention]. That size is a maximum, whereas `retention.bytes` is a minimum.
 final class RetentionPolicy {
     private final LogConfig config;
@@ -91,7 +94,7 @@ final class RetentionPolicy {
             long nowMillis,
             long trustedNowMillis)
             throws IOException {
-        if (retentionMillis.isEmpty()) {
+        if (retentionMillis.isEmpty() || isInGrace(first, segmentCount, writes, nowMillis, trustedNowMillis)) {
             return false;
         }
         for (var i = first; i < segmentCount; i++) {
@@ -104,5 +107,21 @@ final class RetentionPolicy {
         return written.isPresent()
                 && written.getAsLong() <= nowMillis
                 && trustedNowMillis - written.getAsLong() > retentionMillis.getAsLong();
+    }
+
+    /// A file from the future takes the time of a later one, as with timestamps.
+    private boolean isInGrace(
+            int first, int segmentCount, LatestTimestamps writes, long nowMillis, long trustedNowMillis)
+            throws IOException {
+        if (isTiered || config.graceMillis() == 0) {
+            return false;
+        }
+        for (var i = first; i < segmentCount; i++) {
+            var written = writes.of(i);
+            if (written.isPresent() && written.getAsLong() <= nowMillis) {
+                return trustedNowMillis - written.getAsLong() <= config.graceMillis();
+            }
+        }
+        return true;
     }
 }

@@ -137,4 +137,30 @@ class RetentionPolicyTest {
         assertEquals(RetentionClock.STEP_MILLIS_MAX, clock.trustedNow(NOW, 0));
         assertEquals(NOW, clock.trustedNow(NOW, RetentionClock.DISTRUST_MILLIS_MAX));
     }
+
+    /// Three segments whose records claim to be from 1970, and whose files were written so long ago.
+    private static int expiredWithGrace(LogConfig.Builder config, long... writtenAgoMillis) throws IOException {
+        var segments = List.of(
+                new RetentionPolicy.SegmentExtent(10, 100),
+                new RetentionPolicy.SegmentExtent(20, 100),
+                new RetentionPolicy.SegmentExtent(30, 100));
+        return new RetentionPolicy(config.graceMillis(500).build())
+                .expiredSegments(
+                        segments,
+                        _ -> OptionalLong.of(1),
+                        i -> OptionalLong.of(NOW - writtenAgoMillis[i]),
+                        NOW,
+                        NOW,
+                        30);
+    }
+
+    @Test
+    void oldTimestampsHaveAGraceAfterTheLastWrite() throws IOException {
+        assertEquals(0, expiredWithGrace(LogConfig.builder(), 500, 400, 0));
+        assertEquals(2, expiredWithGrace(LogConfig.builder(), 600, 501, 500));
+        assertEquals(3, expiredWithGrace(LogConfig.builder(), 600, 600, 501));
+        assertEquals(1, expiredWithGrace(LogConfig.builder().retentionMillis(OptionalLong.of(100)), 101, 100, 0));
+        assertEquals(2, expiredWithGrace(LogConfig.builder(), -9999, 501, -1), "a file from the future");
+        assertEquals(2, expiredWithGrace(LogConfig.builder().retentionBytes(OptionalLong.of(0)), 0, 0, 0));
+    }
 }

@@ -13,6 +13,7 @@ import java.time.Instant;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /// Reads and changes node settings at run time, for the cluster or for [one node][#ofNode]. Changes need feature level
 /// 3 and are atomic. Every call blocks. Thread-safe.
@@ -20,8 +21,14 @@ public final class Settings {
     private final UnaryCalls calls;
     private final Optional<BrokerId> node;
     private final Duration timeout;
+    private final Consumer<String> notices;
 
     Settings(UnaryCalls calls, Optional<BrokerId> node) {
+        this(calls, node, ignored -> {});
+    }
+
+    private Settings(UnaryCalls calls, Optional<BrokerId> node, Consumer<String> notices) {
+        this.notices = notices;
         this.calls = calls;
         this.node = node;
         this.timeout = calls.connections().config().requestTimeout();
@@ -29,7 +36,13 @@ public final class Settings {
 
     /// Returns the settings of one broker or controller. They override the cluster's.
     public Settings ofNode(BrokerId id) {
-        return new Settings(calls, Optional.of(id));
+        return new Settings(calls, Optional.of(id), notices);
+    }
+
+    /// Returns settings whose changes and validations pass on the broker's notices. These name the topics that a
+    /// changed default changes or leaves behind.
+    public Settings withNotices(Consumer<String> receiver) {
+        return new Settings(calls, node, receiver);
     }
 
     /// @throws WeirlogException `UNKNOWN_BROKER` if the node is not registered or does not answer
@@ -68,9 +81,11 @@ public final class Settings {
     private void alter(AlterSettingsRequest.Builder request) {
         node.ifPresent(id -> request.setNodeId(id.value()));
         calls.call(
-                SettingsServiceGrpc.getAlterSettingsMethod(),
-                request.setRequestId(ToProto.newRequestId()).build(),
-                timeout);
+                        SettingsServiceGrpc.getAlterSettingsMethod(),
+                        request.setRequestId(ToProto.newRequestId()).build(),
+                        timeout)
+                .getNoticesList()
+                .forEach(notices);
     }
 
     private static SettingsDescription.Setting setting(Setting setting) {

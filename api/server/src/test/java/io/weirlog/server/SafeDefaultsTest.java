@@ -37,6 +37,9 @@ class SafeDefaultsTest {
                     .allMatch(one -> one.inSyncReplicas().size() == 3));
             var notices = admin.health().notices().toString();
             assertTrue(notices.matches(".*can mean one copy: t\\..*share a zone: 1(,| and) 3\\..*"), notices);
+            assertTrue(notices.contains("cluster.defaults=safe"), notices);
+            node.client().settings().set(Map.of("cluster.defaults", "compatible"));
+            assertFalse(admin.health().notices().toString().contains("cluster.defaults"));
             admin.alterTopic("t", Map.of("min.insync.replicas", "2"), Set.of());
             assertFalse(admin.health().notices().toString().contains("one copy"));
 

@@ -432,4 +432,10 @@ class ChartTest {
         assertTrue(Documents.at(chart.get("Service", "weirlog-nodes"), "spec.publishNotReadyAddresses")
                 .getAsBoolean());
     }
+
+    @Test
+    void theSafeDefaultsAreSetOnlyOnRequest() {
+        assertFalse(Chart.text().contains("cluster.defaults: "));
+        assertTrue(Chart.text("clusterDefaults=safe").contains("cluster.defaults: safe"));
+    }
 }

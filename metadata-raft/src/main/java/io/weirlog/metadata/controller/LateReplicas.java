@@ -6,7 +6,6 @@ import io.weirlog.common.TopicPartition;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.command.IsrChange;
 import io.weirlog.metadata.core.MetadataLimits;
-import io.weirlog.metadata.core.TopicConfigs;
 import io.weirlog.metadata.image.PartitionImage;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -132,11 +131,7 @@ public final class LateReplicas {
 
     /// Whether `min.insync.replicas` are in sync without this broker's replica.
     private static boolean isSpare(MetadataImage image, TopicPartition id, PartitionImage partition, BrokerId broker) {
-        var configs =
-                TopicConfigs.effective(image.topic(id.topicId()).orElseThrow().configs());
-        int minimum = Math.min(
-                configs.intValue(TopicConfigs.MIN_INSYNC_REPLICAS),
-                partition.settledReplicas().size());
+        int minimum = image.minInSync(image.topic(id.topicId()).orElseThrow(), partition);
         long others = partition.inSyncReplicas().stream()
                 .filter(other -> !other.equals(broker))
                 .count();

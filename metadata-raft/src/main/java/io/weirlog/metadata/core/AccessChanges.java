@@ -1,5 +1,6 @@
 package io.weirlog.metadata.core;
 
+import io.weirlog.common.Printable;
 import io.weirlog.metadata.access.AccessEvent;
 import io.weirlog.metadata.access.AccessImage;
 import io.weirlog.metadata.access.AccessRule;

@@ -1,5 +1,6 @@
 package io.weirlog.metadata.core;
 
+import io.weirlog.common.Printable;
 import io.weirlog.metadata.access.AccessRule;
 import io.weirlog.metadata.access.AccessToken;
 import io.weirlog.metadata.access.Quota;

@@ -2,6 +2,7 @@ package io.weirlog.metadata.core;
 
 import io.weirlog.common.ArchiveHead;
 import io.weirlog.common.LeaderEpoch;
+import io.weirlog.common.Printable;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.metadata.access.ReservedTopics;
 import io.weirlog.metadata.command.ArchiveRequest;

@@ -1,5 +1,6 @@
 package io.weirlog.metadata.core;
 
+import io.weirlog.common.Printable;
 import io.weirlog.metadata.command.ElectionReason;
 import io.weirlog.metadata.command.MetadataCommand.AlterTopicConfigs;
 import io.weirlog.metadata.command.MetadataEvent;
@@ -157,7 +158,7 @@ public final class ConfigRules {
         }
     }
 
-    private static Decision altered(MetadataState state, TopicImage topic, Map<String, String> configs) {
+    static Decision altered(MetadataState state, TopicImage topic, Map<String, String> configs) {
         var reply = new MetadataReply.Done(state.index());
         if (configs.equals(topic.configs())) {
             return new Decision(List.of(), reply);

@@ -79,6 +79,18 @@ public final class EffectiveConfigs {
         return TopicConfigType.SomeOf.split(text(name));
     }
 
+    /// Returns `min.insync.replicas` for a partition with that many replicas. A value that was set may be above them.
+    public int minInSync(int replicas) {
+        return minInSync(replicas, explicit.containsKey(SafeDefaults.MARK));
+    }
+
+    /// @param isSafe whether the topic has [SafeDefaults], or will get them
+    int minInSync(int replicas, boolean isSafe) {
+        var name = TopicConfigs.MIN_INSYNC_REPLICAS;
+        boolean isSet = explicit.containsKey(name) || explicit.containsKey(TopicConfigs.inherited(name));
+        return isSafe && !isSet && replicas >= 3 ? 2 : intValue(name);
+    }
+
     public boolean isCompacted() {
         return list(TopicConfigs.CLEANUP_POLICY).contains("compact");
     }

@@ -141,6 +141,8 @@ public enum Feature {
     LATE_ACKNOWLEDGEMENTS(5, "A share consumer can acknowledge records before its group's start offset, as in Kafka."),
     /// Logs give their live files names that older versions would neither maintain nor discard.
     PLAIN_FILE_NAMES(5, "The files that a log needs no longer have names that end in .deleted or .cleaned."),
+    /// The metadata machine interprets the setting `cluster.defaults`, and marks the topics ([SafeDefaults]).
+    SAFE_DEFAULTS(5, "The setting cluster.defaults=safe can switch on safer defaults for all topics and groups."),
     /// Brokers coordinate the schema registry, and own the topic `__schemas`.
     SCHEMAS(4, "Brokers with schemas.port serve a schema registry."),
     /// A committed offset also stores where the group began to read its leader epoch.

@@ -122,8 +122,8 @@ final class LogAdoption {
         if (TopicNames.problem(name).isEmpty()
                 && state.topics().byName(name).isEmpty()
                 && TopicConfigs.problems(configs, state.featureLevel()).isEmpty()) {
-            add(new MetadataEvent.TopicCreated(
-                    new TopicImage(name, id, partitions, configs.isEmpty() ? SAFE_CONFIGS : configs)));
+            var stored = SafeDefaults.marked(state, name, configs.isEmpty() ? SAFE_CONFIGS : configs);
+            add(new MetadataEvent.TopicCreated(new TopicImage(name, id, partitions, stored)));
         }
     }
 

@@ -84,7 +84,8 @@ record NewPartitions(
         var invalid = new CommandProblems();
         ConfigRules.check(state, first == 0 ? configs : Map.of(), replicationFactor, invalid);
         if (invalid.isEmpty()
-                && present.size() < TopicConfigs.effective(configs).intValue(TopicConfigs.MIN_INSYNC_REPLICAS)) {
+                && present.size()
+                        < TopicConfigs.effective(configs).minInSync(replicationFactor, SafeDefaults.isOn(state))) {
             return List.of();
         }
         var racks = present.stream().map(BrokerImage::rack).toList();

@@ -8,15 +8,14 @@ import java.util.List;
 
 /// The topic configs that govern in-sync sets and elections.
 ///
-/// @param minInSync as configured; a partition with fewer replicas needs all of them
 /// @param unclean whether a replica that may lack acknowledged records may lead when no other can (R12)
 /// @param survivesCrash whether a replica that is stopped uncleanly still has all that it acknowledged
 /// @param synced whether the cluster has [Feature#SYNCED_REPLICAS_SURVIVE_CRASHES]
-record ReplicationRules(int minInSync, boolean unclean, boolean survivesCrash, boolean synced) {
+record ReplicationRules(EffectiveConfigs configs, boolean unclean, boolean survivesCrash, boolean synced) {
     static ReplicationRules of(MetadataState state, TopicImage topic) {
         var configs = TopicConfigs.effective(topic.configs());
         return new ReplicationRules(
-                configs.intValue(TopicConfigs.MIN_INSYNC_REPLICAS),
+                configs,
                 configs.booleanValue(TopicConfigs.UNCLEAN_LEADER_ELECTION_ENABLE),
                 configs.durability() == Durability.FSYNC,
                 state.has(Feature.SYNCED_REPLICAS_SURVIVE_CRASHES));
@@ -28,8 +27,9 @@ record ReplicationRules(int minInSync, boolean unclean, boolean survivesCrash, b
         return minInSync(partition.settledReplicas().size());
     }
 
+    /// A partition with fewer replicas than the config demands needs all of them.
     int minInSync(int replicationFactor) {
-        return Math.min(minInSync, replicationFactor);
+        return Math.min(configs.minInSync(replicationFactor), replicationFactor);
     }
 
     /// The replicas among `known` that are certain to hold all that was acknowledged.

@@ -5,13 +5,14 @@ import io.weirlog.metadata.command.MetadataEvent;
 import io.weirlog.metadata.command.MetadataReply;
 import io.weirlog.metadata.command.RejectReason;
 import io.weirlog.metadata.image.SettingImage;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
 /// Stores the run-time node settings. The rules bound their size and leave their meaning to the nodes, so that voters
-/// of all versions decide alike. Removing values is never refused.
+/// of all versions decide alike. Only [SafeDefaults] interprets some. Removing values is never refused.
 public final class SettingRules {
     /// The maximum length of a key or a value.
     public static final int TEXT_CHARS_MAX = 300;
@@ -35,7 +36,9 @@ public final class SettingRules {
             }
         }
         var change = new MetadataEvent.SettingsChanged(without(before, after), without(after, before));
-        return new Decision(after.equals(before) ? List.of() : List.of(change), new MetadataReply.Done(state.index()));
+        var events = new ArrayList<MetadataEvent>(after.equals(before) ? List.of() : List.of(change));
+        events.addAll(SafeDefaults.changes(state, state.evolve(change), command));
+        return new Decision(events, new MetadataReply.Done(state.index()));
     }
 
     private static Optional<String> problem(AlterSettings command, List<SettingImage> after) {

@@ -1,6 +1,7 @@
 package io.weirlog.metadata.core;
 
 import io.weirlog.common.Invariant;
+import io.weirlog.common.Printable;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;

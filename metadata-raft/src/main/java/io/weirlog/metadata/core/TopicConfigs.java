@@ -1,6 +1,8 @@
 package io.weirlog.metadata.core;
 
 import io.weirlog.common.Durability;
+import io.weirlog.common.Printable;
+import io.weirlog.common.Quantities;
 import io.weirlog.common.Spelling;
 import io.weirlog.common.TopicDefaults;
 import io.weirlog.metadata.core.TopicConfigType.Flag;
@@ -12,6 +14,7 @@ import io.weirlog.metadata.image.FeatureRange;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -287,6 +290,26 @@ public final class TopicConfigs {
     /// [Feature#LENIENT_CONFIGS] on. The topic's own value takes precedence.
     public static String inherited(String name) {
         return INHERITED_PREFIX + name;
+    }
+
+    /// Converts a duration or size with a unit to the plain number that topics store. Any other value is returned
+    /// unchanged, and is left to the config's own validation.
+    public static String plain(String key, String value) {
+        if (value.matches("-?\\d+")) {
+            return value;
+        }
+        var config = KEYS.get(key);
+        if (config != null && config.defaultValue().matches("true|false") && value.matches("(?i)true|false")) {
+            return value.toLowerCase(Locale.ROOT);
+        }
+        try {
+            if (key.endsWith(".ms")) {
+                return Long.toString(Quantities.millis(value));
+            }
+            return key.endsWith(".bytes") ? Long.toString(Quantities.bytes(value)) : value;
+        } catch (IllegalArgumentException noQuantity) {
+            return value;
+        }
     }
 
     static SortedMap<String, String> withoutMarks(Map<String, String> configs) {

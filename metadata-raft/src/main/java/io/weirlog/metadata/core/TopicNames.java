@@ -1,5 +1,6 @@
 package io.weirlog.metadata.core;
 
+import io.weirlog.common.Printable;
 import java.util.Optional;
 
 /// Validates topic names by Kafka's rules, because they become directory names and parts of metric names.

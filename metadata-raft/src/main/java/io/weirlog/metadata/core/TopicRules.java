@@ -13,7 +13,7 @@ import io.weirlog.metadata.command.TopicRef;
 import io.weirlog.metadata.image.TopicImage;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /// Creates and deletes topics, and adds partitions to them.
 public final class TopicRules {
@@ -53,7 +53,7 @@ public final class TopicRules {
         ArchiveRules.checkConfigs(state, topic.name(), Map.of(), topic.configs(), problems);
         CapacityRules.checkPartitions(state, topic.name(), topic.partitions(), problems);
         return problems.refusal().orElseGet(() -> {
-            var configs = new TreeMap<>(topic.configs());
+            var configs = SafeDefaults.marked(state, topic.name(), topic.configs());
             ConfigRules.markCompression(state, configs);
             var image = new TopicImage(topic.name(), topic.topicId(), partitions.create(state, List.of()), configs);
             return new Decision(
@@ -93,7 +93,8 @@ public final class TopicRules {
         return problems.refusal().orElseGet(() -> {
             var event = new MetadataEvent.PartitionsCreated(
                     topic.id(), topic.name(), added.create(state, topic.partitions()));
-            return new Decision(List.of(event), new MetadataReply.Done(state.index()));
+            var events = Stream.concat(SafeDefaults.growing(state, topic).stream(), Stream.of(event));
+            return new Decision(events.toList(), new MetadataReply.Done(state.index()));
         });
     }
 

@@ -89,7 +89,7 @@ public final class ConfigLayers {
         return Optional.ofNullable(ignored.get(setting));
     }
 
-    <T> Optional<T> find(ConfigKey<T> key) {
+    public <T> Optional<T> find(ConfigKey<T> key) {
         return NodeConfigLoader.optional(effective, key);
     }
 

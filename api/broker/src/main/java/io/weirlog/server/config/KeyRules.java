@@ -1,6 +1,7 @@
 package io.weirlog.server.config;
 
 import io.weirlog.common.Spelling;
+import io.weirlog.metadata.core.SafeDefaults;
 import io.weirlog.metadata.core.TopicConfigKey;
 import io.weirlog.metadata.core.TopicConfigs;
 import io.weirlog.metadata.image.SettingImage;
@@ -119,6 +120,10 @@ public final class KeyRules {
     public static Optional<String> runTimeProblem(SettingImage setting) {
         return scopeProblem(setting.key(), setting.node().isPresent())
                 .or(() -> problem(setting.key(), setting.value()))
+                // The metadata machine applies this key, and has no clock.
+                .or(() -> setting.key().equals(SafeDefaults.KEY) && setting.isTemporary()
+                        ? Optional.of("cannot be set for a limited time")
+                        : Optional.empty())
                 .or(() -> Loggers.logger(setting.key())
                         .flatMap(logger -> Loggers.runTimeProblem(logger, setting.value())));
     }

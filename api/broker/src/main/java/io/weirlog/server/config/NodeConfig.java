@@ -6,6 +6,7 @@ import io.weirlog.log.CleanerConfig;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.controller.LeaderBalancer;
 import io.weirlog.metadata.core.Feature;
+import io.weirlog.metadata.core.SafeDefaults;
 import io.weirlog.metadata.core.TopicConfigs;
 import io.weirlog.replication.scrub.ScrubConfig;
 import io.weirlog.replication.sync.SyncConfig;
@@ -82,7 +83,11 @@ public record NodeConfig(
 
         /// Returns the default configs for a topic with that many replicas. `min.insync.replicas` is capped at the
         /// replica count, because a higher default would prevent the topic's creation.
-        public Map<String, String> configs(int replicas) {
+        /// With [SafeDefaults] it is not capped, so that it applies in full once the topic has more replicas.
+        public Map<String, String> configs(int replicas, MetadataImage image) {
+            if (SafeDefaults.isOn(image.state())) {
+                return configs;
+            }
             var reachable = new TreeMap<>(configs);
             reachable.computeIfPresent(
                     TopicConfigs.MIN_INSYNC_REPLICAS,
@@ -92,10 +97,14 @@ public record NodeConfig(
 
         /// The configs that the metadata store for a new topic: its own, and these defaults. A default that demands
         /// schemas waits for their feature level, because the feature gate would refuse every topic.
-        public Map<String, String> stored(Map<String, String> own, int replicas, int featureLevel) {
+        public Map<String, String> stored(Map<String, String> own, int replicas, MetadataImage image) {
+            return stored(own, configs(replicas, image), image.featureLevel());
+        }
+
+        static Map<String, String> stored(Map<String, String> own, Map<String, String> reachable, int featureLevel) {
             var apart = Feature.LENIENT_CONFIGS.isIn(featureLevel);
             var stored = new TreeMap<String, String>();
-            var defaults = new TreeMap<>(configs(replicas));
+            var defaults = new TreeMap<>(reachable);
             if (!Feature.SCHEMAS.isIn(featureLevel)) {
                 defaults.remove(TopicConfigs.KEY_SCHEMA_REQUIRED);
                 defaults.remove(TopicConfigs.VALUE_SCHEMA_REQUIRED);

@@ -1,6 +1,7 @@
 package io.weirlog.server.config;
 
 import io.weirlog.metadata.core.MetadataLimits;
+import io.weirlog.metadata.core.SafeDefaults;
 import java.time.Duration;
 
 /// The keys for all topics: their metrics, their producers, and the defaults of new ones.
@@ -29,6 +30,12 @@ public final class TopicKeys {
             ConfigTypes.integer(1, Integer.MAX_VALUE),
             "86400000",
             "How long a partition remembers a producer that appends nothing and has no open transaction.");
+    public static final ConfigKey<ClusterDefaults> CLUSTER_DEFAULTS = KEYS.clusterWide(KEYS.key(
+            SafeDefaults.KEY,
+            ConfigTypes.oneOf(ClusterDefaults.values(), "compatible or safe"),
+            "compatible",
+            "Whether topics and groups get the safe defaults. A node with 'safe' stores that for the whole cluster,"
+                    + " unless a value is stored already. It waits for feature level 5."));
     public static final ConfigKey<Integer> NUM_PARTITIONS = KEYS.dynamic(KEYS.key(
             "num.partitions",
             ConfigTypes.integer(1, MetadataLimits.PARTITIONS_PER_TOPIC_MAX),

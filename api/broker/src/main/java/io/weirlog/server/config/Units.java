@@ -1,86 +1,40 @@
 package io.weirlog.server.config;
 
+import io.weirlog.common.Quantities;
 import io.weirlog.metadata.core.TopicConfigs;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Objects;
 import java.util.regex.Pattern;
 
 /// Parses and formats sizes such as `64MiB` and durations such as `30s`, and parses times.
 public final class Units {
     private static final List<String> BYTE_UNITS = List.of("B", "KiB", "MiB", "GiB", "TiB");
-    private static final Pattern QUANTITY = Pattern.compile("(\\d{1,18})\\s*([A-Za-z]*)");
-    private static final Pattern PLAIN = Pattern.compile("-?\\d+");
     private static final Pattern TIME = Pattern.compile(
             "([-+\\d]+)(?:T| +)(\\d\\d:\\d\\d)(:[\\d.]+)? *(?:Z|UTC|([-+]\\d\\d)(?::?(\\d\\d))?)",
             Pattern.CASE_INSENSITIVE);
     private static final long KIB = 1024;
-    private static final Map<String, Long> BYTES = Map.ofEntries(
-            Map.entry("", 1L),
-            Map.entry("B", 1L),
-            Map.entry("KiB", KIB),
-            Map.entry("MiB", KIB * KIB),
-            Map.entry("GiB", KIB * KIB * KIB),
-            Map.entry("TiB", KIB * KIB * KIB * KIB),
-            Map.entry("kB", 1_000L),
-            Map.entry("KB", 1_000L),
-            Map.entry("MB", 1_000_000L),
-            Map.entry("GB", 1_000_000_000L),
-            Map.entry("TB", 1_000_000_000_000L));
-    private static final Map<String, Long> MILLIS =
-            Map.of("ms", 1L, "s", 1_000L, "m", 60_000L, "min", 60_000L, "h", 3_600_000L, "d", 86_400_000L);
 
     private Units() {}
 
     /// A plain number is bytes; `KiB`, `MiB`, … are powers of 1024 and `kB`, `MB`, … of 1000. Throws
     /// [IllegalArgumentException] for anything else, numbers beyond a long included.
     public static long parseBytes(String text) {
-        return quantity(text, BYTES);
+        return Quantities.bytes(text);
     }
 
     /// Parses a number with its unit: `ms`, `s`, `m` (or `min`), `h`, `d`. A bare number throws
     /// [IllegalArgumentException], because it could mean seconds or milliseconds.
     public static Duration parseDuration(String text) {
-        return Duration.ofMillis(quantity(text, MILLIS));
+        return Duration.ofMillis(Quantities.millis(text));
     }
 
     /// Converts a topic config's duration or size with a unit to the plain number that brokers expect. Any other value
     /// is returned unchanged, and is left to the config's own validation.
     public static String plainConfig(String key, String value) {
-        if (PLAIN.matcher(value).matches()) {
-            return value;
-        }
-        var config = TopicConfigs.keys().get(key);
-        if (config != null && config.defaultValue().matches("true|false") && value.matches("(?i)true|false")) {
-            return value.toLowerCase(Locale.ROOT);
-        }
-        try {
-            if (key.endsWith(".ms")) {
-                return Long.toString(parseDuration(value).toMillis());
-            }
-            return key.endsWith(".bytes") ? Long.toString(parseBytes(value)) : value;
-        } catch (IllegalArgumentException noQuantity) {
-            return value;
-        }
-    }
-
-    private static long quantity(String text, Map<String, Long> units) {
-        var matcher = QUANTITY.matcher(text);
-        if (!matcher.matches()) {
-            throw new IllegalArgumentException("not a quantity: " + text);
-        }
-        var factor = units.get(matcher.group(2));
-        if (factor == null) {
-            throw new IllegalArgumentException("unknown unit in " + text);
-        }
-        try {
-            return Math.multiplyExact(Long.parseLong(matcher.group(1)), factor);
-        } catch (ArithmeticException tooLarge) {
-            throw new IllegalArgumentException("too large: " + text, tooLarge);
-        }
+        return TopicConfigs.plain(key, value);
     }
 
     /// Formats a size in the largest unit that divides it, so that it parses back to the same number.

@@ -208,6 +208,7 @@ public final class BrokerMetadataPublisher implements MetadataListener {
 
     private PartitionAssignment assignment(MetadataImage image, TopicImage topic, PartitionImage partition) {
         var topicSettings = settings.of(topic);
+        int replicas = partition.settledReplicas().size();
         var standings = new HashMap<BrokerId, PartitionMetadata.Standing>();
         var id = new TopicPartition(topic.id(), partition.partition());
         for (var replica : partition.replicas()) {
@@ -229,9 +230,7 @@ public final class BrokerMetadataPublisher implements MetadataListener {
                         partition.partitionEpoch(),
                         partition.replicas(),
                         partition.inSyncReplicas(),
-                        Math.min(
-                                topicSettings.minInSyncReplicas(),
-                                partition.settledReplicas().size()),
+                        Math.min(topicSettings.configs().minInSync(replicas), replicas),
                         standings),
                 Set.copyOf(partition.addingReplicas()),
                 new PartitionAssignment.Elections(

@@ -7,6 +7,7 @@ import io.weirlog.log.LogConfig;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.core.EffectiveConfigs;
 import io.weirlog.metadata.core.LenientConfigs;
+import io.weirlog.metadata.core.SafeDefaults;
 import io.weirlog.metadata.core.TopicConfigs;
 import io.weirlog.metadata.image.Recovery;
 import io.weirlog.metadata.image.TopicImage;
@@ -23,19 +24,21 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /// Topics' configs in the form that the data path uses, parsed once for each change.
 public final class TopicSettings {
+    private static final long GRACE_MILLIS = Duration.ofDays(1).toMillis();
+
     private final Map<TopicId, Parsed> byTopic = new ConcurrentHashMap<>();
     private final Duration producerExpiration;
 
     /// @param compression the codec for plain records; empty if the producer chooses
     /// @param conversion the codec for the batches of Kafka's producers; empty if they stay as sent
-    /// @param minInSyncReplicas `min.insync.replicas`
+    /// @param configs the source of `min.insync.replicas`, which can depend on the partition
     /// @param uncleanElection `unclean.leader.election.enable`
     /// @param schemas empty if the topic demands none
     public record Settings(
             LogConfig logConfig,
             Optional<Compression> compression,
             Optional<Codec> conversion,
-            int minInSyncReplicas,
+            EffectiveConfigs configs,
             boolean uncleanElection,
             Optional<NamedSchemas.Demand> schemas) {}
 
@@ -63,7 +66,7 @@ public final class TopicSettings {
                 logConfig(topic, effective).build(),
                 codec.map(Codec::compression),
                 codec.filter(_ -> topic.configs().containsKey(TopicConfigs.LEADERS_COMPRESS)),
-                effective.intValue(TopicConfigs.MIN_INSYNC_REPLICAS),
+                effective,
                 effective.booleanValue(TopicConfigs.UNCLEAN_LEADER_ELECTION_ENABLE),
                 NamedSchemas.Demand.of(
                                 topic.name(),
@@ -118,6 +121,7 @@ public final class TopicSettings {
                 .indexIntervalBytes(configs.intValue(TopicConfigs.INDEX_INTERVAL_BYTES))
                 .messageBytesMax(configs.intValue(TopicConfigs.MAX_MESSAGE_BYTES))
                 .retentionMillis(byQueue ? OptionalLong.empty() : configs.limit(TopicConfigs.RETENTION_MS))
+                .graceMillis(SafeDefaults.covers(topic) ? GRACE_MILLIS : 0)
                 .retentionBytes(byQueue ? OptionalLong.empty() : configs.limit(TopicConfigs.RETENTION_BYTES))
                 .localRetention(
                         configs.isTiered()

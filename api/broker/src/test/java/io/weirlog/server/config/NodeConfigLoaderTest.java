@@ -215,12 +215,16 @@ class NodeConfigLoaderTest {
         var flags = Stream.of("key.schema.required", "value.schema.required", "preallocate")
                 .map(name -> new Flag("topic.defaults." + name, "true", "-c"));
         var defaults = valid(sources(flags.toList())).config().newTopics();
-        assertEquals(Map.of("preallocate", "true"), defaults.stored(Map.of(), 1, 2));
-        assertEquals(Map.of("topic.defaults.preallocate", "true"), defaults.stored(Map.of(), 1, 3));
-        assertEquals(3, defaults.stored(Map.of(), 1, 4).size());
+        assertEquals(Map.of("preallocate", "true"), NodeConfig.NewTopics.stored(Map.of(), defaults.configs(), 2));
+        assertEquals(
+                Map.of("topic.defaults.preallocate", "true"),
+                NodeConfig.NewTopics.stored(Map.of(), defaults.configs(), 3));
+        assertEquals(
+                3, NodeConfig.NewTopics.stored(Map.of(), defaults.configs(), 4).size());
         // The feature gate still refuses a topic that asks by name.
         var own = Map.of("value.schema.required", "true");
-        assertEquals("true", defaults.stored(own, 1, 3).get("value.schema.required"));
+        assertEquals(
+                "true", NodeConfig.NewTopics.stored(own, defaults.configs(), 3).get("value.schema.required"));
     }
 
     @Test

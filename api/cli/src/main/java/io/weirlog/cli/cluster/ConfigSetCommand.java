@@ -5,6 +5,7 @@ import io.weirlog.cli.support.ClientCommand;
 import io.weirlog.cli.support.Json;
 import io.weirlog.client.SettingsDescription;
 import io.weirlog.client.WeirlogClient;
+import io.weirlog.metadata.core.SafeDefaults;
 import io.weirlog.server.config.ConfigKeys;
 import io.weirlog.server.config.StorageKeys;
 import io.weirlog.server.config.Units;
@@ -47,7 +48,8 @@ final class ConfigSetCommand extends ClientCommand {
     public Integer call() {
         var values = values();
         try (var client = bootstrap.client()) {
-            var settings = target.settings(client);
+            var notices = new ArrayList<String>();
+            var settings = target.settings(client).withNotices(notices::add);
             if (dryRun) {
                 settings.validate(values);
             } else {
@@ -55,7 +57,11 @@ final class ConfigSetCommand extends ClientCommand {
             }
             var json = new JsonObject();
             values.forEach(json::addProperty);
-            print(() -> text(values, client), () -> Json.object(dryRun ? "valid" : "set", json));
+            var result = Json.object(dryRun ? "valid" : "set", json);
+            if (!notices.isEmpty()) {
+                result.add("notices", Json.strings(notices));
+            }
+            print(() -> text(values, notices, client), () -> result);
         }
         return ExitCode.OK;
     }
@@ -78,15 +84,25 @@ final class ConfigSetCommand extends ClientCommand {
         return values;
     }
 
-    private String text(Map<String, String> values, WeirlogClient client) {
+    private String text(Map<String, String> values, List<String> notices, WeirlogClient client) {
         var lines = new ArrayList<String>();
         var limit = time.map(one -> ", for " + Units.showDuration(one)).orElse("");
         values.forEach((key, value) -> lines.add((dryRun ? "would set " : "set ") + key + "=" + value + " on "
                 + ConfigTarget.text(target.node()) + limit));
-        if (values.keySet().stream().anyMatch(key -> key.startsWith(ConfigKeys.TOPIC_DEFAULTS_PREFIX))) {
+        var all = client.settings().describe().stored();
+        var defaults = values.getOrDefault(
+                SafeDefaults.KEY,
+                all.stream()
+                        .filter(stored -> stored.key().equals(SafeDefaults.KEY))
+                        .map(SettingsDescription.Stored::value)
+                        .findFirst()
+                        .orElse(""));
+        if (!defaults.equals(SafeDefaults.SAFE)
+                && values.keySet().stream().anyMatch(key -> key.startsWith(ConfigKeys.TOPIC_DEFAULTS_PREFIX))) {
             lines.add("existing topics keep their configs: change those with 'weirlog topic alter'");
         }
-        for (var stored : client.settings().describe().stored()) {
+        lines.addAll(notices);
+        for (var stored : all) {
             if (overrides(stored, values)) {
                 lines.add(
                         stored.key() + "=" + stored.value() + " overrides this on " + ConfigTarget.text(stored.node()));

@@ -24,13 +24,14 @@ final class ConfigUnsetCommand extends ClientCommand {
     public Integer call() {
         try (var client = bootstrap.client()) {
             var stored = client.settings().describe().stored();
-            target.settings(client).unset(keys);
-            print(() -> text(stored), () -> Json.object("unset", Json.strings(keys)));
+            var notices = new ArrayList<String>();
+            target.settings(client).withNotices(notices::add).unset(keys);
+            print(() -> text(stored, notices), () -> Json.object("unset", Json.strings(keys)));
         }
         return ExitCode.OK;
     }
 
-    private String text(List<SettingsDescription.Stored> before) {
+    private String text(List<SettingsDescription.Stored> before, List<String> notices) {
         var lines = new ArrayList<String>();
         for (var key : keys) {
             var nodes = before.stream()
@@ -44,6 +45,7 @@ final class ConfigUnsetCommand extends ClientCommand {
                     .filter(node -> !node.equals(target.node()))
                     .forEach(node -> lines.add(key + " is still set on " + ConfigTarget.text(node)));
         }
+        lines.addAll(notices);
         return String.join("\n", lines);
     }
 }

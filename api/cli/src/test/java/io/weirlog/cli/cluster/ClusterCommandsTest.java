@@ -2,6 +2,7 @@ package io.weirlog.cli.cluster;
 
 import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -450,6 +451,12 @@ class ClusterCommandsTest {
         assertTrue(done("config set " + key + "=1h").contains("existing topics keep their configs"));
         done("topic create defaulted");
         assertTrue(done("topic describe defaulted").lines().anyMatch(line -> line.matches("segment.ms +3600000 .*")));
+        var leftBehind = done("config set " + key + "=5h --dry-run");
+        assertTrue(leftBehind.contains("these topics keep their former segment.ms: "), leftBehind);
+        var followed = done("config set cluster.defaults=safe " + key + "=5h --dry-run");
+        assertTrue(followed.contains("segment.ms becomes 18000000 for these topics: "), followed);
+        assertFalse(followed.contains("keep their"), followed);
+        assertTrue(run("config set cluster.defaults=safe --for 1h").err().contains("limited time"));
         done("config set " + key + " 2h --broker 1 --for 1d");
         assertTrue(done("config set " + key + "=3h --dry-run").endsWith(key + "=2h overrides this on node 1"));
         assertTrue(done("config get " + key).matches("(?s).* 1 +2h +node, until .* yes"));

@@ -31,4 +31,9 @@ public record CommittedOffset(
         return new CommittedOffset(
                 nextOffset, leaderEpoch, offsetsReadInEpoch, note, otherCommitMillis, metadataIndex, request, previous);
     }
+
+    CommittedOffset atIndex(long otherIndex) {
+        return new CommittedOffset(
+                nextOffset, leaderEpoch, offsetsReadInEpoch, note, commitMillis, otherIndex, request, previous);
+    }
 }

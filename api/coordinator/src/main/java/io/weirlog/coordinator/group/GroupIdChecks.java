@@ -50,6 +50,10 @@ final class GroupIdChecks {
                 (GroupConfig.REPEATED_ID_CHARS_MAX / Math.max(1, group.value().length()));
     }
 
+    static Optional<GroupId> group(GroupRequest request) {
+        return use(request).map(Use::group);
+    }
+
     private static Optional<Use> use(GroupRequest request) {
         return switch (request) { // No default: a new request must not compile until it is checked.
             case GroupRequest.Join join -> Use.of(join.group(), 1, false);

@@ -32,6 +32,7 @@ public final class GroupMachine {
     private final Offsets offsets;
     private final OffsetDeletions deletions;
     private final OffsetExpiry expiry;
+    private final AddedPartitions added;
     private final GroupDescriptions descriptions;
     private final RegroupQueue toRegroup = new RegroupQueue();
 
@@ -61,6 +62,7 @@ public final class GroupMachine {
         offsets = new Offsets(memory, store, topics, heartbeats, classic, transactional, rules);
         deletions = new OffsetDeletions(store, topics, classic, offsets, transactional);
         expiry = new OffsetExpiry(config, store, topics, classic, transactional, rules);
+        added = new AddedPartitions(topics, memory);
         descriptions = new GroupDescriptions(store, topics, heartbeats, classic, toRegroup);
     }
 
@@ -157,6 +159,7 @@ public final class GroupMachine {
 
     private void regroupAll(Changes changes) {
         if (isReady()) {
+            added.topicsChanged(store.groups().keySet());
             store.groups().keySet().forEach(group -> toRegroup.add(group, nowMillis));
             regroupSome(changes);
         }
@@ -170,6 +173,7 @@ public final class GroupMachine {
             }
             store.group(next.get()).ifPresent(group -> {
                 expiry.forgetVanished(group, changes);
+                added.start(group, changes);
                 rebalance.regroup(group, changes);
                 changes.endPart();
             });
@@ -185,6 +189,8 @@ public final class GroupMachine {
         if (problem.isPresent()) {
             return Optional.of(problem.get());
         }
+        // A group may still wait for its turn after a change of topics.
+        GroupIdChecks.group(request).flatMap(store::group).ifPresent(group -> added.start(group, changes));
         return switch (request) { // No default: a new request must not compile until it is handled.
             case GroupRequest.From(var _, var inner) -> answer(requestNumber, inner, changes);
             case GroupRequest.Heartbeat heartbeat -> membership.heartbeat(requestNumber, heartbeat, changes);

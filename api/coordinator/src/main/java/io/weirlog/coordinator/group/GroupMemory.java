@@ -76,6 +76,11 @@ final class GroupMemory {
         return refusal;
     }
 
+    /// Returns whether the group can grow within the share of the user who is charged for it.
+    boolean hasRoom(Group group, long moreBytes) {
+        return shares.admits(group.meta().user(), moreBytes);
+    }
+
     private void move(long bytes, String from, String to) {
         if (!from.equals(to)) {
             shares.add(from, -bytes);

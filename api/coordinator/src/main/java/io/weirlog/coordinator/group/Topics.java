@@ -22,13 +22,28 @@ public final class Topics {
     private final NavigableMap<String, Topic> byName;
     private final Map<TopicId, String> names;
 
-    public record Topic(TopicId id, int partitions, boolean isInternal) {
+    /// @param growths the first added partition of each growth that groups must read whole, by its metadata index
+    public record Topic(TopicId id, int partitions, boolean isInternal, Map<Long, Integer> growths) {
+        public Topic(TopicId id, int partitions, boolean isInternal) {
+            this(id, partitions, isInternal, Map.of());
+        }
+
         public Topic(TopicId id, int partitions) {
             this(id, partitions, false);
         }
 
         public Topic {
             Invariant.check(partitions > 0, "topic %s with %s partitions", id, partitions);
+            growths = Map.copyOf(growths);
+        }
+
+        /// Returns the first partition that was added after this metadata index, or else the number of partitions.
+        int firstAddedAfter(long metadataIndex) {
+            return growths.entrySet().stream()
+                    .filter(growth -> growth.getKey() > metadataIndex)
+                    .mapToInt(Map.Entry::getValue)
+                    .min()
+                    .orElse(partitions);
         }
     }
 

@@ -8,6 +8,7 @@ import io.weirlog.kafka.api.RequestContext;
 import io.weirlog.kafka.auth.RequestAuthorizer;
 import io.weirlog.metadata.access.Operation;
 import io.weirlog.metadata.access.ResourceType;
+import io.weirlog.metadata.core.SafeDefaults;
 import io.weirlog.server.listener.ServedBroker;
 import io.weirlog.v1.CreateTopicRequest;
 import io.weirlog.v1.Replicas;
@@ -110,13 +111,11 @@ public final class CreateTopicsHandler extends BrokerHandler<CreateTopicsRequest
     }
 
     private List<CreatableTopicConfigs> configs(CreateTopicRequest request) {
-        var stored = broker.config()
-                .newTopics()
-                .stored(
-                        request.getConfigsMap(),
-                        request.getReplicationFactor(),
-                        topics.image().featureLevel());
-        return KafkaTopicConfigs.describe(stored).stream()
+        var image = topics.image();
+        int replicas = request.getReplicationFactor();
+        var stored = broker.config().newTopics().stored(request.getConfigsMap(), replicas, image);
+        var shown = SafeDefaults.shown(SafeDefaults.marked(image.state(), request.getName(), stored), replicas);
+        return KafkaTopicConfigs.describe(shown).stream()
                 .map(config -> new CreatableTopicConfigs()
                         .setName(config.name())
                         .setValue(config.value())

@@ -7,6 +7,7 @@ import io.weirlog.kafka.api.RequestContext;
 import io.weirlog.kafka.share.GroupConfigs;
 import io.weirlog.metadata.access.Operation;
 import io.weirlog.metadata.access.ResourceType;
+import io.weirlog.metadata.core.SafeDefaults;
 import io.weirlog.server.listener.ServedBroker;
 import java.util.Comparator;
 import java.util.List;
@@ -92,7 +93,8 @@ public final class DescribeConfigsHandler
             case TOPIC ->
                 topics.image()
                         .topic(name)
-                        .map(topic -> KafkaTopicConfigs.describe(topic.configs()))
+                        .map(topic -> KafkaTopicConfigs.describe(
+                                SafeDefaults.shown(topic.configs(), topic.replicationFactor())))
                         .orElseThrow(() -> ClusterView.unknown(name).exception());
             // The empty name stands for the defaults of all brokers.
             case BROKER ->

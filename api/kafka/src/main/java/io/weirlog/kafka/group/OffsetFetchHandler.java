@@ -13,6 +13,7 @@ import io.weirlog.kafka.api.RequestContext;
 import io.weirlog.kafka.auth.RequestAuthorizer;
 import io.weirlog.metadata.access.Operation;
 import io.weirlog.metadata.access.ResourceType;
+import io.weirlog.metadata.core.SafeDefaults;
 import io.weirlog.server.listener.ServedBroker;
 import java.util.List;
 import java.util.Map;
@@ -118,7 +119,23 @@ public final class OffsetFetchHandler extends GroupHandler<OffsetFetchRequestDat
                 .map(topic -> ClusterView.id(topic.topicId()))
                 .toList();
         // Wait for new topics, because a consumer fails if the response says that its topic does not exist.
-        return topics.onceKnown(List.of(), ids).thenCompose(_ -> fetchKnown(wanted, request.requireStable(), version));
+        var known = namesAddedPartition(wanted) ? topics.newest() : topics.onceKnown(List.of(), ids);
+        return known.thenCompose(_ -> fetchKnown(wanted, request.requireStable(), version));
+    }
+
+    /// With safe defaults, a partition that this broker does not know yet may have an offset already.
+    private boolean namesAddedPartition(List<OffsetFetchRequestGroup> wanted) {
+        var image = topics.image();
+        return wanted.stream()
+                .flatMap(group -> Optional.ofNullable(group.topics()).stream())
+                .flatMap(List::stream)
+                .anyMatch(named -> partitions
+                        .name(named.topicId(), named.name())
+                        .flatMap(image::topic)
+                        .filter(SafeDefaults::covers)
+                        .filter(topic -> named.partitionIndexes().stream()
+                                .anyMatch(number -> number >= topic.partitions().size()))
+                        .isPresent());
     }
 
     private CompletableFuture<Reply> fetchKnown(List<OffsetFetchRequestGroup> wanted, boolean stable, short version) {

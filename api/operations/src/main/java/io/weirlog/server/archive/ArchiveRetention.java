@@ -1,5 +1,6 @@
 package io.weirlog.server.archive;
 
+import io.weirlog.common.ArchiveHead;
 import io.weirlog.common.Offset;
 import io.weirlog.log.PartitionLog;
 import io.weirlog.log.archive.Manifest;
@@ -11,8 +12,12 @@ import java.util.OptionalLong;
 ///
 /// @param bytes `retention.bytes` minus the size of the unarchived records; may be negative
 /// @param trustedMillis the time by which records expire
-record ArchiveRetention(OptionalLong millis, OptionalLong bytes, long trustedMillis) {
-    static final ArchiveRetention NONE = new ArchiveRetention(OptionalLong.empty(), OptionalLong.empty(), 0);
+/// @param graceMillis how long after its upload an object stays, whatever its timestamps
+record ArchiveRetention(OptionalLong millis, OptionalLong bytes, long trustedMillis, long graceMillis) {
+    /// How often in each period of grace an idle partition looks for objects whose grace is over.
+    private static final int LOOKS_PER_GRACE = 24;
+
+    static final ArchiveRetention NONE = new ArchiveRetention(OptionalLong.empty(), OptionalLong.empty(), 0, 0);
 
     /// The oldest retained object, and the total size of all retained objects.
     record Kept(Manifest.Entry oldest, long sizeBytes) {}
@@ -27,14 +32,35 @@ record ArchiveRetention(OptionalLong millis, OptionalLong bytes, long trustedMil
         return new ArchiveRetention(
                 config.retentionMillis(),
                 bytes.isPresent() ? OptionalLong.of(bytes.getAsLong() - log.bytesFrom(archiveEnd)) : bytes,
-                trustedMillis);
+                trustedMillis,
+                config.graceMillis());
     }
 
-    /// Returns whether the oldest object expires. As with segments, retention by size keeps at least `retention.bytes`,
-    /// and at least one object.
-    boolean expires(long timeMillis, long laterObjectsBytes) {
-        return (millis.isPresent() && trustedMillis - timeMillis > millis.getAsLong())
-                || (bytes.isPresent() && laterObjectsBytes > 0 && laterObjectsBytes >= bytes.getAsLong());
+    /// Returns whether a round may find that the oldest object has expired. A head lacks the time of its upload, so
+    /// rounds are only spaced out during the grace.
+    boolean mayExpire(ArchiveHead.Contents head) {
+        return (isTooOld(head.oldestMillis()) && hasPassed(graceMillis / LOOKS_PER_GRACE, head.writtenMillis()))
+                || isTooLarge(head.sizeBytes() - head.oldestBytes());
+    }
+
+    private boolean expires(Manifest.Entry oldest, long laterObjectsBytes, long wallMillis) {
+        // The last leader's clock may be a little ahead. An upload from the far future must not block retention.
+        boolean hasGrace =
+                oldest.uploadedMillis() - wallMillis <= graceMillis && !hasPassed(graceMillis, oldest.uploadedMillis());
+        return (isTooOld(oldest.timeMillis(wallMillis)) && !hasGrace) || isTooLarge(laterObjectsBytes);
+    }
+
+    private boolean hasPassed(long waitMillis, long sinceMillis) {
+        return waitMillis == 0 || trustedMillis - sinceMillis > waitMillis;
+    }
+
+    private boolean isTooOld(long timeMillis) {
+        return millis.isPresent() && trustedMillis - timeMillis > millis.getAsLong();
+    }
+
+    /// As with segments, retention by size keeps at least `retention.bytes`, and at least one object.
+    private boolean isTooLarge(long laterObjectsBytes) {
+        return bytes.isPresent() && laterObjectsBytes > 0 && laterObjectsBytes >= bytes.getAsLong();
     }
 
     /// Finds the oldest object that ends after `start` and does not expire. It reads no later page.
@@ -45,7 +71,7 @@ record ArchiveRetention(OptionalLong millis, OptionalLong bytes, long trustedMil
         for (int i = 0; i <= pages.size(); i++) {
             for (var entry : i < pages.size() ? pages.get(i).retainedEntries(source) : listed.entries()) {
                 long laterBytes = sizeBytes - entry.object().sizeBytes();
-                if (entry.object().end().isAfter(start) && !expires(entry.timeMillis(wallMillis), laterBytes)) {
+                if (entry.object().end().isAfter(start) && !expires(entry, laterBytes, wallMillis)) {
                     return Optional.of(new Kept(entry, sizeBytes));
                 }
                 sizeBytes = laterBytes;

@@ -144,8 +144,7 @@ final class UploadMachine {
 
     private static boolean hasExpired(ArchiveHead head, ArchiveRetention retention) {
         return head.contents()
-                .filter(contents -> !contents.oldestEnd().isAfter(head.start())
-                        || retention.expires(contents.oldestMillis(), contents.sizeBytes() - contents.oldestBytes()))
+                .filter(contents -> !contents.oldestEnd().isAfter(head.start()) || retention.mayExpire(contents))
                 .isPresent();
     }
 

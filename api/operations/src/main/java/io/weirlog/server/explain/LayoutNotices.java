@@ -2,6 +2,7 @@ package io.weirlog.server.explain;
 
 import io.weirlog.common.BrokerId;
 import io.weirlog.metadata.MetadataImage;
+import io.weirlog.metadata.core.SafeDefaults;
 import io.weirlog.metadata.image.BrokerImage;
 import io.weirlog.metadata.image.Endpoint;
 import io.weirlog.metadata.image.TopicImage;
@@ -48,6 +49,17 @@ public final class LayoutNotices {
         }
         image.brokers().forEach(broker -> notices.addAll(AdvertisedHosts.warnings(broker.id(), broker.endpoints())));
         return notices;
+    }
+
+    /// Recommends the safe defaults until an operator has chosen. A single broker is usually a developer's, and
+    /// gets no advice.
+    public static List<String> ofDefaults(MetadataImage image) {
+        return SafeDefaults.isUndecided(image.state()) && image.brokers().size() > 1
+                ? List.of(
+                        "the safe defaults are off, so one lost disk or one wrong timestamp can lose records. See what"
+                                + " they change with `weirlog config set cluster.defaults=safe --dry-run`, or decline them with"
+                                + " cluster.defaults=compatible")
+                : List.of();
     }
 
     /// Names the Kafka listeners of all brokers that have no logins, or let another authority name any user.

@@ -10,6 +10,7 @@ import io.weirlog.metadata.command.NewTopic;
 import io.weirlog.metadata.command.RestoreStep;
 import io.weirlog.metadata.command.TopicRef;
 import io.weirlog.metadata.core.Feature;
+import io.weirlog.metadata.core.SafeDefaults;
 import io.weirlog.metadata.core.SwitchOffRules;
 import io.weirlog.metadata.core.TopicConfigs;
 import io.weirlog.metadata.core.TopicRules;
@@ -167,7 +168,7 @@ record TopicPlan(
     }
 
     Map<String, String> configs() {
-        var configs = SwitchOffRules.cancelled(existing.orElse(source));
+        var configs = SafeDefaults.unmarked(SwitchOffRules.cancelled(existing.orElse(source)));
         if (!name.equals(source.name())) {
             configs.remove(TopicConfigs.RETENTION_QUEUE);
             configs.remove(TopicConfigs.MIGRATION);

@@ -20,10 +20,13 @@ import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.command.TopicRef;
 import io.weirlog.metadata.core.Feature;
 import io.weirlog.record.TransactionMarker;
+import io.weirlog.server.partition.TopicSettings;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
@@ -331,5 +334,35 @@ class ArchiveUploaderTest {
                         _ -> {},
                         log.logEndOffset(),
                         scene.nowMillis);
+    }
+
+    @Test
+    void safeDefaultsKeepOldRecordsForADayBeforeAndAfterTheirUpload() throws Exception {
+        var scene = UploadScene.of();
+        scene.apply(new MetadataCommand.FinalizeFeatureLevel(scene.request(), 5));
+        scene.apply(new MetadataCommand.AlterSettings(
+                scene.request(),
+                Optional.empty(),
+                Map.of("cluster.defaults", "safe"),
+                Set.of(),
+                OptionalLong.empty(),
+                0));
+        scene.append(UploadScene.batch("in seconds", scene.nowMillis / 1000));
+        var end = scene.log().logEndOffset();
+        assertEquals(Optional.of(end), scene.log().expiredEnd(scene.nowMillis, scene.nowMillis, end));
+
+        scene.log()
+                .reconfigure(
+                        new TopicSettings(Duration.ofDays(1)).of(scene.topic()).logConfig());
+        assertEquals(Optional.empty(), scene.log().expiredEnd(scene.nowMillis, scene.nowMillis, end));
+        scene.upload();
+        var head = scene.head();
+        scene.upload();
+        assertEquals(head, scene.head(), "no round without a reason");
+        scene.pass(Duration.ofHours(23).toMillis());
+        scene.assertArchived("in seconds");
+
+        scene.pass(Duration.ofHours(2).toMillis());
+        assertEquals(end, scene.head().start());
     }
 }

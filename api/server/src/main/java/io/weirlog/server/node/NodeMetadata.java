@@ -20,9 +20,12 @@ import io.weirlog.server.NodeStartException;
 import io.weirlog.server.Uuids;
 import io.weirlog.server.balance.BalanceCalls;
 import io.weirlog.server.balance.Rebalancer;
+import io.weirlog.server.config.ClusterDefaults;
+import io.weirlog.server.config.ConfigLayers;
 import io.weirlog.server.config.LiveConfig;
 import io.weirlog.server.config.NodeConfig;
 import io.weirlog.server.config.Role;
+import io.weirlog.server.config.TopicKeys;
 import io.weirlog.server.controller.Controller;
 import io.weirlog.server.controller.ControllerApi;
 import io.weirlog.server.controller.Controllers;
@@ -44,6 +47,7 @@ import io.weirlog.server.peer.NodeConnections;
 import io.weirlog.server.peer.NodeIdentity;
 import io.weirlog.server.recovery.EraGate;
 import io.weirlog.server.recovery.LogReviewer;
+import io.weirlog.server.settings.DefaultsProposer;
 import io.weirlog.server.settings.LocalSettings;
 import io.weirlog.server.settings.SettingChecks;
 import io.weirlog.server.status.LogProbes;
@@ -93,6 +97,7 @@ final class NodeMetadata implements BrokerMetadata, AutoCloseable {
     private final MetadataClient client;
     private final MetadataClient requests;
     private final MetadataBarrier newest;
+    private final Optional<DefaultsProposer> defaults;
     private final List<BindableService> services = new ArrayList<>();
     /// Whether this node had no metadata before.
     private final boolean startsEmpty;
@@ -149,6 +154,10 @@ final class NodeMetadata implements BrokerMetadata, AutoCloseable {
                 resources.opened(new ProposingClient(router, PROPOSAL_MAX, executor, controllers::outage)),
                 waiters,
                 () -> feed.image().featureLevel());
+        defaults = ConfigLayers.ofNode(config, List.of(), 0)
+                .find(TopicKeys.CLUSTER_DEFAULTS)
+                .filter(ClusterDefaults.SAFE::equals)
+                .map(_ -> resources.opened(new DefaultsProposer(feed, newest::reached, client)));
         if (quorum.isPresent()) {
             var liveness = config.cluster().liveness();
             var gate = new EraGate(quorum.get()::role, quorum.get()::submit, feed::image);
@@ -311,6 +320,8 @@ final class NodeMetadata implements BrokerMetadata, AutoCloseable {
                 switch (client.propose(command).join()) {
                     case MetadataReply.Done _ -> {
                         new InitialFeatureLevel(config, feed, client).agree(startsEmpty);
+                        // A new cluster has the setting before its first topic.
+                        defaults.ifPresent(DefaultsProposer::check);
                         return;
                     }
                     case MetadataReply.Rejected(var _, var message) ->

@@ -3,6 +3,7 @@ package io.weirlog.server.coordinator;
 import io.weirlog.coordinator.group.Topics;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.core.Feature;
+import io.weirlog.metadata.core.SafeDefaults;
 import io.weirlog.server.InternalTopics;
 import java.util.HashMap;
 
@@ -49,7 +50,8 @@ public final class FollowedTopics {
                         new Topics.Topic(
                                 topic.id(),
                                 topic.partitions().size(),
-                                InternalTopics.isInternal(topic.name(), image.featureLevel()))));
+                                InternalTopics.isInternal(topic.name(), image.featureLevel()),
+                                SafeDefaults.growths(topic))));
         return new Topics(image.index(), byName, image.isRecovering())
                 .withKafkaGroups(Feature.KAFKA_GROUPS.isIn(image.featureLevel()))
                 .withQueueControls(Feature.QUEUE_CONTROLS.isIn(image.featureLevel()));

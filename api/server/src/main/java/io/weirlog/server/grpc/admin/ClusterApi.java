@@ -212,6 +212,7 @@ public final class ClusterApi {
                                 .addAllNotices(LayoutNotices.of(
                                         snapshot.image(),
                                         topic -> rights.seesTopic(topic) && rights.seesTopicConfigs(topic)))
+                                .addAllNotices(LayoutNotices.ofDefaults(snapshot.image()))
                                 .addAllProductionChecks(
                                         request.getProduction() ? productionChecks(snapshot, rights) : List.of())
                                 .build());

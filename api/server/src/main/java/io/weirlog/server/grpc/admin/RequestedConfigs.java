@@ -103,7 +103,7 @@ final class RequestedConfigs {
 
     /// The configs to store for a new topic, with this node's defaults.
     Map<String, String> ofNewTopic(CreateTopicRequest request, int replicationFactor) {
-        return defaults.stored(request.getConfigsMap(), replicationFactor, image.featureLevel());
+        return defaults.stored(request.getConfigsMap(), replicationFactor, image);
     }
 
     /// A deleted config gets the value that a new topic would have. The built-in default may be less safe.
@@ -112,7 +112,7 @@ final class RequestedConfigs {
         var deleted = new HashSet<>(request.getDeleteConfigsList());
         var defaultsHere = image.topic(request.getName())
                 .map(TopicImage::replicationFactor)
-                .map(defaults::configs)
+                .map(replicas -> defaults.configs(replicas, image))
                 .orElseGet(defaults::configs);
         for (var name : request.getDeleteConfigsList()) {
             var value = defaultsHere.get(name);

@@ -6,13 +6,18 @@ import io.weirlog.metadata.MetadataClient;
 import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.command.MetadataReply;
 import io.weirlog.metadata.command.RejectReason;
+import io.weirlog.metadata.core.Feature;
+import io.weirlog.metadata.core.FeatureGate;
+import io.weirlog.metadata.core.SafeDefaults;
 import io.weirlog.server.ServerProblems;
 import io.weirlog.server.config.LiveConfig;
 import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.server.peer.MetadataPropagation;
 import io.weirlog.server.request.ProblemException;
 import io.weirlog.server.request.ServiceBuilder;
+import io.weirlog.server.security.CallRights;
 import io.weirlog.server.settings.ClusterSettings;
+import io.weirlog.server.settings.DefaultNotices;
 import io.weirlog.server.settings.SettingChecks;
 import io.weirlog.server.settings.SettingMessages;
 import io.weirlog.v1.AlterSettingsRequest;
@@ -23,9 +28,13 @@ import io.weirlog.v1.SettingsServiceGrpc;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// `weirlog.v1.SettingsService`. A change is answered once the brokers in service have applied it.
 public final class SettingsApi {
+    private static final Logger LOG = LoggerFactory.getLogger(SettingsApi.class);
+
     /// Keeps the message of a refusal within the limit of gRPC's trailers.
     private static final int MESSAGE_CHARS_MAX = 600;
 
@@ -70,14 +79,26 @@ public final class SettingsApi {
     private CompletableFuture<AlterSettingsResponse> alter(AlterSettingsRequest request) {
         var command = SettingMessages.command(
                 MetadataRequests.id(request.getRequestId()), request, System.currentTimeMillis());
+        var rights = CallRights.current();
         return topics.newest()
                 .thenRunAsync(() -> validate(request, command), executor)
-                .thenCompose(_ -> request.getValidateOnly()
-                        ? CompletableFuture.completedFuture(topics.image().index())
-                        : store(command))
-                .thenApply(index -> AlterSettingsResponse.newBuilder()
-                        .setMetadataIndex(index)
-                        .build());
+                .thenCompose(_ -> {
+                    var image = topics.image();
+                    var answer = AlterSettingsResponse.newBuilder()
+                            .addAllNotices(DefaultNotices.of(
+                                    image.state(),
+                                    command,
+                                    topic -> rights.seesTopic(topic) && rights.seesTopicConfigs(topic)));
+                    if (request.getValidateOnly()) {
+                        return CompletableFuture.completedFuture(
+                                answer.setMetadataIndex(image.index()).build());
+                    }
+                    return store(command).thenApply(index -> {
+                        // Kafka's tools cannot show the notices.
+                        answer.getNoticesList().forEach(notice -> LOG.info("settings changed: {}", notice));
+                        return answer.setMetadataIndex(index).build();
+                    });
+                });
     }
 
     private void validate(AlterSettingsRequest request, MetadataCommand.AlterSettings command) {
@@ -86,6 +107,10 @@ public final class SettingsApi {
             throw new ProblemException(ServerProblems.unknownBroker(request.getNodeId()));
         }
         refuseIfAny(SettingChecks.ofRequest(command, image.state().settings()));
+        if (command.set().containsKey(SafeDefaults.KEY)) {
+            FeatureGate.refusal(image.featureLevel(), Feature.SAFE_DEFAULTS)
+                    .ifPresent(refusal -> MetadataRequests.accepted(refusal, ""));
+        }
         MetadataRequests.accepted(image.dryRun(command), "");
         if (!command.set().isEmpty()) {
             refuseIfAny(nodes.check(image, request));

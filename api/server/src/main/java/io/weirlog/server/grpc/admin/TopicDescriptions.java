@@ -1,6 +1,7 @@
 package io.weirlog.server.grpc.admin;
 
 import io.weirlog.common.TopicPartition;
+import io.weirlog.metadata.core.SafeDefaults;
 import io.weirlog.metadata.core.TopicConfigs;
 import io.weirlog.metadata.image.PartitionImage;
 import io.weirlog.metadata.image.TopicImage;
@@ -43,7 +44,8 @@ final class TopicDescriptions {
         if (!rights.seesTopicConfigs(topic.name())) {
             return description.build();
         }
-        for (var config : TopicConfigs.effective(topic.configs()).entries()) {
+        var configs = SafeDefaults.shown(topic.configs(), topic.replicationFactor());
+        for (var config : TopicConfigs.effective(configs).entries()) {
             description.addConfigs(ConfigEntry.newBuilder()
                     .setKey(config.key().name())
                     .setValue(config.value())

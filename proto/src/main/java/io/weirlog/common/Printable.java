@@ -1,11 +1,11 @@
-package io.weirlog.metadata.core;
+package io.weirlog.common;
 
 /// Sanitizes untrusted text for display.
-final class Printable {
+public final class Printable {
     private Printable() {}
 
     /// Replaces control characters and unpaired surrogates with `?`. Neither may reach a terminal, a log or an encoder.
-    static String text(String text) {
+    public static String text(String text) {
         var safe = new StringBuilder(text.length());
         text.codePoints().forEach(character -> safe.appendCodePoint(isSafe(character) ? character : '?'));
         return safe.toString();

@@ -1,0 +1,98 @@
+package io.weirlog.kafka;
+
+import static io.weirlog.testing.Await.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.grpc.StatusRuntimeException;
+import io.weirlog.client.GroupOptions;
+import io.weirlog.client.ProducerRecord;
+import io.weirlog.client.StartAt;
+import io.weirlog.client.TopicConfig;
+import io.weirlog.server.config.TopicKeys;
+import io.weirlog.server.fixture.TestNode;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+@Tag("slow")
+class SafeClusterTest {
+    @Test
+    void theKeyOfOneBrokerProtectsTheWholeCluster(@TempDir Path folder) {
+        try (var cluster = KafkaSetup.cluster(folder, 3)
+                .with(2, TopicKeys.CLUSTER_DEFAULTS, "safe")
+                .startAll()) {
+            var node = cluster.node(1);
+            var admin = node.client().admin();
+            node.createTopic("t", 1, Map.of());
+            await(() -> hasConfig(node, "min.insync.replicas", "2"));
+            assertFalse(admin.health().notices().toString().contains("cluster.defaults"));
+
+            var notices = new ArrayList<String>();
+            var settings = node.client().settings().withNotices(notices::add);
+            settings.set(Map.of("topic.defaults.retention.ms", "30d"));
+            settings.set(Map.of("topic.defaults.retention.ms", "30"));
+            assertTrue(hasConfig(node, "retention.ms", "2592000000"));
+            assertEquals(2, notices.size(), notices::toString);
+            assertEquals("retention.ms becomes 2592000000 for these topics: t", notices.getFirst());
+            assertTrue(notices.getLast().startsWith("these topics keep their former retention.ms: t. "));
+
+            stoppedGroupsReadAnAddedPartition(node);
+
+            await(() -> admin.describeTopic("t").partitions().stream()
+                    .allMatch(one -> one.inSyncReplicas().size() == 3));
+            cluster.stop(3);
+            cluster.stop(2);
+            await(() -> admin.describeTopic("t")
+                            .partitions()
+                            .getFirst()
+                            .inSyncReplicas()
+                            .size()
+                    == 1);
+            await(() -> assertThrows(StatusRuntimeException.class, () -> node.appendToLeader("t", 0, "alone"))
+                    .toString()
+                    .contains("min.insync.replicas is 2"));
+
+            settings.set(Map.of("cluster.defaults", "compatible"));
+            cluster.start(2);
+            assertTrue(hasConfig(node, "min.insync.replicas", "1"), "a stored value overrides the node's key");
+        }
+    }
+
+    private static boolean hasConfig(TestNode node, String key, String value) {
+        return node.client().admin().describeTopic("t").configs().contains(new TopicConfig(key, value, false));
+    }
+
+    private static void stoppedGroupsReadAnAddedPartition(TestNode node) {
+        for (var group : List.of("kafka", "grpc")) {
+            try (var consumer = KafkaClients.consumer(node, Map.of("group.id", group))) {
+                consumer.commitSync(Map.of(new TopicPartition("t", 0), new OffsetAndMetadata(0)));
+            }
+        }
+        node.client().admin().createPartitions("t", 2);
+        try (var producer = node.client().producer()) {
+            producer.send(ProducerRecord.of("t", "added").toPartition(1)).join();
+        }
+
+        try (var consumer = KafkaClients.consumer(node, Map.of("group.id", "kafka", "auto.offset.reset", "latest"))) {
+            consumer.subscribe(List.of("t"));
+            assertEquals("added", KafkaClients.poll(consumer, 1).getFirst().value());
+        }
+        try (var consumer = node.client()
+                .groupConsumer(GroupOptions.builder("grpc")
+                        .topic("t")
+                        .start(StartAt.latest())
+                        .build())) {
+            await(() -> !consumer.poll(Duration.ofMillis(200)).isEmpty());
+        }
+    }
+}

@@ -1,0 +1,175 @@
+package io.weirlog.metadata.core;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.weirlog.common.BrokerId;
+import io.weirlog.common.TopicPartition;
+import io.weirlog.metadata.Commands;
+import io.weirlog.metadata.command.MetadataCommand;
+import io.weirlog.metadata.command.ReplicaMove;
+import io.weirlog.metadata.command.TopicRef;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+class SafeDefaultsTest {
+    private static final Map<String, String> ON = Map.of("cluster.defaults", "safe");
+    private static final long DAY = 86_400_000;
+
+    private final Cluster cluster = new Cluster();
+
+    private void begin(int level, int replicas, Map<String, String> configs) {
+        cluster.accepted(new MetadataCommand.FinalizeFeatureLevel(Commands.request(), level));
+        cluster.register(1, 2, 3);
+        cluster.create("t", replicas, configs);
+    }
+
+    private void set(Map<String, String> values, String... unset) {
+        cluster.accepted(new MetadataCommand.AlterSettings(
+                Commands.request(), Optional.empty(), values, Set.of(unset), OptionalLong.empty(), 0));
+    }
+
+    private int minInSync() {
+        return StopCheck.minInSync(cluster.state(), cluster.topic(), cluster.partition());
+    }
+
+    private EffectiveConfigs configs() {
+        return TopicConfigs.effective(cluster.topic().configs());
+    }
+
+    private void moveTo(int... brokers) {
+        var target = Arrays.stream(brokers).mapToObj(BrokerId::new).toList();
+        var move = new ReplicaMove(new TopicPartition(cluster.topic().id(), 0), Optional.of(target));
+        cluster.accepted(new MetadataCommand.AlterReassignments(Commands.request(), List.of(move), false));
+        if (cluster.partition().reassignment().isPresent()) {
+            cluster.alterIsr(cluster.partition().leader().orElseThrow().value(), brokers);
+        }
+        assertEquals(target, cluster.partition().replicas());
+    }
+
+    @Test
+    void theLastButOneReplicaCanLeadWhenTheLastNeverReturns() {
+        begin(5, 3, Map.of());
+        set(ON);
+        cluster.fence(3);
+        cluster.fence(2);
+        cluster.fence(1);
+        cluster.unfence(2);
+        assertEquals(Optional.of(new BrokerId(2)), cluster.partition().leader());
+    }
+
+    @Test
+    void theMinimumFollowsTheReplicasAndTheSwitch() {
+        begin(5, 1, Map.of());
+        set(ON);
+        assertEquals(1, minInSync());
+        moveTo(1, 2, 3);
+        assertEquals(2, minInSync());
+        moveTo(1, 2);
+        assertEquals(1, minInSync());
+        moveTo(1, 2, 3);
+        cluster.fence(3);
+        cluster.fence(2);
+        assertEquals(List.of(new BrokerId(2)), cluster.partition().eligibleLeaderReplicas());
+
+        set(Map.of(), "cluster.defaults");
+        assertEquals(1, minInSync());
+        assertEquals(List.of(), cluster.partition().eligibleLeaderReplicas());
+        assertEquals(Map.of(), cluster.topic().configs());
+    }
+
+    @Test
+    void explicitValuesWin() {
+        begin(5, 3, Map.of("min.insync.replicas", "1", "retention.ms", "1000"));
+        set(ON);
+        set(Map.of("topic.defaults.retention.ms", "30d"));
+        assertEquals(1, minInSync());
+        assertEquals(1000, configs().longValue("retention.ms"));
+    }
+
+    @Test
+    void newTopicsAreMarkedUnlessTheyAreInternal() {
+        begin(5, 3, Map.of());
+        set(ON);
+        var added = cluster.create("new", 3, Map.of());
+        var internal = cluster.create("__offsets", 3, Map.of());
+        assertTrue(SafeDefaults.covers(cluster.state().topics().existing(added)));
+        assertFalse(SafeDefaults.covers(cluster.state().topics().existing(internal)));
+        cluster.fence(2);
+        cluster.fence(3);
+        cluster.rejection(Commands.create("unwritable", 1, 3));
+    }
+
+    @Test
+    void belowLevelFiveTheMachineDecidesAsOlderVotersDo() {
+        begin(4, 3, Map.of());
+        var before = cluster.topic();
+        set(Map.of("cluster.defaults", "safe", "topic.defaults.retention.ms", "30d"));
+        assertEquals(before, cluster.topic());
+    }
+
+    @Test
+    void topicsFollowDefaultsThatDeleteNothing() {
+        begin(5, 3, Map.of());
+        set(Map.of(
+                "topic.defaults.retention.ms", "1h",
+                "topic.defaults.retention.bytes", "1GiB",
+                "topic.defaults.cleanup.policy", "compact",
+                "topic.defaults.durability", "page-cache",
+                "topic.defaults.unclean.leader.election.enable", "true",
+                "topic.defaults.segment.ms", "no time",
+                "topic.defaults.max.message.bytes", "2MiB"));
+        assertEquals(Map.of(), cluster.topic().configs());
+
+        set(ON);
+        assertEquals(
+                Map.of("safe.defaults", "true", "topic.defaults.max.message.bytes", "2097152"),
+                cluster.topic().configs());
+
+        set(Map.of("topic.defaults.retention.ms", "30d"));
+        assertEquals(30 * DAY, configs().longValue("retention.ms"));
+        set(Map.of("topic.defaults.retention.ms", "30"));
+        set(Map.of(), "topic.defaults.retention.ms");
+        assertEquals(30 * DAY, configs().longValue("retention.ms"));
+        set(Map.of("topic.defaults.retention.ms", "-1"));
+        assertEquals(OptionalLong.empty(), configs().limit("retention.ms"));
+    }
+
+    @Test
+    void temporaryDefaultsAndThoseOfOneNodeChangeNoTopic() {
+        begin(5, 3, Map.of());
+        set(ON);
+        var before = cluster.topic();
+        var values = Map.of("topic.defaults.retention.ms", "30d");
+        cluster.accepted(new MetadataCommand.AlterSettings(
+                Commands.request(), Optional.empty(), values, Set.of(), OptionalLong.of(9), 0));
+        cluster.accepted(new MetadataCommand.AlterSettings(
+                Commands.request(), Optional.of(new BrokerId(1)), values, Set.of(), OptionalLong.empty(), 0));
+        assertEquals(before, cluster.topic());
+    }
+
+    @Test
+    void aBoundedListCoversEachPartitionThatWasAddedSinceTheSwitch() {
+        begin(5, 1, Map.of());
+        growTo(2);
+        set(ON);
+        for (int partitions = 3; partitions <= 40; partitions++) {
+            growTo(partitions);
+        }
+        var growths = SafeDefaults.growths(cluster.topic());
+        assertEquals(16, growths.size());
+        assertEquals(2, growths.firstEntry().getValue());
+        assertEquals(Map.entry(cluster.state().index(), 39), growths.lastEntry());
+    }
+
+    private void growTo(int partitions) {
+        cluster.accepted(new MetadataCommand.CreatePartitions(
+                Commands.request(), new TopicRef.ByName("t"), partitions, List.of()));
+    }
+}
