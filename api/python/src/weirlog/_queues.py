@@ -6,7 +6,7 @@ from typing import Literal, get_args
 
 from ._admin import create_topic, new_request_id
 from ._cluster import Cluster
-from ._errors import AlreadyExistsError, WeirlogError
+from ._errors import AlreadyExistsError, NotFoundError, WeirlogError
 from ._failure import of_problem
 from ._proto import cluster_pb2
 from ._proto import queue_pb2 as pb
@@ -71,10 +71,14 @@ async def create_queue(
     request = pb.CreateQueueRequest(queue=name, settings=settings, request_id=new_request_id())
     for topic in [topics] if isinstance(topics, str) else topics:
         request.topics.add(topic=topic)
-    for own in filter(None, ("" if topics else name, dead_topic)):
-        await create_topic(cluster, own, exist_ok=True)
     try:
-        created = await cluster.call("QueueService/CreateQueue", request, pb.CreateQueueResponse)
+        try:
+            # The broker comes first, because with safe defaults it gives the topics their configs.
+            created = await cluster.call("QueueService/CreateQueue", request, pb.CreateQueueResponse)
+        except NotFoundError:
+            for own in filter(None, ("" if topics else name, dead_topic)):
+                await create_topic(cluster, own, exist_ok=True)
+            created = await cluster.call("QueueService/CreateQueue", request, pb.CreateQueueResponse)
         for warning in created.warnings:
             log.info("%s", warning)
     except AlreadyExistsError:

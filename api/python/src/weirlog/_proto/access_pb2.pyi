@@ -101,16 +101,18 @@ class AlterQuotaResponse(_message.Message):
     def __init__(self, metadata_index: _Optional[int] = ...) -> None: ...
 
 class AlterRulesRequest(_message.Message):
-    __slots__ = ["add", "force", "remove", "request_id"]
+    __slots__ = ["add", "force", "lenient", "remove", "request_id"]
     ADD_FIELD_NUMBER: _ClassVar[int]
     FORCE_FIELD_NUMBER: _ClassVar[int]
+    LENIENT_FIELD_NUMBER: _ClassVar[int]
     REMOVE_FIELD_NUMBER: _ClassVar[int]
     REQUEST_ID_FIELD_NUMBER: _ClassVar[int]
     add: _containers.RepeatedCompositeFieldContainer[AclRule]
     force: bool
+    lenient: bool
     remove: _containers.RepeatedCompositeFieldContainer[AclRule]
     request_id: bytes
-    def __init__(self, remove: _Optional[_Iterable[_Union[AclRule, _Mapping]]] = ..., add: _Optional[_Iterable[_Union[AclRule, _Mapping]]] = ..., force: bool = ..., request_id: _Optional[bytes] = ...) -> None: ...
+    def __init__(self, remove: _Optional[_Iterable[_Union[AclRule, _Mapping]]] = ..., add: _Optional[_Iterable[_Union[AclRule, _Mapping]]] = ..., force: bool = ..., request_id: _Optional[bytes] = ..., lenient: bool = ...) -> None: ...
 
 class AlterRulesResponse(_message.Message):
     __slots__ = ["metadata_index"]

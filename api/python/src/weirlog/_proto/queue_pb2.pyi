@@ -294,12 +294,13 @@ class PutResponse(_message.Message):
     def __init__(self, records: _Optional[_Iterable[_Union[PutRecords, _Mapping]]] = ..., due_time: _Optional[_Union[_timestamp_pb2.Timestamp, _Mapping]] = ..., repeated: bool = ...) -> None: ...
 
 class QueueFigures(_message.Message):
-    __slots__ = ["blocked", "dead", "dead_letters", "delayed", "delayed_gone", "done", "dying", "expired", "gone", "gone_by", "kicked", "leased", "oldest_age", "pending", "put", "ready", "repeated", "retried", "suspects", "waiting"]
+    __slots__ = ["blocked", "dead", "dead_letters", "delayed", "delayed_gone", "deleted_letters", "done", "dying", "expired", "gone", "gone_by", "kicked", "leased", "oldest_age", "pending", "put", "ready", "repeated", "retried", "suspects", "waiting"]
     BLOCKED_FIELD_NUMBER: _ClassVar[int]
     DEAD_FIELD_NUMBER: _ClassVar[int]
     DEAD_LETTERS_FIELD_NUMBER: _ClassVar[int]
     DELAYED_FIELD_NUMBER: _ClassVar[int]
     DELAYED_GONE_FIELD_NUMBER: _ClassVar[int]
+    DELETED_LETTERS_FIELD_NUMBER: _ClassVar[int]
     DONE_FIELD_NUMBER: _ClassVar[int]
     DYING_FIELD_NUMBER: _ClassVar[int]
     EXPIRED_FIELD_NUMBER: _ClassVar[int]
@@ -320,6 +321,7 @@ class QueueFigures(_message.Message):
     dead_letters: int
     delayed: int
     delayed_gone: int
+    deleted_letters: int
     done: int
     dying: int
     expired: int
@@ -335,7 +337,7 @@ class QueueFigures(_message.Message):
     retried: int
     suspects: int
     waiting: int
-    def __init__(self, ready: _Optional[int] = ..., leased: _Optional[int] = ..., waiting: _Optional[int] = ..., delayed: _Optional[int] = ..., dead: _Optional[int] = ..., gone: _Optional[int] = ..., done: _Optional[int] = ..., dying: _Optional[int] = ..., oldest_age: _Optional[_Union[_duration_pb2.Duration, _Mapping]] = ..., blocked: _Optional[int] = ..., pending: _Optional[int] = ..., retried: _Optional[int] = ..., expired: _Optional[int] = ..., dead_letters: _Optional[int] = ..., gone_by: _Optional[_Union[GoneJobs, _Mapping]] = ..., put: _Optional[int] = ..., repeated: _Optional[int] = ..., kicked: _Optional[int] = ..., suspects: _Optional[int] = ..., delayed_gone: _Optional[int] = ...) -> None: ...
+    def __init__(self, ready: _Optional[int] = ..., leased: _Optional[int] = ..., waiting: _Optional[int] = ..., delayed: _Optional[int] = ..., dead: _Optional[int] = ..., gone: _Optional[int] = ..., done: _Optional[int] = ..., dying: _Optional[int] = ..., oldest_age: _Optional[_Union[_duration_pb2.Duration, _Mapping]] = ..., blocked: _Optional[int] = ..., pending: _Optional[int] = ..., retried: _Optional[int] = ..., expired: _Optional[int] = ..., dead_letters: _Optional[int] = ..., gone_by: _Optional[_Union[GoneJobs, _Mapping]] = ..., put: _Optional[int] = ..., repeated: _Optional[int] = ..., kicked: _Optional[int] = ..., suspects: _Optional[int] = ..., delayed_gone: _Optional[int] = ..., deleted_letters: _Optional[int] = ...) -> None: ...
 
 class QueuePartition(_message.Message):
     __slots__ = ["end_offset", "figures", "first_offset", "forbidden", "last_leader_epoch", "next_offset", "of_dead_topic", "oldest_age", "open_jobs", "partition", "problem", "start_offset", "topic", "topic_id"]

@@ -26,18 +26,20 @@ TRANSACTION_STATE_OPEN: TransactionState
 TRANSACTION_STATE_UNSPECIFIED: TransactionState
 
 class AbortTransactionRequest(_message.Message):
-    __slots__ = ["partition", "producer_id", "routing", "topic", "transactional_id"]
+    __slots__ = ["partition", "producer_epoch", "producer_id", "routing", "topic", "transactional_id"]
     PARTITION_FIELD_NUMBER: _ClassVar[int]
+    PRODUCER_EPOCH_FIELD_NUMBER: _ClassVar[int]
     PRODUCER_ID_FIELD_NUMBER: _ClassVar[int]
     ROUTING_FIELD_NUMBER: _ClassVar[int]
     TOPIC_FIELD_NUMBER: _ClassVar[int]
     TRANSACTIONAL_ID_FIELD_NUMBER: _ClassVar[int]
     partition: int
+    producer_epoch: int
     producer_id: int
     routing: _common_pb2.Routing
     topic: str
     transactional_id: str
-    def __init__(self, transactional_id: _Optional[str] = ..., routing: _Optional[_Union[_common_pb2.Routing, str]] = ..., topic: _Optional[str] = ..., partition: _Optional[int] = ..., producer_id: _Optional[int] = ...) -> None: ...
+    def __init__(self, transactional_id: _Optional[str] = ..., routing: _Optional[_Union[_common_pb2.Routing, str]] = ..., topic: _Optional[str] = ..., partition: _Optional[int] = ..., producer_id: _Optional[int] = ..., producer_epoch: _Optional[int] = ...) -> None: ...
 
 class AbortTransactionResponse(_message.Message):
     __slots__ = ["coordinator"]

@@ -203,6 +203,7 @@ final class SomeFindings {
                                 .setKind(LetterObstacle.Kind.KIND_NO_RECEIVER)
                                 .build()),
                 new QueueFinding.GoneJobs(name, 2),
+                new QueueFinding.DeletedLetters(name, 2),
                 new QueueFinding.Forbidden(name, partition.topic(), 2),
                 new QueueFinding.RetentionHeld(name, partition, 5, 1),
                 new QueueFinding.NoCoordinator(name, "loading"));

@@ -66,6 +66,11 @@ public final class QueueStatus {
         return jobs.getDelayedGone();
     }
 
+    /// Returns the dead letters that expired or were deleted before a kick. They are counted from feature level 5 on.
+    public long deletedLetters() {
+        return jobs.getDeletedLetters();
+    }
+
     /// Returns the gone jobs by reason: `retention`, `compaction`, `seek`, `operator`, `deletion`, `truncation`, and
     /// `unknown` for those from below feature level 4. Reasons without jobs are left out.
     public Map<String, Long> goneBy() {

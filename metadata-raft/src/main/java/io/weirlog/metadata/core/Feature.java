@@ -143,6 +143,8 @@ public enum Feature {
     PLAIN_FILE_NAMES(5, "The files that a log needs no longer have names that end in .deleted or .cleaned."),
     /// The metadata machine interprets the setting `cluster.defaults`, and marks the topics ([SafeDefaults]).
     SAFE_DEFAULTS(5, "The setting cluster.defaults=safe can switch on safer defaults for all topics and groups."),
+    /// Queues store how many of their dead letters were deleted before a kick.
+    DELETED_LETTERS(5, "Queues count the dead letters that expire or are deleted."),
     /// Brokers coordinate the schema registry, and own the topic `__schemas`.
     SCHEMAS(4, "Brokers with schemas.port serve a schema registry."),
     /// A committed offset also stores where the group began to read its leader epoch.

@@ -111,7 +111,7 @@ final class QueueOutput {
         if (status.put().isEmpty()) {
             return finished;
         }
-        return "%s%s%nreceived: %s put, %s repeated, %s kicked; %s unfinished%s%s"
+        return "%s%s%nreceived: %s put, %s repeated, %s kicked; %s unfinished%s%s%s"
                 .formatted(
                         finished,
                         jobs.gone() > 0 ? reasons : "",
@@ -122,6 +122,9 @@ final class QueueOutput {
                         status.suspects() > 0 ? ", including " + Quantities.count(status.suspects(), "suspect") : "",
                         status.delayedGone() > 0
                                 ? "; " + Quantities.count(status.delayedGone(), "delayed job") + " of deleted topics"
+                                : "",
+                        status.deletedLetters() > 0
+                                ? "; " + Quantities.count(status.deletedLetters(), "dead letter") + " deleted"
                                 : "");
     }
 
@@ -151,6 +154,7 @@ final class QueueOutput {
         json.addProperty("repeated", status.repeated());
         json.addProperty("kicked", status.kicked());
         json.addProperty("suspects", status.suspects());
+        json.addProperty("deleted_letters", status.deletedLetters());
         json.addProperty("delayed_gone", status.delayedGone());
         var settings = queue.settings();
         json.addProperty("full", queue.full());

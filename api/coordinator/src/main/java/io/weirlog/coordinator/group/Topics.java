@@ -19,6 +19,7 @@ public final class Topics {
     private final boolean recovering;
     private final boolean queueControls;
     private final boolean kafkaGroups;
+    private final boolean deletedLetters;
     private final NavigableMap<String, Topic> byName;
     private final Map<TopicId, String> names;
 
@@ -52,13 +53,16 @@ public final class Topics {
         this.recovering = recovering;
         this.queueControls = false;
         this.kafkaGroups = false;
+        this.deletedLetters = false;
         this.metadataIndex = metadataIndex;
         this.byName = Collections.unmodifiableNavigableMap(new TreeMap<>(byName));
         this.names = new HashMap<>();
         this.byName.forEach((name, topic) -> names.put(topic.id(), name));
     }
 
-    private Topics(long metadataIndex, Topics same, boolean queueControls, boolean kafkaGroups) {
+    private Topics(
+            long metadataIndex, Topics same, boolean queueControls, boolean kafkaGroups, boolean deletedLetters) {
+        this.deletedLetters = deletedLetters;
         this.kafkaGroups = kafkaGroups;
         this.queueControls = queueControls;
         this.metadataIndex = metadataIndex;
@@ -69,15 +73,24 @@ public final class Topics {
 
     /// Returns a copy for a later metadata index at which no topic has changed.
     public Topics at(long laterIndex) {
-        return new Topics(laterIndex, this, queueControls, kafkaGroups);
+        return new Topics(laterIndex, this, queueControls, kafkaGroups, deletedLetters);
     }
 
     public Topics withQueueControls(boolean enabled) {
-        return new Topics(metadataIndex, this, enabled, kafkaGroups);
+        return new Topics(metadataIndex, this, enabled, kafkaGroups, deletedLetters);
     }
 
     public Topics withKafkaGroups(boolean enabled) {
-        return new Topics(metadataIndex, this, queueControls, enabled);
+        return new Topics(metadataIndex, this, queueControls, enabled, deletedLetters);
+    }
+
+    public Topics withDeletedLetters(boolean enabled) {
+        return new Topics(metadataIndex, this, queueControls, kafkaGroups, enabled);
+    }
+
+    /// Whether the cluster's feature level has `DELETED_LETTERS`.
+    public boolean countsDeletedLetters() {
+        return deletedLetters;
     }
 
     /// Whether the cluster's feature level has `KAFKA_GROUPS`.

@@ -21,6 +21,7 @@ final class Changes {
 
     private final Moment now;
     private final int partRecordsTarget;
+    private final boolean countsDeletedLetters;
     private final List<List<QueueRecord>> parts = new ArrayList<>();
     /// The last record of each key in the current part. The tombstone of a key serves as the map key.
     private final Map<QueueRecord, QueueRecord> part = new LinkedHashMap<>();
@@ -30,9 +31,14 @@ final class Changes {
     private final List<Decision.Reply<QueueReply>> replies = new ArrayList<>();
     private final List<Demand> demands = new ArrayList<>();
 
-    Changes(Moment now, int partRecordsTarget) {
+    Changes(Moment now, int partRecordsTarget, boolean countsDeletedLetters) {
+        this.countsDeletedLetters = countsDeletedLetters;
         this.partRecordsTarget = partRecordsTarget;
         this.now = now;
+    }
+
+    boolean countsDeletedLetters() {
+        return countsDeletedLetters;
     }
 
     long nowMillis() {

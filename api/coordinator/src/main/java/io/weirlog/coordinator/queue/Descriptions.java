@@ -77,6 +77,7 @@ final class Descriptions {
                 backlog,
                 totals,
                 meta.letters(),
+                meta.letterState().deleted(),
                 queue.takes().waiting(),
                 queue.memory().bytes(),
                 limit,

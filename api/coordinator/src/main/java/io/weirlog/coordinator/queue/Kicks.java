@@ -115,6 +115,24 @@ final class Kicks {
         }
     }
 
+    /// Stores whether the letters that the next complete scan misses were deleted.
+    void markTrimmed(boolean trimmed, Changes changes) {
+        var state = queue.meta().letterState();
+        if (changes.countsDeletedLetters() && state.trimmed() != trimmed) {
+            queue.store(queue.meta().with(state.withDeleted(state.deleted(), trimmed)), changes);
+        }
+    }
+
+    private void countDeleted(LetterScan over, Changes changes) {
+        var meta = queue.meta();
+        var state = meta.letterState();
+        if (state.trimmed() && over.isComplete()) {
+            long missing = Math.max(0, lettersBefore + meta.kicks() - over.found());
+            // A deletion during the scan may have removed letters that it had counted, so the next scan counts too.
+            queue.store(meta.with(state.withDeleted(state.deleted() + missing, isDisturbed)), changes);
+        }
+    }
+
     private boolean wantsRecount() {
         return queue.hasControls()
                 && queue.settings().deadTopic().isPresent()
@@ -182,6 +200,9 @@ final class Kicks {
     }
 
     private void finish(LetterScan over, Changes changes) {
+        if (!waiting.isEmpty() || queue.meta().kicks() == 0) {
+            countDeleted(over, changes);
+        }
         var meta = queue.meta();
         if (!waiting.isEmpty()) {
             answer(waiting.removeFirst(), over, changes);

@@ -177,6 +177,9 @@ final class LetterScan {
     }
 
     private void count(Part part, Offer.Records offer, Changes changes) {
+        if (offer.logStart().value() > part.next) {
+            queue.kicks().markTrimmed(true, changes);
+        }
         part.end = Math.min(part.end, offer.end().value());
         for (var run : offer.runs()) {
             long start = run.start().value();

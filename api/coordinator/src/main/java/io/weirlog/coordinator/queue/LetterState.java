@@ -14,8 +14,11 @@ import java.util.Optional;
 /// @param former the first unfinished offsets in partitions of former dead topics, the oldest first
 /// @param owed applies while [QueueMeta#kicks] is positive
 /// @param redriver the caller of the latest redrive, whose present rights the movers use
-public record LetterState(boolean counted, List<Place> former, Owed owed, Optional<Configurer> redriver) {
-    public static final LetterState NONE = new LetterState(false, List.of(), Owed.ANYWHERE, Optional.empty());
+/// @param deleted how many letters were deleted from the dead topic before a kick
+/// @param trimmed whether the dead topic's start has passed the cursor since the letters were last counted
+public record LetterState(
+        boolean counted, List<Place> former, Owed owed, Optional<Configurer> redriver, long deleted, boolean trimmed) {
+    public static final LetterState NONE = new LetterState(false, List.of(), Owed.ANYWHERE, Optional.empty(), 0, false);
 
     private static final int PLACES_MAX = 1024;
 
@@ -37,11 +40,15 @@ public record LetterState(boolean counted, List<Place> former, Owed owed, Option
     }
 
     LetterState withCounted(boolean isCounted) {
-        return new LetterState(isCounted, former, owed, redriver);
+        return new LetterState(isCounted, former, owed, redriver, deleted, trimmed);
+    }
+
+    LetterState withDeleted(long count, boolean isTrimmed) {
+        return new LetterState(counted, former, owed, redriver, count, isTrimmed);
     }
 
     LetterState afterKick(Owed rest, Optional<Configurer> caller) {
-        return new LetterState(counted, former, rest, caller.or(() -> redriver));
+        return new LetterState(counted, former, rest, caller.or(() -> redriver), deleted, trimmed);
     }
 
     LetterState remembering(TopicPartition partition, long offset) {
@@ -49,7 +56,12 @@ public record LetterState(boolean counted, List<Place> former, Owed owed, Option
         latest.removeIf(each -> each.partition().equals(partition));
         latest.add(new Place(partition, offset));
         return new LetterState(
-                counted, latest.subList(Math.max(0, latest.size() - PLACES_MAX), latest.size()), owed, redriver);
+                counted,
+                latest.subList(Math.max(0, latest.size() - PLACES_MAX), latest.size()),
+                owed,
+                redriver,
+                deleted,
+                trimmed);
     }
 
     /// Returns where the queue begins in a dead topic that is set. Unless the queue has had that topic before, the

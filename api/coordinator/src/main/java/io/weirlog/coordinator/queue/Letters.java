@@ -77,6 +77,10 @@ final class Letters {
         } else if (offer instanceof Offer.Truncated truncated) {
             shorten(source, truncated, changes);
         }
+        if (trims || cursor.unresolved().isPresent()) {
+            // The letters that a seek or a new dead topic leaves behind are not deleted.
+            queue.kicks().markTrimmed(cursor.unresolved().isEmpty(), changes);
+        }
         if (trims || offer instanceof Offer.Truncated || cursor.unresolved().isPresent()) {
             queue.kicks().recount(changes);
         }

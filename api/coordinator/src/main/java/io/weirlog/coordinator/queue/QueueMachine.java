@@ -69,7 +69,7 @@ public final class QueueMachine {
     }
 
     public QueueResult step(QueueEvent event) {
-        var changes = new Changes(event.now(), rules.partRecordsTarget());
+        var changes = new Changes(event.now(), rules.partRecordsTarget(), topics.countsDeletedLetters());
         switch (event) {
             case QueueEvent.Loaded _ -> {
                 loaded = true;

@@ -101,6 +101,18 @@ class LettersTest {
         bench.dead.deleteBefore(9);
         bench.pass(5000);
         assertFigures(1, 0, 5);
+        assertEquals(4, bench.describe().deletedLetters());
+    }
+
+    @Test
+    void aKickCountsTheDeletedLettersThatItFindsFirst() {
+        bench.raise();
+        bench.pass(5000);
+        bench.dead.deleteBefore(3);
+        assertEquals(7, kicked(kicking(99)));
+        bench.reload();
+        bench.pass(5000);
+        assertEquals(3, bench.describe().deletedLetters());
     }
 
     @Test

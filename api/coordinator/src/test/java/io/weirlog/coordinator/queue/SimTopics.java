@@ -21,14 +21,16 @@ final class SimTopics {
 
     private boolean controls;
 
-    /// Raises the feature level to 4.
+    /// Raises the feature level from 3 to the newest.
     void raise() {
         controls = true;
         publish();
     }
 
     private void publish() {
-        history.add(new Topics(history.size(), byName, false).withQueueControls(controls));
+        history.add(new Topics(history.size(), byName, false)
+                .withQueueControls(controls)
+                .withDeletedLetters(controls));
     }
 
     Topics now() {

@@ -119,6 +119,9 @@ public final class QueueCauses {
         if (dead > 0) {
             findings.add(new QueueFinding.DeadJobs(name, dead, topic));
         }
+        if (jobs.getDeletedLetters() > 0) {
+            findings.add(new QueueFinding.DeletedLetters(name, jobs.getDeletedLetters()));
+        }
         long lost =
                 jobs.getGone() - jobs.getGoneBy().getSeek() - jobs.getGoneBy().getOperator();
         if (lost > 0) {

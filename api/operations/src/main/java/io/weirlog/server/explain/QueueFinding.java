@@ -42,6 +42,9 @@ public sealed interface QueueFinding extends Finding {
 
     record LettersStuck(String queue, LetterObstacle obstacle) implements QueueFinding {}
 
+    /// Dead letters were deleted before a kick, by retention or on purpose.
+    record DeletedLetters(String queue, long letters) implements QueueFinding {}
+
     record GoneJobs(String queue, long jobs) implements QueueFinding {}
 
     record Forbidden(String queue, String topic, long ready) implements QueueFinding {}

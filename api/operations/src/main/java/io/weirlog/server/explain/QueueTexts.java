@@ -35,6 +35,7 @@ final class QueueTexts {
             case QueueFinding.BlockedKey key -> words.blocked(key);
             case QueueFinding.DeadJobs dead -> words.dead(dead);
             case QueueFinding.LettersStuck stuck -> words.stuck(stuck.obstacle());
+            case QueueFinding.DeletedLetters deleted -> words.deleted(deleted);
             case QueueFinding.GoneJobs gone -> words.gone(gone);
             case QueueFinding.Forbidden forbidden -> words.forbidden(forbidden);
             case QueueFinding.RetentionHeld held -> words.held(held);
@@ -195,6 +196,15 @@ final class QueueTexts {
                 "The jobs are kept, but " + obstacle.getMessage() + ".",
                 remedy,
                 isKicked ? Commands.line("queue kick", List.of(queue), "--redrive") : describe());
+    }
+
+    private FindingText deleted(QueueFinding.DeletedLetters deleted) {
+        return text(
+                FindingKind.FINDING_KIND_QUEUE_DEAD_JOBS,
+                "has lost " + FindingTexts.count(deleted.letters(), "dead letter") + " since its creation",
+                "Retention or a deletion of records removed them from the dead topic before a kick.",
+                "To keep such letters, set retention.ms=-1 for the dead topic.",
+                describe());
     }
 
     private FindingText gone(QueueFinding.GoneJobs gone) {

@@ -30,7 +30,7 @@ public final class Severities {
                         && !damaged.damage().lost().isEmpty())) {
             return FindingSeverity.FINDING_SEVERITY_CRITICAL;
         }
-        return NOTICES.contains(kind)
+        return NOTICES.contains(kind) || finding instanceof QueueFinding.DeletedLetters
                 ? FindingSeverity.FINDING_SEVERITY_NOTICE
                 : FindingSeverity.FINDING_SEVERITY_WARNING;
     }

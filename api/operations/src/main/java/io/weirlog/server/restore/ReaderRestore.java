@@ -208,7 +208,7 @@ final class ReaderRestore {
         if (!settings.getDeadTopic().isEmpty()
                 && image.topic(settings.getDeadTopic()).isEmpty()) {
             notes.accept(title() + " has no dead topic, because " + settings.getDeadTopic() + " does not exist");
-            settings.clearDeadTopic();
+            settings.setDeadTopic("");
         }
         if (!Feature.QUEUE_CONTROLS.isIn(image.featureLevel())
                 && (settings.hasPaused() || settings.hasMaxCrashes() || settings.hasJitter())) {

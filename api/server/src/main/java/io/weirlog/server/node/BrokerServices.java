@@ -67,7 +67,12 @@ final class BrokerServices implements AutoCloseable {
     /// Returns the services for clients, without logins, limits and quotas.
     ClientPorts.Offer forClients() {
         return new ClientPorts.Offer(
-                context.facts, context.topics, all(parts, BrokerPart::forClients), context.streams, this::entries);
+                context.facts,
+                context.topics,
+                all(parts, BrokerPart::forClients),
+                context.streams,
+                coordinators.queues::calls,
+                this::entries);
     }
 
     private ServedBroker.Entries entries(Channel local) {

@@ -42,6 +42,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -63,12 +64,14 @@ final class ClientPorts implements AutoCloseable {
 
     /// The services that the broker offers to clients.
     ///
+    /// @param opened receives the channel to the gRPC services
     /// @param entries creates the entry points for another protocol from a channel to the gRPC services
     record Offer(
             NodeFacts facts,
             TopicLookup topics,
             List<ServerServiceDefinition> services,
             OpenStreams streams,
+            Consumer<Channel> opened,
             Function<Channel, ServedBroker.Entries> entries) {}
 
     /// The limits that all ports share.
@@ -105,6 +108,7 @@ final class ClientPorts implements AutoCloseable {
         this.dependencies = dependencies;
         try {
             this.grpc = openGrpc(chargingThemselves(protocols));
+            offer.opened().accept(grpc.local());
             for (var protocol : protocols) {
                 openPorts(protocol, served(protocol, grpc.local()));
             }

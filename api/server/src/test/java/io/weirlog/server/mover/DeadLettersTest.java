@@ -84,6 +84,8 @@ class DeadLettersTest {
         deleteLetters(queue, 2);
         assertEquals(1, queue.kick(0));
         assertEquals(List.of("c"), TestQueue.texts(queue.take(1)));
+        awaitCause(queue, "removed them from the dead topic");
+        assertEquals(2, queue.node().client().queues().status(queue.name()).deletedLetters());
     }
 
     @Test

@@ -54,6 +54,7 @@ public final class FollowedTopics {
                                 SafeDefaults.growths(topic))));
         return new Topics(image.index(), byName, image.isRecovering())
                 .withKafkaGroups(Feature.KAFKA_GROUPS.isIn(image.featureLevel()))
+                .withDeletedLetters(Feature.DELETED_LETTERS.isIn(image.featureLevel()))
                 .withQueueControls(Feature.QUEUE_CONTROLS.isIn(image.featureLevel()));
     }
 }

@@ -20,6 +20,7 @@ public final class LetterCodec {
 
     static void add(LetterState state, QueueMetaRecord.Builder record) {
         record.setLettersCounted(state.counted()).setOwedRedrives(state.owed().redrives());
+        record.setLettersDeleted(state.deleted()).setLettersTrimmed(state.trimmed());
         state.former().forEach(each -> record.addFormerPositions(position(each)));
         state.owed().ends().forEach(each -> record.addOwedEnds(position(each)));
         state.redriver().ifPresent(who -> record.setRedriver(value(who)));
@@ -36,7 +37,9 @@ public final class LetterCodec {
                 record.getLettersCounted(),
                 places(record.getFormerPositionsList()),
                 new LetterState.Owed(record.getOwedRedrives(), places(record.getOwedEndsList())),
-                record.hasRedriver() ? Optional.of(configurer(record.getRedriver())) : Optional.empty());
+                record.hasRedriver() ? Optional.of(configurer(record.getRedriver())) : Optional.empty(),
+                record.getLettersDeleted(),
+                record.getLettersTrimmed());
     }
 
     private static List<LetterState.Place> places(List<QueueMetaRecord.LetterPosition> positions)

@@ -171,7 +171,9 @@ class QueueRecordCodecTest {
                 true,
                 List.of(new LetterState.Place(PARTITION, 3)),
                 new LetterState.Owed(true, List.of(new LetterState.Place(PARTITION, 8))),
-                Optional.of(ann));
+                Optional.of(ann),
+                9,
+                true);
         var span = new Slot.Span(PARTITION, 2, 3, 4, new LeaderEpoch(5), 6, 7, 0);
         var redriven = Optional.of(new Death(Death.Cause.REDRIVEN, ""));
         for (var record : List.of(

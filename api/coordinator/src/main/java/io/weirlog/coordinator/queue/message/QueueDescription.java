@@ -14,6 +14,7 @@ import java.util.OptionalLong;
 /// @param missingTopics topics of the settings that do not exist, the dead topic included
 /// @param totals include partitions that the queue no longer has
 /// @param deadLetters copied to the dead topic and not kicked
+/// @param deletedLetters deleted from the dead topic before a kick
 /// @param full present while a limit keeps the queue from opening more records, or from reading all partitions
 /// @param holders the hundred with the most leased records, the largest first
 /// @param hotKey the key that blocks the most records
@@ -27,6 +28,7 @@ public record QueueDescription(
         Backlog backlog,
         Totals totals,
         long deadLetters,
+        long deletedLetters,
         int waitingTakes,
         long memoryBytes,
         Optional<Limit> full,

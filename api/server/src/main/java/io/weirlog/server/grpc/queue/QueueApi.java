@@ -1,6 +1,7 @@
 package io.weirlog.server.grpc.queue;
 
 import com.google.protobuf.ByteString;
+import io.grpc.Channel;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.ServerCalls;
@@ -55,6 +56,7 @@ public final class QueueApi {
     private final RoutedQueues queues;
     private final WorkerCalls workers;
     private final Delays delays;
+    private final CompletableFuture<Channel> services;
 
     /// Writes and counts delayed records.
     ///
@@ -63,7 +65,8 @@ public final class QueueApi {
             Function<PutRequest, CompletableFuture<PutResponse>> put,
             Function<MetadataImage, CompletableFuture<Optional<DelayedCensus>>> count) {}
 
-    QueueApi(RoutedQueues queues, WorkerCalls workers, Delays delays) {
+    QueueApi(RoutedQueues queues, WorkerCalls workers, Delays delays, CompletableFuture<Channel> services) {
+        this.services = services;
         this.topics = workers.topics();
         this.queues = queues;
         this.workers = workers;
@@ -118,19 +121,28 @@ public final class QueueApi {
                 : request.toBuilder()
                         .addTopics(QueueTopic.newBuilder().setTopic(request.getQueue()))
                         .build();
-        return queues.create(
-                whole, RequestOrigin.current().client(), () -> requireTopics(SettingsMessages.asChange(whole)));
+        var client = RequestOrigin.current().client();
+        return new SafeQueues(topics, queues, services)
+                .create(
+                        whole,
+                        ConfigQueues.readsOwnTopic(request),
+                        one -> queues.create(one, client, () -> requireTopics(SettingsMessages.asChange(one))));
     }
 
     /// Dead letters copy records, so the caller must be allowed to read all sources and to write to the dead topic.
     private CompletableFuture<AlterQueueResponse> alterQueue(AlterQueueRequest request) {
         var rights = CallRights.current();
         var read = readCheck();
-        return queues.alter(request, RequestOrigin.current().client(), (before, after) -> {
-            before.topics().keySet().forEach(read);
-            ProblemException.throwIfPresent(after.deadTopic().flatMap(topic -> rights.writeRefusal(topic, "")));
-            requireTopics(request);
-        });
+        var client = RequestOrigin.current().client();
+        return new SafeQueues(topics, queues, services)
+                .alter(
+                        request,
+                        () -> queues.alter(request, client, (before, after) -> {
+                            before.topics().keySet().forEach(read);
+                            ProblemException.throwIfPresent(
+                                    after.deadTopic().flatMap(topic -> rights.writeRefusal(topic, "")));
+                            requireTopics(request);
+                        }));
     }
 
     private void requireTopics(AlterQueueRequest change) {

@@ -1,5 +1,6 @@
 package io.weirlog.server.grpc.queue;
 
+import io.grpc.Channel;
 import io.grpc.Context;
 import io.grpc.ServerServiceDefinition;
 import io.weirlog.coordinator.queue.message.QueueReply;
@@ -64,6 +65,7 @@ public final class QueueServices implements AutoCloseable {
     private final LeasedRecords records;
     private final QueueRetention retention;
     private final WorkerCalls workers;
+    private final CompletableFuture<Channel> services = new CompletableFuture<>();
 
     /// The parts of the broker that queues use.
     ///
@@ -131,6 +133,11 @@ public final class QueueServices implements AutoCloseable {
                 streams,
                 unread,
                 executor);
+    }
+
+    /// Sets the channel to this broker's services for clients, through which queues create their topics.
+    public void calls(Channel local) {
+        services.complete(local);
     }
 
     /// Sets the mover of dead letters, which itself needs these services.
@@ -204,7 +211,7 @@ public final class QueueServices implements AutoCloseable {
     }
 
     public QueueApi api(QueueApi.Delays delays) {
-        return new QueueApi(queues, workers, delays);
+        return new QueueApi(queues, workers, delays, services);
     }
 
     @Override

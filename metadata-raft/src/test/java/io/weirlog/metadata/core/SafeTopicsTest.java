@@ -18,7 +18,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-class SafeDefaultsTest {
+class SafeTopicsTest {
     private static final Map<String, String> ON = Map.of("cluster.defaults", "safe");
     private static final long DAY = 86_400_000;
 

@@ -1,0 +1,131 @@
+package io.weirlog.server.grpc.queue;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.grpc.Metadata;
+import io.grpc.StatusRuntimeException;
+import io.grpc.stub.MetadataUtils;
+import io.weirlog.client.AccessOperation;
+import io.weirlog.client.AccessRule;
+import io.weirlog.client.NewTopic;
+import io.weirlog.client.QueueSettings;
+import io.weirlog.client.ResourceType;
+import io.weirlog.client.TopicConfig;
+import io.weirlog.server.config.TopicKeys;
+import io.weirlog.server.fixture.NodeSetup;
+import io.weirlog.server.fixture.Shared;
+import io.weirlog.server.fixture.TestNode;
+import io.weirlog.v1.CreateQueueRequest;
+import io.weirlog.v1.QueueServiceGrpc;
+import io.weirlog.v1.QueueTopic;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+class SafeQueuesTest {
+    @RegisterExtension
+    static final Shared<TestNode> SHARED = Shared.node(
+                    "safe",
+                    folder -> NodeSetup.secured(folder, "on")
+                            .with(TopicKeys.CLUSTER_DEFAULTS, "safe")
+                            .start())
+            .untilClassEnds();
+
+    private final TestNode node = SHARED.get();
+
+    private List<String> create(CreateQueueRequest.Builder request) {
+        return create(request, NodeSetup.ADMIN_TOKEN);
+    }
+
+    private List<String> create(CreateQueueRequest.Builder request, String token) {
+        var headers = new Metadata();
+        headers.put(Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER), "Bearer " + token);
+        return QueueServiceGrpc.newBlockingStub(node.channel)
+                .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers))
+                .createQueue(request.build())
+                .getWarningsList();
+    }
+
+    private boolean has(String topic, String key, String value) {
+        return node.client().admin().describeTopic(topic).configs().contains(new TopicConfig(key, value, true));
+    }
+
+    private boolean exists(String topic) {
+        return node.client().admin().listTopics().stream()
+                .anyMatch(one -> one.name().equals(topic));
+    }
+
+    private Optional<String> deadTopic(String queue) {
+        return node.client().queues().status(queue).description().settings().deadTopic();
+    }
+
+    @Test
+    void theTopicsOfANewQueueKeepJobsAndLetters() {
+        node.client().queues().create("mail");
+        assertTrue(has("mail", "retention.queue", "mail"));
+        assertTrue(has("mail.dead", "retention.ms", "-1"));
+
+        node.client()
+                .queues()
+                .alter(
+                        "mail",
+                        Map.of(),
+                        Set.of(),
+                        QueueSettings.builder().deadTopic("other").build());
+        assertTrue(has("other", "retention.ms", "-1"));
+    }
+
+    @Test
+    void aQueueGetsADeadTopicAndAnExistingTopicKeepsItsConfigs() {
+        node.client().admin().createTopic(NewTopic.named("jobs"));
+        assertEquals(List.of(), create(CreateQueueRequest.newBuilder().setQueue("jobs")));
+        assertEquals(Optional.of("jobs.dead"), deadTopic("jobs"));
+        assertFalse(has("jobs", "retention.queue", "jobs"));
+    }
+
+    @Test
+    void aQueueCanDeclineItsDeadTopicForGood() {
+        var request = CreateQueueRequest.newBuilder().setQueue("plain");
+        request.getSettingsBuilder().setDeadTopic("");
+        assertEquals(1, create(request).size());
+        assertThrows(StatusRuntimeException.class, () -> create(request.clearSettings()));
+        assertEquals(Optional.empty(), deadTopic("plain"));
+        assertFalse(exists("plain.dead"));
+    }
+
+    @Test
+    void aRefusedQueueCreatesNoTopic() {
+        var request = CreateQueueRequest.newBuilder()
+                .setQueue("typo")
+                .addTopics(QueueTopic.newBuilder().setTopic("missing"));
+        assertThrows(StatusRuntimeException.class, () -> create(request));
+        assertFalse(exists("typo.dead") || exists("missing"));
+    }
+
+    @Test
+    void aUserWhoMayCreateNoTopicGetsAWarningInstead() {
+        node.client().admin().createTopic(NewTopic.named("anns"));
+        var access = node.client().admin().access();
+        access.createUser("ann", "pencil-and-ink".toCharArray());
+        access.alterRules(
+                List.of(),
+                List.of(
+                        AccessRule.allow("ann", AccessOperation.ALTER_CONFIGS, ResourceType.GROUP, "anns"),
+                        AccessRule.allow("ann", AccessOperation.READ, ResourceType.TOPIC, "anns"),
+                        AccessRule.allow("ann", AccessOperation.WRITE, ResourceType.TOPIC, "anns.dead")),
+                false);
+        var token = access.createToken("ann", Duration.ofHours(1), "").text();
+        assertEquals(
+                1,
+                create(CreateQueueRequest.newBuilder().setQueue("anns"), token).size());
+        assertEquals(Optional.empty(), deadTopic("anns"));
+        assertFalse(exists("anns.dead"));
+    }
+}
