@@ -159,6 +159,26 @@ groups:
           explain: 'weirlog explain cluster'
           runbook: docs/metrics.md#weirlogdamageunrepairable
 
+      - alert: WeirlogRecordsCut
+        expr: weirlog_partitions_cut > 0
+        labels: {severity: critical}
+        annotations:
+          summary: 'node {{ $labels.node }} has cut records that may have been acknowledged, and keeps {{ $value }} copies'
+          explain: weirlog explain cluster
+          runbook: docs/metrics.md#weirlogrecordscut
+
+      # A node may win an election after an outage before its first scrape, so that no increase is seen.
+      - alert: WeirlogUncleanElection
+        expr: >-
+          increase(weirlog_unclean_elections_total[15m]) > 0
+          or (weirlog_unclean_elections_total > 0 unless weirlog_unclean_elections_total offset 15m)
+          and on (instance) process_uptime_seconds < 900
+        labels: {severity: warning}
+        annotations:
+          summary: 'node {{ $labels.node }} was elected to lead partitions whose acknowledged records it may lack'
+          explain: weirlog explain cluster
+          runbook: docs/metrics.md#weirloguncleanelection
+
       - alert: WeirlogDiskFull
         expr: weirlog_data_directory_full > 0
         labels: {severity: critical}

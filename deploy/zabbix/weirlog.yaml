@@ -648,6 +648,44 @@ zabbix_export:
               error_handler: CUSTOM_VALUE
               error_handler_params: '0'
           tags: [{tag: component, value: requests}]
+        - uuid: f7e9d98dd0f143e7b35a0edb6cbb14df
+          name: 'Copies of cut records'
+          key: weirlog.partitions.cut
+          type: DEPENDENT
+          delay: '0'
+          value_type: FLOAT
+          master_item: {key: weirlog.metrics}
+          preprocessing:
+            - type: PROMETHEUS_PATTERN
+              parameters: ['weirlog_partitions_cut', value, '']
+              error_handler: DISCARD_VALUE
+          tags: [{tag: component, value: cluster}]
+          triggers:
+            - uuid: a17f97bd697f4bfdbf99700ff780ffa9
+              name: 'Weirlog: the node has cut records that may have been acknowledged'
+              expression: 'last(/Weirlog by HTTP/weirlog.partitions.cut)>0'
+              priority: HIGH
+              description: 'To see the cause: weirlog explain cluster. What to do: docs/metrics.md#weirlogrecordscut'
+              tags: [{tag: alert, value: WeirlogRecordsCut}]
+        - uuid: bc865263dd864a91911d6baca20024b9
+          name: 'Unclean elections won'
+          key: weirlog.unclean.elections
+          type: DEPENDENT
+          delay: '0'
+          value_type: FLOAT
+          master_item: {key: weirlog.metrics}
+          preprocessing:
+            - type: PROMETHEUS_PATTERN
+              parameters: ['weirlog_unclean_elections_total', value, '']
+              error_handler: DISCARD_VALUE
+          tags: [{tag: component, value: cluster}]
+          triggers:
+            - uuid: 20d3b7f1182f4461985ef82857f7bcde
+              name: 'Weirlog: the node has won an unclean election'
+              expression: 'last(/Weirlog by HTTP/weirlog.unclean.elections)>min(/Weirlog by HTTP/weirlog.unclean.elections,15m) or (last(/Weirlog by HTTP/weirlog.unclean.elections)>0 and last(/Weirlog by HTTP/weirlog.uptime)<900)'
+              priority: WARNING
+              description: 'To see the cause: weirlog explain cluster. What to do: docs/metrics.md#weirloguncleanelection'
+              tags: [{tag: alert, value: WeirlogUncleanElection}]
         - uuid: 71a34ec44a974f75a277a1569cda8124
           name: 'Logs left uncompacted'
           key: weirlog.cleaner.uncleanable

@@ -110,6 +110,35 @@ tests:
       - expr: 'count(ALERTS{alertname="WeirlogPartitionsOffline",alertstate="firing"})'
         eval_time: 4m
         exp_samples: [{labels: '{}', value: 1}]
+  # A replica cuts acknowledged records.
+  - interval: 1m
+    input_series:
+      - {series: 'weirlog_partitions_cut{instance="i1",node="1"}', values: '0 0 1x10'}
+    promql_expr_test:
+      - expr: 'count(ALERTS{alertname="WeirlogRecordsCut",alertstate="firing"})'
+        eval_time: 1m
+        exp_samples: []
+      - expr: 'count(ALERTS{alertname="WeirlogRecordsCut",alertstate="firing"})'
+        eval_time: 2m
+        exp_samples: [{labels: '{}', value: 1}]
+  # Node 1 wins an unclean election, and node 2 wins one before its first scrape. Node 3 has won one long ago.
+  - interval: 1m
+    input_series:
+      - {series: 'weirlog_unclean_elections_total{instance="i1",node="1"}', values: '0 0 1x30'}
+      - {series: 'weirlog_unclean_elections_total{instance="i2",node="2"}', values: '_ _ 1x30'}
+      - {series: 'process_uptime_seconds{instance="i2",node="2"}', values: '_ _ 30+60x30'}
+      - {series: 'weirlog_unclean_elections_total{instance="i3",node="3"}', values: '1x32'}
+      - {series: 'process_uptime_seconds{instance="i3",node="3"}', values: '9000+60x32'}
+    promql_expr_test:
+      - expr: 'count(ALERTS{alertname="WeirlogUncleanElection",alertstate="firing"})'
+        eval_time: 1m
+        exp_samples: []
+      - expr: 'count(ALERTS{alertname="WeirlogUncleanElection",alertstate="firing"})'
+        eval_time: 3m
+        exp_samples: [{labels: '{}', value: 2}]
+      - expr: 'count(ALERTS{alertname="WeirlogUncleanElection",alertstate="firing"})'
+        eval_time: 20m
+        exp_samples: []
   # A recovery opens.
   - interval: 1m
     input_series:

@@ -1,6 +1,7 @@
 package io.weirlog.deploy.alert;
 
 import io.weirlog.client.NewTopic;
+import io.weirlog.client.ProducerRecord;
 import io.weirlog.deploy.Needs;
 import io.weirlog.deploy.Repository;
 import io.weirlog.deploy.Tool;
@@ -11,6 +12,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -28,12 +31,14 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("side-by-side")
 class ClusterAlertsTest implements Watched {
     private static final int NODES = 3;
+    private static final String LOSSY = "lossy";
 
     @TempDir
     private Path folder;
 
     private WatchedCluster cluster;
     private @Nullable WatchedCluster other;
+    private boolean hasLossyTopic;
 
     @BeforeAll
     void start(@TempDir Path shared) throws Exception {
@@ -51,6 +56,12 @@ class ClusterAlertsTest implements Watched {
     @AfterEach
     void heal() throws Exception {
         cluster.heal();
+        if (hasLossyTopic) {
+            hasLossyTopic = false;
+            try (var client = cluster.client()) {
+                client.admin().deleteTopic(LOSSY);
+            }
+        }
         prometheus().watchInstead(cluster.targets());
         if (other != null) {
             other.close();
@@ -79,6 +90,30 @@ class ClusterAlertsTest implements Watched {
     void aMajorityOfTheControllersIsKilled() throws Exception {
         cluster.kill(2);
         cluster.kill(3);
+    }
+
+    /// One partition is on the brokers 2 and 3, and only broker 2 gets its record.
+    @Fires("WeirlogUncleanElection")
+    void aReplicaLeadsWithoutAnAcknowledgedRecord() throws Exception {
+        cluster.create(new NewTopic(LOSSY, NODES, 2, Map.of("unclean.leader.election.enable", "true")));
+        hasLossyTopic = true;
+        cluster.stop(3);
+        try (var client = cluster.client();
+                var producer = client.producer()) {
+            for (var partition = 0; partition < NODES; partition++) {
+                producer.send(ProducerRecord.of(LOSSY, "lost").toPartition(partition))
+                        .get(60, TimeUnit.SECONDS);
+            }
+        }
+        cluster.kill(2);
+        cluster.launch(3, List.of());
+    }
+
+    @Fires("WeirlogRecordsCut")
+    void theLoserOfAnUncleanElectionReturns() throws Exception {
+        aReplicaLeadsWithoutAnAcknowledgedRecord();
+        prometheus().awaitFiring(Set.of("WeirlogUncleanElection"));
+        cluster.start(2, List.of());
     }
 
     @Fires("WeirlogTwoActiveControllers")

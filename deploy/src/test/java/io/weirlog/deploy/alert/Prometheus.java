@@ -90,7 +90,7 @@ public final class Prometheus implements AutoCloseable {
     }
 
     private static String hastened(String rules) {
-        var hastened = rules.replaceAll("(?m)((?:^ +for: |\\[)\\d+)m\\b", "$1s")
+        var hastened = rules.replaceAll("(?m)((?:^ +for: | offset |\\[)\\d+)m\\b", "$1s")
                 .replaceAll("(?m)((?:^ +for: |\\[)\\d+)h\\b", "$1m");
         assertTrue(hastened.contains("for: 15s") && hastened.contains("[6m]"), hastened);
         return hastened;

@@ -2,7 +2,9 @@ package io.weirlog.server.metrics;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.weirlog.log.CleanerStats;
+import io.weirlog.metadata.MetadataImage;
 import io.weirlog.replication.ReplicaManager;
+import io.weirlog.replication.directory.KeptTails;
 import io.weirlog.replication.partition.PartitionView;
 import io.weirlog.replication.scrub.ScrubStats;
 import io.weirlog.server.MeterSet;
@@ -12,6 +14,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.Optional;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 import java.util.function.ToLongFunction;
 
@@ -20,7 +24,11 @@ public final class BrokerMeters implements AutoCloseable {
     private final MeterSet meters;
     private final ReplicaManager partitions;
 
-    public BrokerMeters(MeterRegistry registry, ReplicaManager partitions) {
+    public BrokerMeters(
+            MeterRegistry registry,
+            ReplicaManager partitions,
+            Supplier<MetadataImage> image,
+            LongSupplier uncleanElections) {
         this.meters = new MeterSet(registry);
         this.partitions = partitions;
         partitions.disks().dataDirectories().keySet().forEach(this::directory);
@@ -39,6 +47,18 @@ public final class BrokerMeters implements AutoCloseable {
                 "weirlog.partitions.failed",
                 "Offline partitions on this broker",
                 held -> count(held, PartitionView.Failed.class));
+        gauge(
+                "weirlog.partitions.cut",
+                "Copies of records that were cut from a log although they may have been acknowledged",
+                held -> held.disks().keptTails().stream()
+                        .filter(tail -> tail.risk() == KeptTails.Risk.LOST
+                                && image.get().topic(tail.topicId()).isPresent())
+                        .count());
+        meters.counter(
+                "weirlog.unclean.elections",
+                "Unclean elections that this broker has won",
+                partitions,
+                _ -> uncleanElections.getAsLong());
         recovery();
         cleaner();
     }

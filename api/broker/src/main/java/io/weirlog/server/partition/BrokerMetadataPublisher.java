@@ -23,6 +23,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import org.slf4j.Logger;
@@ -40,6 +41,7 @@ public final class BrokerMetadataPublisher implements MetadataListener {
     private final FormerLogs former;
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition applied = lock.newCondition();
+    private final AtomicLong uncleanElections = new AtomicLong();
     /// Used by the feed's thread only.
     private boolean strayChecked;
 
@@ -87,10 +89,7 @@ public final class BrokerMetadataPublisher implements MetadataListener {
                 case MetadataEvent.TopicCreated(var topic) -> assign(image, topic.id());
                 case MetadataEvent.TopicDeleted deleted -> former.deleted(image, deleted.id());
                 case MetadataEvent.HistoryChanged _ -> LOG.debug("the history or its recovery changed");
-                case MetadataEvent.PartitionChanged changed ->
-                    image.topic(changed.topicId())
-                            .ifPresent(topic ->
-                                    assign(image, topic, changed.partition().partition()));
+                case MetadataEvent.PartitionChanged changed -> partitionChanged(image, changed);
                 case MetadataEvent.ArchiveHeadChanged(var id, var _) ->
                     image.topic(id.topicId()).ifPresent(topic -> assign(image, topic, id.partition()));
                 case MetadataEvent.ArchivePrefixesChanged _ -> prefixesChanged(image);
@@ -119,6 +118,20 @@ public final class BrokerMetadataPublisher implements MetadataListener {
             }
         }
         applied(image.index());
+    }
+
+    private void partitionChanged(MetadataImage image, MetadataEvent.PartitionChanged changed) {
+        if (changed.election().filter(election -> !election.clean()).isPresent()
+                && changed.partition().leader().equals(Optional.of(self))) {
+            uncleanElections.incrementAndGet();
+        }
+        image.topic(changed.topicId())
+                .ifPresent(topic -> assign(image, topic, changed.partition().partition()));
+    }
+
+    /// The unclean elections that this broker has won since its start.
+    public long uncleanElections() {
+        return uncleanElections.get();
     }
 
     /// A topic that a recovery has found may be tiered only once the cluster has an archive.

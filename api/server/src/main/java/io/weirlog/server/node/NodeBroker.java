@@ -100,7 +100,8 @@ final class NodeBroker implements AutoCloseable {
             var context = services.context;
             this.partitions = context.partitions;
             this.broker = context.publisher;
-            resources.opened(new BrokerMeters(registry, partitions));
+            resources.opened(
+                    new BrokerMeters(registry, partitions, context.metadata.feed()::image, broker::uncleanElections));
             var replicationMeters = resources.opened(
                     new ReplicationMeters(registry, partitions, config.logs().metricsPerPartition()));
             meters.beforeScrape(replicationMeters::refresh);
