@@ -1,7 +1,6 @@
 package io.weirlog.deploy.archive;
 
 import static io.weirlog.testing.Await.await;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.weirlog.client.GroupPosition;
@@ -12,6 +11,7 @@ import io.weirlog.client.PartitionRef;
 import io.weirlog.client.ProducerRecord;
 import io.weirlog.client.QueueSettings;
 import io.weirlog.client.WeirlogClient;
+import io.weirlog.deploy.LoadThreads;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,22 +19,17 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 
 /// A shop that works until its cluster is killed. Each round puts a job into the queue `mail` and a price into a
-/// compacted
-/// topic. A transaction then writes the job's invoice and commits the job's offset for a group; another one aborts.
+/// compacted topic. A transaction then writes the job's invoice and commits the job's offset for a group; another one
+/// aborts.
 final class ShopLoad implements AutoCloseable {
     static final List<String> TOPICS = List.of("invoices", "prices", "mail");
     static final String GROUP = "billing";
     static final PartitionRef JOBS = new PartitionRef("mail", 0);
 
     private final Set<String> acknowledged = ConcurrentHashMap.newKeySet();
-    private final ExecutorService thread =
-            Executors.newSingleThreadExecutor(Thread.ofPlatform().daemon().factory());
-    private final Future<?> work;
+    private final LoadThreads threads = new LoadThreads();
 
     /// The load takes over the client. The first job is done before the rounds begin.
     ShopLoad(WeirlogClient client, int replicas) {
@@ -48,7 +43,7 @@ final class ShopLoad implements AutoCloseable {
                 .create("mail", Map.of("mail", 1), QueueSettings.builder().build());
         client.queues().put(List.of(ProducerRecord.of("mail", "mail 0")));
         client.queues().settle(nextJob(client), JobResult.done());
-        work = thread.submit(() -> work(client));
+        threads.start("shop", () -> work(client));
     }
 
     static Job nextJob(WeirlogClient client) {
@@ -61,7 +56,7 @@ final class ShopLoad implements AutoCloseable {
         try (client;
                 var producer = client.producer();
                 var transactions = client.transactions(GROUP)) {
-            for (long next = 1; !thread.isShutdown(); next++) {
+            for (long next = 1; threads.goesOn(); next++) {
                 long round = next;
                 for (var topic : List.of("mail", "prices")) {
                     producer.send(ProducerRecord.of(topic, "key " + round, topic + " " + round))
@@ -87,10 +82,7 @@ final class ShopLoad implements AutoCloseable {
 
     void awaitMore(int records) {
         int goal = acknowledged.size() + records;
-        await("the load's records", () -> {
-            assertFalse(work.isDone(), () -> String.valueOf(work.exceptionNow()));
-            return acknowledged.size() >= goal;
-        });
+        threads.await("the load's records", () -> acknowledged.size() >= goal);
     }
 
     /// Returns the values of the records that are acknowledged by now.
@@ -101,6 +93,6 @@ final class ShopLoad implements AutoCloseable {
     /// Does not wait: the last round ends at its timeout, or when the cluster returns.
     @Override
     public void close() {
-        thread.shutdown();
+        threads.close();
     }
 }

@@ -13,6 +13,7 @@ import io.weirlog.client.RebalanceListener;
 import io.weirlog.client.StartAt;
 import io.weirlog.client.WeirlogClient;
 import io.weirlog.client.WeirlogException;
+import io.weirlog.deploy.LoadThreads;
 import io.weirlog.deploy.Run;
 import io.weirlog.v1.ConsumeInitial;
 import io.weirlog.v1.ConsumeRequest;
@@ -36,6 +37,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -53,10 +55,9 @@ final class CaughtUpReaders implements AutoCloseable {
     private final String topic;
     private final List<PartitionRef> partitions;
     private final List<Sightings> all = new ArrayList<>();
-    private final List<Thread> threads = new ArrayList<>();
+    private final LoadThreads threads = new LoadThreads();
     private final List<ManagedChannel> channels = new ArrayList<>();
     private final List<Process> processes = new ArrayList<>();
-    private volatile boolean stopping;
 
     CaughtUpReaders(String topic, int partitions) {
         this.topic = topic;
@@ -66,6 +67,7 @@ final class CaughtUpReaders implements AutoCloseable {
     }
 
     List<Sightings> all() {
+        threads.assertNoFailure();
         return List.copyOf(all);
     }
 
@@ -81,10 +83,6 @@ final class CaughtUpReaders implements AutoCloseable {
         return ConsumerServiceGrpc.newStub(channel);
     }
 
-    private void run(String name, Runnable reader) {
-        threads.add(Thread.ofPlatform().name(name).daemon().start(reader));
-    }
-
     /// A Consume stream over which everything comes: what that broker leads, and through it what others lead.
     ///
     /// @param rack empty, or the broker's own: then it answers as a follower, too
@@ -97,25 +95,14 @@ final class CaughtUpReaders implements AutoCloseable {
         private final Sightings sightings;
         private final Map<Integer, PartitionRef> assigned = new HashMap<>();
         /// Requests are sent from the network's thread once the stream has begun.
-        private final CountDownLatch begun = new CountDownLatch(1);
-
-        private StreamObserver<ConsumeRequest> requests = new StreamObserver<>() {
-            @Override
-            public void onNext(ConsumeRequest request) {}
-
-            @Override
-            public void onError(Throwable failure) {}
-
-            @Override
-            public void onCompleted() {}
-        };
+        private final CompletableFuture<StreamObserver<ConsumeRequest>> begun = new CompletableFuture<>();
 
         Stream(Sightings sightings) {
             this.sightings = sightings;
         }
 
         void begin(ConsumerServiceGrpc.ConsumerServiceStub stub, String rack) {
-            requests = stub.consume(this);
+            var requests = stub.consume(this);
             requests.onNext(ConsumeRequest.newBuilder()
                     .setInitial(ConsumeInitial.newBuilder()
                             .setRack(rack)
@@ -126,7 +113,7 @@ final class CaughtUpReaders implements AutoCloseable {
                                     .addPartitions(
                                             ExplicitPartition.newBuilder().setTopic(topic))))
                     .build());
-            begun.countDown();
+            begun.complete(requests);
         }
 
         @Override
@@ -161,24 +148,19 @@ final class CaughtUpReaders implements AutoCloseable {
         }
 
         private void send(ConsumeRequest request) {
-            try {
-                begun.await();
-                requests.onNext(request);
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-            }
+            begun.join().onNext(request);
         }
 
         @Override
         public void onError(Throwable failure) {
-            if (!stopping) {
+            if (threads.goesOn()) {
                 sightings.refused(failure.toString());
             }
         }
 
         @Override
         public void onCompleted() {
-            if (!stopping) {
+            if (threads.goesOn()) {
                 sightings.refused("the stream was completed");
             }
         }
@@ -188,8 +170,8 @@ final class CaughtUpReaders implements AutoCloseable {
     void fetches(String name, String address, String rack) {
         var sightings = sightings(name);
         var stub = ConsumerServiceGrpc.newBlockingStub(stub(address).getChannel());
-        run(name, () -> {
-            while (!stopping) {
+        threads.start(name, () -> {
+            while (threads.goesOn()) {
                 var request = FetchRequest.newBuilder()
                         .setRack(rack)
                         .setMinBytes(1)
@@ -212,7 +194,7 @@ final class CaughtUpReaders implements AutoCloseable {
                                 }
                             });
                 } catch (RuntimeException e) {
-                    if (!stopping) {
+                    if (threads.goesOn()) {
                         sightings.refused(e.toString());
                     }
                 }
@@ -237,11 +219,11 @@ final class CaughtUpReaders implements AutoCloseable {
 
     void consumer(String name, List<String> addresses) {
         var sightings = sightings(name);
-        run(name, () -> {
+        threads.start(name, () -> {
             try (var client = connect(addresses);
                     var consumer = client.consumer(
                             ConsumerOptions.builder().topic(topic).build())) {
-                while (!stopping) {
+                while (threads.goesOn()) {
                     poll(consumer, sightings);
                 }
             }
@@ -258,7 +240,7 @@ final class CaughtUpReaders implements AutoCloseable {
         var name = "group from " + group;
         var sightings = sightings(name);
         var assigned = new CountDownLatch(1);
-        run(name, () -> {
+        threads.start(name, () -> {
             var options = GroupOptions.builder(group)
                     .topic(topic)
                     .start(start)
@@ -266,7 +248,7 @@ final class CaughtUpReaders implements AutoCloseable {
                     .listener(new Losses(sightings));
             try (var client = builder.requestTimeout(REQUEST_TIMEOUT).build();
                     var consumer = client.groupConsumer(options.build())) {
-                while (!stopping) {
+                while (threads.goesOn()) {
                     if (poll(consumer, sightings)) {
                         commit(consumer, sightings);
                     }
@@ -296,7 +278,7 @@ final class CaughtUpReaders implements AutoCloseable {
 
         @Override
         public void onLost(GroupConsumer consumer, Set<PartitionRef> lost) {
-            if (!stopping) {
+            if (threads.goesOn()) {
                 sightings.refused("it lost " + lost.size() + " partitions");
             }
         }
@@ -311,7 +293,7 @@ final class CaughtUpReaders implements AutoCloseable {
         try {
             var process = builder.start();
             processes.add(process);
-            run(name, () -> follow(process, sightings));
+            threads.start(name, () -> follow(process, sightings));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -321,7 +303,7 @@ final class CaughtUpReaders implements AutoCloseable {
         try (var output = process.inputReader(StandardCharsets.UTF_8)) {
             output.lines().forEach(line -> printed(sightings, line));
         } catch (IOException | UncheckedIOException e) {
-            if (!stopping) {
+            if (threads.goesOn()) {
                 sightings.refused(e.toString());
             }
         }
@@ -331,7 +313,7 @@ final class CaughtUpReaders implements AutoCloseable {
         var fields = line.split("\t", 3);
         if (fields.length == 3) {
             sightings.saw(new PartitionRef(topic, Integer.parseInt(fields[0])), Long.parseLong(fields[1]), fields[2]);
-        } else if (!stopping) {
+        } else if (threads.goesOn()) {
             sightings.refused(line);
         }
     }
@@ -366,7 +348,7 @@ final class CaughtUpReaders implements AutoCloseable {
 
     @Override
     public void close() {
-        stopping = true;
+        threads.close();
         channels.forEach(ManagedChannel::shutdownNow);
         processes.forEach(Process::destroy);
     }

@@ -17,7 +17,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -58,9 +57,7 @@ class ControllerChangesTest {
                 assertEquals(all, voters(servers));
                 shrink(servers, stream);
                 System.out.println(stream.finish() + ", while the controllers changed " + 2 * NODES + " times");
-                for (var address : servers.addresses()) {
-                    assertEquals(Set.of(), stream.anomaliesAt(address), address);
-                }
+                servers.addresses().forEach(stream::assertShownBy);
             }
             servers.stopAll();
         }

@@ -18,7 +18,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -69,9 +68,7 @@ class ControllerValuesTest {
                 volumeIsLost(servers, 5);
                 assertEquals(List.of(1, 2, 3, 4, 5), voters(servers));
                 System.out.println(stream.finish() + ", while the controllers became 5");
-                for (var address : servers.addresses()) {
-                    assertEquals(Set.of(), stream.anomaliesAt(address), address);
-                }
+                servers.addresses().forEach(stream::assertShownBy);
             }
             produce(servers, 2);
             var consume = Command.run(

@@ -83,7 +83,7 @@ class ControllersAwayTest {
 
             goAway(servers, load);
             var acknowledged = load.finish();
-            assertEquals(0, load.unknown());
+            assertEquals(List.of(), load.unknown());
             await(
                     "every reader has every record",
                     () -> readers.all().stream().allMatch(reader -> reader.hasAll(acknowledged)));

@@ -1,21 +1,19 @@
 package io.weirlog.deploy.cluster;
 
-import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.weirlog.client.GroupOptions;
 import io.weirlog.client.ProducerRecord;
 import io.weirlog.client.StartAt;
 import io.weirlog.client.WeirlogClient;
+import io.weirlog.deploy.LoadThreads;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -36,14 +34,8 @@ final class EchoLoad implements AutoCloseable {
     /// The partition and offset of each number that the present reader has seen.
     private final Map<Integer, String> read = new ConcurrentHashMap<>();
 
-    private CompletableFuture<Void> running = CompletableFuture.completedFuture(null);
-    private volatile boolean writing;
+    private LoadThreads threads = new LoadThreads();
     private volatile boolean closed;
-
-    @FunctionalInterface
-    private interface Step {
-        void run() throws Exception;
-    }
 
     @FunctionalInterface
     private interface Sender {
@@ -93,24 +85,15 @@ final class EchoLoad implements AutoCloseable {
         });
     }
 
-    private void start(Step program) {
+    private void start(LoadThreads.Work program) {
         read.clear();
-        writing = true;
-        var ended = new CompletableFuture<Void>();
-        running = ended;
-        Thread.ofPlatform().name("load-" + topic).daemon().start(() -> {
-            try {
-                program.run();
-                ended.complete(null);
-            } catch (Exception | AssertionError e) {
-                ended.completeExceptionally(e);
-            }
-        });
+        threads = new LoadThreads();
+        threads.start("load-" + topic, program);
     }
 
-    private void exchange(Sender sender, Step poll) throws Exception {
-        while (!closed && (writing || read.size() < acknowledged.get())) {
-            if (writing) {
+    private void exchange(Sender sender, Runnable poll) throws Exception {
+        while (!closed && (threads.goesOn() || read.size() < acknowledged.get())) {
+            if (threads.goesOn()) {
                 int number = acknowledged.get();
                 sender.send(number % partitions, Integer.toString(number)).get();
                 acknowledged.incrementAndGet();
@@ -133,14 +116,12 @@ final class EchoLoad implements AutoCloseable {
     /// Waits until a new record was written to every partition and read again.
     void awaitProgress() {
         int goal = acknowledged.get() + partitions + 1;
-        await("records of " + topic + " are written and read", () -> running.isDone() || read.size() >= goal);
-        running.getNow(null);
+        threads.await("records of " + topic + " are written and read", () -> read.size() >= goal);
     }
 
     /// Stops the program, and checks that it has read each acknowledged record, and that none is stored twice.
     void finish() {
-        writing = false;
-        running.orTimeout(2, TimeUnit.MINUTES).join();
+        threads.finish();
         Set<Integer> all = IntStream.range(0, acknowledged.get()).boxed().collect(Collectors.toSet());
         assertEquals(all, read.keySet());
         System.out.println(all.size() + " records of " + topic + " were acknowledged and read");

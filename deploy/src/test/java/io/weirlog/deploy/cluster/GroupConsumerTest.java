@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.grpc.ManagedChannelBuilder;
 import io.weirlog.client.NewTopic;
-import io.weirlog.client.ProducerRecord;
+import io.weirlog.client.ProducerOptions;
 import io.weirlog.client.WeirlogClient;
 import io.weirlog.client.WeirlogException;
 import io.weirlog.deploy.Needs;
@@ -25,12 +25,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
-import java.util.stream.Stream;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -57,9 +55,7 @@ class GroupConsumerTest {
         int choose(Scene scene);
     }
 
-    /// What runs: `acknowledged` are the numbers of the records that are in the log.
-    private record Scene(
-            ServerProcesses servers, WeirlogClient client, Run consumer, ConcurrentSkipListSet<Long> acknowledged) {}
+    private record Scene(ServerProcesses servers, WeirlogClient client, Run consumer, SteadyLoad load) {}
 
     @Test
     void survivesTheDeathOfEachBrokerThatItNeeds() throws Exception {
@@ -76,13 +72,15 @@ class GroupConsumerTest {
                     WeirlogClient.builder().bootstrap(servers.addresses()).build()) {
                 client.admin().createTopic(new NewTopic(TOPIC, PARTITIONS, NODES, Map.of("min.insync.replicas", "2")));
             }
-            try (var client = WeirlogClient.builder()
-                            .bootstrap(servers.addresses())
-                            .requestTimeout(Duration.ofSeconds(3))
-                            .build();
+            Supplier<WeirlogClient.Builder> clients =
+                    () -> WeirlogClient.builder().bootstrap(servers.addresses()).requestTimeout(Duration.ofSeconds(3));
+            var writer =
+                    new SteadyLoad.Writer(clients, ProducerOptions.builder().build(), SteadyLoad.PER_SECOND, 0);
+            try (var client = clients.get().build();
+                    var load = new SteadyLoad(TOPIC, PARTITIONS, writer);
                     var consumer = Run.of(new ProcessBuilder(
                             "/usr/bin/python3", consumerFile.toString(), "-v", servers.address(1), GROUP, TOPIC))) {
-                killInTurn(new Scene(servers, client, consumer, new ConcurrentSkipListSet<>()));
+                killInTurn(new Scene(servers, client, consumer, load));
             }
         }
     }
@@ -93,26 +91,27 @@ class GroupConsumerTest {
         victims.put("leader", GroupConsumerTest::leader);
         victims.put("coordinator", GroupConsumerTest::coordinator);
         victims.put("connected", GroupConsumerTest::connected);
-        try (var writer = new Writer(scene)) {
+        scene.load.start();
+        awaitProgress(scene);
+        for (var victim : victims.entrySet()) {
+            var id = victim.getValue().choose(scene);
+            var what = victim.getKey() + " " + id + " (leader " + leader(scene) + ", coordinator " + coordinator(scene)
+                    + ", connected " + connected(scene) + ")";
+            scene.servers.run(id).kill();
+            var killed = System.nanoTime();
             awaitProgress(scene);
-            for (var victim : victims.entrySet()) {
-                var id = victim.getValue().choose(scene);
-                var what = victim.getKey() + " " + id + " (leader " + leader(scene) + ", coordinator "
-                        + coordinator(scene) + ", connected " + connected(scene) + ")";
-                scene.servers.run(id).kill();
-                var killed = System.nanoTime();
-                awaitProgress(scene);
-                pauses.put(what, TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - killed));
-                scene.servers.start(id);
-                await("all replicas are in sync again", () -> allInSync(scene));
-            }
-            writer.finish();
+            pauses.put(what, TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - killed));
+            scene.servers.start(id);
+            await("all replicas are in sync again", () -> allInSync(scene));
         }
+        scene.load.finish();
+        assertEquals(List.of(), scene.load.unknown());
+        var sent = scene.load.history.sent();
         await(
-                "the consumer prints all " + scene.acknowledged,
-                () -> printed(scene).containsAll(scene.acknowledged));
-        System.out.println("records " + scene.acknowledged.size() + "; until the consumer was beyond the killing of: "
-                + pauses + " ms");
+                "the consumer prints all " + sent.size() + " records",
+                () -> printed(scene).containsAll(sent));
+        System.out.println(
+                "records " + sent.size() + "; until the consumer was beyond the killing of: " + pauses + " ms");
         check(scene);
     }
 
@@ -153,11 +152,14 @@ class GroupConsumerTest {
 
     /// What is written from now on is printed too.
     private static void awaitProgress(Scene scene) throws InterruptedException {
-        var from = scene.acknowledged.isEmpty() ? -1 : scene.acknowledged.last();
-        await("the writer writes", () -> scene.acknowledged.tailSet(from, false).size() >= RECORDS_BETWEEN);
-        var wanted = List.copyOf(scene.acknowledged);
+        var history = scene.load.history;
+        int before = history.sent().size();
+        await("the writer writes", () -> history.acks() >= before + RECORDS_BETWEEN);
+        var wanted = history.acknowledged().values().stream()
+                .flatMap(values -> values.values().stream())
+                .toList();
         await(
-                "the consumer prints what was written after " + from,
+                "the consumer prints " + wanted.size() + " records",
                 () -> printed(scene).containsAll(wanted));
     }
 
@@ -170,14 +172,12 @@ class GroupConsumerTest {
         }
     }
 
-    private static Set<Long> printed(Scene scene) {
-        var values = new HashSet<Long>();
-        records(scene).forEach(fields -> values.add(Long.parseLong(fields[2])));
-        return values;
-    }
-
-    private static Stream<String[]> records(Scene scene) {
-        return scene.consumer.lines().stream().map(line -> line.split("\t", -1)).filter(fields -> fields.length == 3);
+    private static Set<String> printed(Scene scene) {
+        return scene.consumer.lines().stream()
+                .map(line -> line.split("\t", -1))
+                .filter(fields -> fields.length == 3)
+                .map(fields -> fields[2])
+                .collect(Collectors.toSet());
     }
 
     /// Goes through what the consumer has told, in order.
@@ -185,7 +185,7 @@ class GroupConsumerTest {
         var next = new TreeMap<Integer, Long>();
         var last = new TreeMap<Integer, Long>();
         var committed = new TreeMap<Integer, Long>();
-        var values = new HashSet<Long>();
+        var values = new HashSet<String>();
         var again = 0;
         for (var line : scene.consumer.lines()) {
             var fields = line.split("[\t ]", -1);
@@ -207,10 +207,10 @@ class GroupConsumerTest {
                     assertTrue(offset >= committed.getOrDefault(partition, 0L), () -> line + " after " + committed);
                 }
                 next.merge(partition, offset + 1, Math::max);
-                values.add(Long.parseLong(fields[2]));
+                values.add(fields[2]);
             }
         }
-        assertTrue(values.containsAll(scene.acknowledged), "something acknowledged was not printed");
+        assertTrue(values.containsAll(scene.load.history.sent()), "something acknowledged was not printed");
         System.out.println("printed twice: " + again + "; committed: " + committed);
         var stored = group(
                 scene,
@@ -221,51 +221,5 @@ class GroupConsumerTest {
                 .forEach(offset -> assertTrue(
                         offset.getNextOffset() >= committed.getOrDefault(offset.getPartition(), 0L),
                         () -> offset + " is less than was acknowledged: " + committed));
-    }
-
-    /// Writes numbers, some hundred in a second, to all partitions.
-    private static final class Writer implements AutoCloseable {
-        private static final Duration PAUSE = Duration.ofMillis(5);
-
-        private final Scene scene;
-        private final AtomicLong failures = new AtomicLong();
-        private final Thread thread =
-                Thread.ofPlatform().name("writer").daemon().unstarted(this::write);
-        private volatile boolean stopping;
-
-        Writer(Scene scene) {
-            this.scene = scene;
-            thread.start();
-        }
-
-        private void write() {
-            try (var producer = scene.client.producer()) {
-                for (var number = 0L; !stopping; number++) {
-                    var sent = number;
-                    var _ = producer.send(ProducerRecord.of(TOPIC, Long.toString(sent))
-                                    .toPartition((int) (sent % PARTITIONS)))
-                            .whenComplete((acknowledgement, failure) -> {
-                                if (failure == null) {
-                                    scene.acknowledged.add(sent);
-                                } else {
-                                    failures.incrementAndGet();
-                                }
-                            });
-                    LockSupport.parkNanos(PAUSE.toNanos());
-                }
-            }
-        }
-
-        /// Ends when everything was answered.
-        void finish() throws InterruptedException {
-            stopping = true;
-            assertTrue(thread.join(Duration.ofSeconds(60)), "the writer does not end");
-            assertEquals(0, failures.get(), "records that could not be written");
-        }
-
-        @Override
-        public void close() {
-            stopping = true;
-        }
     }
 }

@@ -64,7 +64,7 @@ class LeaderMovesTest {
                             "leaderships moved %d times in %d ms; %d records acknowledged%n",
                             epochs(client) - begun,
                             TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begunNanos),
-                            acknowledged.values().stream().mapToInt(Map::size).sum());
+                            load.history.acks());
                     await(
                             "every reader has every record",
                             () -> !anomalies(readers).isEmpty()

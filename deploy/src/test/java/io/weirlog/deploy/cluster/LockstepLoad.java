@@ -2,14 +2,9 @@ package io.weirlog.deploy.cluster;
 
 import io.weirlog.client.ProducerRecord;
 import io.weirlog.client.WeirlogClient;
+import io.weirlog.deploy.LoadThreads;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Future;
-import java.util.concurrent.FutureTask;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.stream.IntStream;
 
 /// Writes one record to each partition, with `acks=all`, and waits for all of them before the next round. So each batch
@@ -18,8 +13,8 @@ final class LockstepLoad implements AutoCloseable {
     private static final Duration PAUSE = Duration.ofMillis(400);
     private static final int VALUE_CHARS = 1_024;
 
-    private final CountDownLatch stopping = new CountDownLatch(1);
-    private final FutureTask<Long> writing;
+    private final LoadThreads threads = new LoadThreads();
+    private final LoadThreads.Work writing;
     private volatile long rounds;
 
     LockstepLoad(WeirlogClient client, String topic, int partitions) {
@@ -27,7 +22,7 @@ final class LockstepLoad implements AutoCloseable {
     }
 
     LockstepLoad(WeirlogClient client, String topic, int partitions, Duration pause) {
-        writing = new FutureTask<>(() -> write(client, topic, partitions, pause));
+        writing = () -> write(client, topic, partitions, pause);
     }
 
     static String valueAt(int partition, long offset) {
@@ -36,10 +31,10 @@ final class LockstepLoad implements AutoCloseable {
     }
 
     void start() {
-        Thread.ofPlatform().name("load").daemon().start(writing);
+        threads.start("load", writing);
     }
 
-    private long write(WeirlogClient client, String topic, int partitions, Duration pause) throws Exception {
+    private void write(WeirlogClient client, String topic, int partitions, Duration pause) throws Exception {
         try (var producer = client.producer()) {
             do {
                 var offset = rounds;
@@ -50,27 +45,23 @@ final class LockstepLoad implements AutoCloseable {
                         .toArray(CompletableFuture<?>[]::new);
                 CompletableFuture.allOf(sent).get();
                 rounds = offset + 1;
-            } while (!stopping.await(pause.toMillis(), TimeUnit.MILLISECONDS));
+            } while (threads.goesOnAfter(pause));
         }
-        return rounds;
     }
 
     /// Returns how many records of each partition are acknowledged.
     long acknowledged() {
-        if (writing.state() == Future.State.FAILED) {
-            throw new AssertionError("a record was not acknowledged", writing.exceptionNow());
-        }
+        threads.assertNoFailure();
         return rounds;
     }
 
     /// Ends the load after its current round.
-    void finish() throws ExecutionException, InterruptedException, TimeoutException {
-        stopping.countDown();
-        writing.get(60, TimeUnit.SECONDS);
+    void finish() {
+        threads.finish();
     }
 
     @Override
     public void close() {
-        writing.cancel(true);
+        threads.close();
     }
 }

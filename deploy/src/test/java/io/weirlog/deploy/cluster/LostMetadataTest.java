@@ -23,7 +23,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
@@ -112,7 +111,7 @@ class LostMetadataTest {
                 topics.assertContinues("away", 20);
                 topics.assertContinues("open", 2);
                 topics.assertContinues("ids", OLD_PRODUCERS + NEW_PRODUCERS);
-                var acknowledged = new TreeMap<>(load.finish().getOrDefault(new PartitionRef(STEADY, 0), Map.of()));
+                var acknowledged = load.finish().getOrDefault(new PartitionRef(STEADY, 0), Map.of());
                 read.addAll(NumberedTopics.read(reader, acknowledged.size() - read.size()));
                 assertEquals(List.copyOf(acknowledged.values()), read);
             }

@@ -6,19 +6,20 @@ import io.weirlog.client.TopicDescription;
 import io.weirlog.client.TopicListing;
 import io.weirlog.client.WeirlogClient;
 import io.weirlog.client.WeirlogException;
+import io.weirlog.deploy.LoadThreads;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /// Changes of the metadata, one after the other through each node, and what they were answered. Names are unique: each
 /// topic is created, altered, given more partitions and deleted by one worker, so what must be true of it follows from
@@ -28,15 +29,15 @@ import java.util.stream.Collectors;
 /// epochs never go back.
 final class MetadataWorkload implements AutoCloseable {
     private static final Duration REQUEST_MAX = Duration.ofSeconds(2);
-    private static final long PAUSE_MILLIS = 40;
+    private static final Duration PAUSE = Duration.ofMillis(40);
     private static final int TOPICS_PER_WORKER = 40;
 
     private final String watchedTopic;
-    private final List<Thread> threads = new ArrayList<>();
+    private final List<String> addresses;
+    private final LoadThreads threads = new LoadThreads();
     private final Map<String, TopicFacts> facts = new ConcurrentHashMap<>();
-    private final List<String> anomalies = new ArrayList<>();
-    private final Map<Integer, AtomicInteger> acknowledged = new TreeMap<>();
-    private volatile boolean stopped;
+    private final Queue<String> anomalies = new ConcurrentLinkedQueue<>();
+    private final Map<Integer, Integer> acknowledged = new ConcurrentHashMap<>();
 
     /// What is known of a topic by the answers so far. Touched by its worker, and by the check once that has ended.
     private static final class TopicFacts {
@@ -51,30 +52,22 @@ final class MetadataWorkload implements AutoCloseable {
         boolean deletionUncertain;
     }
 
-    @FunctionalInterface
-    private interface Operation {
-        void run(WeirlogClient client);
-    }
-
     /// @param addresses of the nodes, from 1 on
-    MetadataWorkload(String watchedTopic, Map<Integer, String> addresses) {
+    MetadataWorkload(String watchedTopic, List<String> addresses) {
         this.watchedTopic = watchedTopic;
-        addresses.forEach((node, address) -> {
-            acknowledged.put(node, new AtomicInteger());
-            threads.add(Thread.ofPlatform().daemon().unstarted(() -> work(node, address)));
-            threads.add(Thread.ofPlatform().daemon().unstarted(() -> watch(node, address)));
-        });
+        this.addresses = addresses;
     }
 
     void start() {
-        threads.forEach(Thread::start);
+        IntStream.rangeClosed(1, addresses.size()).forEach(node -> {
+            threads.start("worker-" + node, () -> work(node, addresses.get(node - 1)));
+            threads.start("watcher-" + node, () -> watch(node, addresses.get(node - 1)));
+        });
     }
 
     /// How many operations each node has acknowledged so far.
     Map<Integer, Integer> acknowledged() {
-        return acknowledged.entrySet().stream()
-                .collect(Collectors.toMap(
-                        Map.Entry::getKey, entry -> entry.getValue().get()));
+        return Map.copyOf(acknowledged);
     }
 
     private static WeirlogClient client(String address) {
@@ -86,7 +79,7 @@ final class MetadataWorkload implements AutoCloseable {
 
     private void work(int node, String address) {
         try (var client = client(address)) {
-            for (var step = 0; !stopped; step++) {
+            for (var step = 0; threads.goesOnAfter(PAUSE); step++) {
                 var topic = "by-" + node + "-" + step % TOPICS_PER_WORKER;
                 var round = step / TOPICS_PER_WORKER;
                 if (round == 0) {
@@ -100,7 +93,6 @@ final class MetadataWorkload implements AutoCloseable {
                 } else {
                     alter(client, node, topic, Long.toString(1_000_000L + step));
                 }
-                pause();
             }
         }
     }
@@ -118,13 +110,13 @@ final class MetadataWorkload implements AutoCloseable {
         var known = new TopicFacts();
         known.creationUncertain = true;
         facts.put(topic, known);
-        known.created = done(client, node, asked -> asked.admin().createTopic(new NewTopic(topic, 1, 1, Map.of())));
+        known.created = done(node, () -> client.admin().createTopic(new NewTopic(topic, 1, 1, Map.of())));
         known.creationUncertain = !known.created;
     }
 
     private void alter(WeirlogClient client, int node, String topic, String retention) {
         var known = facts(topic);
-        if (done(client, node, asked -> asked.admin().alterTopic(topic, Map.of("retention.ms", retention), Set.of()))) {
+        if (done(node, () -> client.admin().alterTopic(topic, Map.of("retention.ms", retention), Set.of()))) {
             known.created = true;
             known.retention = retention;
         } else {
@@ -134,7 +126,7 @@ final class MetadataWorkload implements AutoCloseable {
 
     private void grow(WeirlogClient client, int node, String topic, int partitions) {
         var known = facts(topic);
-        if (done(client, node, asked -> asked.admin().createPartitions(topic, partitions))) {
+        if (done(node, () -> client.admin().createPartitions(topic, partitions))) {
             known.created = true;
             known.partitions = partitions;
         } else {
@@ -144,7 +136,7 @@ final class MetadataWorkload implements AutoCloseable {
 
     private void delete(WeirlogClient client, int node, String topic) {
         var known = facts(topic);
-        known.deleted = done(client, node, asked -> asked.admin().deleteTopic(topic));
+        known.deleted = done(node, () -> client.admin().deleteTopic(topic));
         known.deletionUncertain = !known.deleted;
     }
 
@@ -152,10 +144,10 @@ final class MetadataWorkload implements AutoCloseable {
         return Optional.ofNullable(facts.get(topic)).orElseThrow();
     }
 
-    private boolean done(WeirlogClient client, int node, Operation operation) {
+    private boolean done(int node, Runnable operation) {
         try {
-            operation.run(client);
-            Optional.ofNullable(acknowledged.get(node)).orElseThrow().incrementAndGet();
+            operation.run();
+            acknowledged.merge(node, 1, Integer::sum);
             return true;
         } catch (WeirlogException e) {
             return false;
@@ -167,12 +159,12 @@ final class MetadataWorkload implements AutoCloseable {
         var leaderEpochs = new HashMap<Integer, Integer>();
         var partitionEpochs = new HashMap<Integer, Long>();
         try (var client = client(address)) {
-            while (!stopped) {
+            while (threads.goesOnAfter(PAUSE)) {
                 try {
                     var names = names(client);
                     seen.stream()
                             .filter(name -> !names.contains(name))
-                            .forEach(name -> anomaly("node " + node + " shows no topic " + name + " any more"));
+                            .forEach(name -> anomalies.add("node " + node + " shows no topic " + name + " any more"));
                     names.stream().filter(MetadataWorkload::stays).forEach(seen::add);
                     for (var partition :
                             client.admin().describeTopic(watchedTopic).partitions()) {
@@ -181,7 +173,7 @@ final class MetadataWorkload implements AutoCloseable {
                         var partitionEpoch = partition.partitionEpoch();
                         if (leaderEpochs.getOrDefault(id, 0) > leaderEpoch
                                 || partitionEpochs.getOrDefault(id, 0L) > partitionEpoch) {
-                            anomaly("node %d: epochs %d and %d of partition %d went back"
+                            anomalies.add("node %d: epochs %d and %d of partition %d went back"
                                     .formatted(node, leaderEpoch, partitionEpoch, id));
                         }
                         leaderEpochs.put(id, leaderEpoch);
@@ -190,7 +182,6 @@ final class MetadataWorkload implements AutoCloseable {
                 } catch (WeirlogException e) {
                     // The node is in trouble, as it should be.
                 }
-                pause();
             }
         }
     }
@@ -199,26 +190,9 @@ final class MetadataWorkload implements AutoCloseable {
         return client.admin().listTopics().stream().map(TopicListing::name).collect(Collectors.toSet());
     }
 
-    private void anomaly(String what) {
-        synchronized (anomalies) {
-            anomalies.add(what);
-        }
-    }
-
-    private static void pause() {
-        try {
-            TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
-    }
-
     /// Ends the stream of operations. What was acknowledged must be true from now on.
-    void finish() throws InterruptedException {
-        stopped = true;
-        for (var thread : threads) {
-            thread.join();
-        }
+    void finish() {
+        threads.finish();
     }
 
     /// What is wrong in what this node shows, now that nothing changes any more.
@@ -234,9 +208,7 @@ final class MetadataWorkload implements AutoCloseable {
                 }
             });
         }
-        synchronized (anomalies) {
-            found.addAll(anomalies);
-        }
+        found.addAll(anomalies);
         return found;
     }
 
@@ -261,6 +233,6 @@ final class MetadataWorkload implements AutoCloseable {
 
     @Override
     public void close() {
-        stopped = true;
+        threads.close();
     }
 }

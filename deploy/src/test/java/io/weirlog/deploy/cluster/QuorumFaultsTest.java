@@ -58,7 +58,7 @@ class QuorumFaultsTest {
         var settings = List.of("broker.session.timeout.ms=" + SESSION.toMillis(), "http.port=off");
         try (var hosts = Namespaces.create(NODES);
                 var servers = new ServerProcesses(folder, NODES, hosts::address, hosts::prefix, settings);
-                var workload = new MetadataWorkload(WATCHED, addresses(servers))) {
+                var workload = new MetadataWorkload(WATCHED, servers.addresses())) {
             servers.startAll();
             try (var client = WeirlogClient.connect(servers.address(1))) {
                 client.admin().createTopic(new NewTopic(WATCHED, 6, NODES, Map.of()));
@@ -80,10 +80,6 @@ class QuorumFaultsTest {
             compareMetadata(servers);
             servers.stopAll();
         }
-    }
-
-    private static Map<Integer, String> addresses(ServerProcesses servers) {
-        return IntStream.rangeClosed(1, NODES).boxed().collect(Collectors.toMap(node -> node, servers::address));
     }
 
     /// A fault hits one node for a while. The others go on, and take that node out of service but no other one.

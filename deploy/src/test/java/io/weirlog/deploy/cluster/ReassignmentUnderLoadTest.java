@@ -16,6 +16,7 @@ import io.weirlog.client.WeirlogClient;
 import io.weirlog.client.WeirlogException;
 import io.weirlog.common.BrokerId;
 import io.weirlog.deploy.Command;
+import io.weirlog.deploy.Records;
 import io.weirlog.deploy.Run;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -89,15 +90,15 @@ class ReassignmentUnderLoadTest {
             }
             long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begunNanos);
             moving.addAll(load.takeLatencies());
-            var acknowledged = load.finish();
+            load.finish();
             System.out.printf(
                     "moved %d MiB at %d MiB/s in %d ms, with two brokers killed%n",
                     BYTES >> 20, BYTES_PER_SECOND >> 20, millis);
             System.out.println("produce acks=all, ms, before: " + show(quiet));
             System.out.println("produce acks=all, ms, while it moves: " + show(moving));
             System.out.println("produce acks=all, ms, from a kill until that broker is back: " + show(killing) + ", "
-                    + load.unknown() + " unknown");
-            check(servers, filled, acknowledged);
+                    + load.unknown().size() + " unknown");
+            check(servers, filled, load);
         }
     }
 
@@ -186,21 +187,15 @@ class ReassignmentUnderLoadTest {
         }
     }
 
-    private static void check(
-            ServerProcesses servers, Map<Integer, Long> filled, Map<PartitionRef, Map<Long, String>> acknowledged)
-            throws Exception {
+    private static void check(ServerProcesses servers, Map<Integer, Long> filled, SteadyLoad load) throws Exception {
         try (var client = connect(servers)) {
             var both = List.of(new BrokerId(2), new BrokerId(3));
             for (var partition : client.admin().describeTopic(TOPIC).partitions()) {
                 assertEquals(both, partition.replicas().stream().sorted().toList());
             }
-            for (var partition : ALL) {
-                readBack(
-                        client,
-                        partition,
-                        filled.getOrDefault(partition.partition(), 0L),
-                        acknowledged.getOrDefault(partition, Map.of()));
-            }
+            var options = ConsumerOptions.builder();
+            filled.forEach((partition, end) -> options.partition(TOPIC, partition, StartAt.offset(end)));
+            load.assertStored(Records.readToEnd(client, options.build()), PARTITIONS);
         }
         servers.stopAll();
         for (var partition : ALL) {
@@ -214,36 +209,6 @@ class ReassignmentUnderLoadTest {
                             servers.dataDir(3).resolve(directory).toString())
                     .success();
         }
-    }
-
-    /// Every record that was acknowledged is at its offset, and there once.
-    private static void readBack(WeirlogClient client, PartitionRef partition, long from, Map<Long, String> expected) {
-        var found = new HashMap<Long, String>();
-        var times = new HashMap<String, Integer>();
-        long end = client.admin()
-                .listOffsets(List.of(partition), StartAt.latest())
-                .getFirst()
-                .offset()
-                .orElseThrow();
-        var deadlineNanos = System.nanoTime() + TimeUnit.MINUTES.toNanos(2);
-        try (var consumer = client.consumer(ConsumerOptions.builder()
-                .partition(partition.topic(), partition.partition(), StartAt.offset(from))
-                .build())) {
-            for (var next = from; next < end; ) {
-                assertTrue(System.nanoTime() - deadlineNanos < 0, "read to " + next + " of " + end);
-                for (var record : consumer.poll(Duration.ofMillis(500))) {
-                    var value = record.valueText().orElse("").strip();
-                    found.put(record.offset(), value);
-                    times.merge(value, 1, Integer::sum);
-                    next = record.offset() + 1;
-                }
-            }
-        }
-        assertTrue(!expected.isEmpty(), () -> partition + " was not written to");
-        expected.forEach((offset, value) -> {
-            assertEquals(value, found.get(offset), () -> partition + " at " + offset);
-            assertEquals(1, times.get(value), () -> value + " in " + partition);
-        });
     }
 
     static String show(List<Long> latenciesNanos) {

@@ -8,24 +8,21 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.client.Controllers.MetadataHash;
 import io.weirlog.client.NodeDescription;
-import io.weirlog.client.PartitionRef;
+import io.weirlog.client.ProducerOptions;
 import io.weirlog.client.StartAt;
 import io.weirlog.client.WeirlogClient;
 import io.weirlog.deploy.Needs;
+import io.weirlog.deploy.Records;
 import io.weirlog.deploy.Released;
 import io.weirlog.deploy.Tool;
 import io.weirlog.deploy.archive.Checkpoints;
-import io.weirlog.deploy.history.Entry;
-import io.weirlog.deploy.history.HistoryChecker;
 import io.weirlog.metadata.image.FeatureRange;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -59,11 +56,17 @@ class RollingUpgradeTest {
     private static final int KILLED = 2;
 
     private static final int WAYS_BACK = Integer.getInteger("weirlog.upgrade.back", 1);
-    /// As producers have by default. A controller of the released version may leave another one behind for ten
-    /// seconds on a busy machine, and a broker that stops then learns late who leads its partitions.
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    /// The delivery timeout stays two minutes. A controller of the released version may leave another one behind for
+    /// ten seconds on a busy machine, and a broker that stops then learns late who leads its partitions.
+    private static final ProducerOptions PRODUCER = ProducerOptions.builder()
+            .linger(Duration.ZERO)
+            .requestTimeout(Duration.ofSeconds(4))
+            .maxBlock(Duration.ofSeconds(60))
+            .build();
     /// Some records are under way whenever a node stops; more would only keep the processors from starting it again.
-    private static final Duration PAUSE = Duration.ofMillis(400);
+    private static final int RECORDS_PER_SECOND = 8;
+
+    private static final Duration KAFKA_PAUSE = Duration.ofMillis(400);
 
     private final FullCluster cluster;
     private final KafkaGroupsLoad kafka;
@@ -71,7 +74,7 @@ class RollingUpgradeTest {
 
     RollingUpgradeTest(@TempDir Path folder) throws IOException, InterruptedException {
         cluster = new FullCluster(folder, RELEASE);
-        kafka = new KafkaGroupsLoad(cluster, PAUSE);
+        kafka = new KafkaGroupsLoad(cluster, KAFKA_PAUSE);
     }
 
     @AfterEach
@@ -95,13 +98,15 @@ class RollingUpgradeTest {
                 new CompactionLoad(cluster),
                 new QueueLoad(cluster),
                 new RegistryLoad(cluster)));
-        try (var workload = new Workload(TOPIC, PARTITIONS, cluster::program, PATIENCE, PAUSE);
+        var writer = new SteadyLoad.Writer(cluster::program, PRODUCER, RECORDS_PER_SECOND, 0);
+        try (var workload = new SteadyLoad(TOPIC, PARTITIONS, writer);
                 var readers = new CaughtUpReaders(TOPIC, PARTITIONS)) {
             readers.group("earliest", StartAt.earliest(), cluster.program());
             kafka.start();
             loads.forEach(SteppedLoad::start);
             awaitProgress();
             workload.start();
+            workload.follow();
             await("the release archives", () -> Checkpoints.archivedRecords(cluster.operator(), TOPIC) > 0);
 
             replace(1);
@@ -114,14 +119,14 @@ class RollingUpgradeTest {
                     cluster.command("cluster upgrade --yes").getLast());
             awaitProgress();
 
-            await("enough records are written", () -> workload.history().acks() >= RECORDS_MIN);
+            await("enough records are written", () -> workload.history.acks() >= RECORDS_MIN);
             loads.forEach(SteppedLoad::stop);
             kafka.finish();
             workload.finish();
             check(workload, readers);
             loads.forEach(SteppedLoad::finish);
             idleQueue.workOff();
-            checkArchive(workload.history().acks());
+            checkArchive(workload.history.acks());
         }
         cluster.awaitHealth();
         haveTheSameMetadata();
@@ -200,32 +205,17 @@ class RollingUpgradeTest {
     }
 
     /// Nothing but what happens to every record is allowed: acknowledged, there once, in order, and read so.
-    private static void check(Workload workload, CaughtUpReaders readers) {
-        var history = workload.history().entries();
-        assertEquals(List.of(), HistoryChecker.check(history, RECORDS_MIN));
-        System.out.printf("%d records acknowledged%n", workload.history().acks());
-        assertEquals(List.of(), workload.failures(), () -> "the first cause: " + workload.firstFailure());
-        var acknowledged = acknowledged(history);
+    private void check(SteadyLoad workload, CaughtUpReaders readers) {
+        try (var client = cluster.program().build()) {
+            workload.assertStored(Records.committed(client, TOPIC), RECORDS_MIN);
+        }
+        System.out.printf("%d records acknowledged%n", workload.history.acks());
+        assertEquals(List.of(), workload.unknown());
+        var acknowledged = workload.history.acknowledged();
         var member = readers.all().getFirst();
         await("the group has every record", () -> member.hasAll(acknowledged));
         System.out.println(member);
         assertEquals(0, member.skipped(), () -> member.anomalies().toString());
-    }
-
-    private static Map<PartitionRef, Map<Long, String>> acknowledged(List<Entry> history) {
-        var sent = new HashMap<Long, Entry.SendInvoked>();
-        var acknowledged = new HashMap<PartitionRef, Map<Long, String>>();
-        for (var entry : history) {
-            if (entry instanceof Entry.SendInvoked invoked) {
-                sent.put(invoked.send(), invoked);
-            } else if (entry instanceof Entry.SendAcked(var _, var send, var offset)) {
-                var invoked = Objects.requireNonNull(sent.get(send));
-                acknowledged
-                        .computeIfAbsent(new PartitionRef(TOPIC, invoked.partition()), _ -> new HashMap<>())
-                        .put(offset, invoked.value());
-            }
-        }
-        return acknowledged;
     }
 
     private void thereIsNoWayBack() throws InterruptedException {

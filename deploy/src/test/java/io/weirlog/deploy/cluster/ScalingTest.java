@@ -2,18 +2,17 @@ package io.weirlog.deploy.cluster;
 
 import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.weirlog.client.ConsumerOptions;
+import io.weirlog.client.ConsumerRecord;
 import io.weirlog.client.NewTopic;
 import io.weirlog.client.PartitionRef;
 import io.weirlog.client.ProducerRecord;
-import io.weirlog.client.StartAt;
 import io.weirlog.client.WeirlogClient;
 import io.weirlog.deploy.Command;
 import io.weirlog.deploy.Needs;
 import io.weirlog.deploy.Networks;
+import io.weirlog.deploy.Records;
 import io.weirlog.deploy.Repository;
 import io.weirlog.deploy.Tool;
 import io.weirlog.deploy.alert.Prometheus;
@@ -66,7 +65,7 @@ class ScalingTest {
                 var load = new SteadyLoad(TOPIC, PARTITIONS, servers.addresses(), RECORDS_PER_SECOND);
                 var prometheus = Prometheus.watchInRealTime(folder.resolve("prometheus"), List.of())) {
             servers.startAll();
-            var expected = fill(client);
+            var filled = fill(client);
             Command.run("consume", TOPIC, "--group", "billing", "--max-records", "1", "-b", servers.address(1))
                     .success();
             watch(prometheus, 3);
@@ -97,11 +96,9 @@ class ScalingTest {
             assertEven(client, 3);
             run(servers, "cluster health");
 
-            load.finish()
-                    .forEach((partition, values) -> values.forEach(
-                            (offset, value) -> assertNull(expected.put(partition + "@" + offset, value))));
-            assertEquals(0, load.unknown());
-            readBack(client, expected);
+            load.finish();
+            assertEquals(List.of(), load.unknown());
+            readBack(client, filled, load);
             assertNoAlert(prometheus);
         }
     }
@@ -186,22 +183,19 @@ class ScalingTest {
         }
     }
 
-    private static void readBack(WeirlogClient client, Map<String, String> expected) {
-        var options = ConsumerOptions.builder();
-        IntStream.range(0, PARTITIONS).forEach(partition -> options.partition(TOPIC, partition, StartAt.offset(0)));
-        System.out.println("reading back " + expected.size() + " records");
-        try (var consumer = client.consumer(options.build())) {
-            await(() -> {
-                for (var record : consumer.poll(Duration.ofMillis(500))) {
-                    var place = new PartitionRef(TOPIC, record.partition()) + "@" + record.offset();
-                    assertEquals(
-                            expected.remove(place),
-                            record.valueText().orElseThrow().strip(),
-                            place);
-                }
-                return expected.isEmpty();
-            });
+    private static void readBack(WeirlogClient client, Map<String, String> filled, SteadyLoad load) {
+        var ofLoad = new ArrayList<ConsumerRecord>();
+        for (var record : Records.committed(client, TOPIC)) {
+            var place = record.partitionRef() + "@" + record.offset();
+            if (filled.containsKey(place)) {
+                assertEquals(
+                        filled.remove(place), record.valueText().orElseThrow().strip());
+            } else {
+                ofLoad.add(record);
+            }
         }
+        assertEquals(Map.of(), filled, "lost records");
+        load.assertStored(ofLoad, PARTITIONS);
     }
 
     private static void print(String phase, SteadyLoad load) {

@@ -1,148 +1,183 @@
 package io.weirlog.deploy.cluster;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import com.google.common.base.Strings;
+import io.weirlog.client.ConsumerOptions;
+import io.weirlog.client.ConsumerRecord;
 import io.weirlog.client.PartitionRef;
+import io.weirlog.client.Producer;
 import io.weirlog.client.ProducerOptions;
 import io.weirlog.client.ProducerRecord;
+import io.weirlog.client.StartAt;
 import io.weirlog.client.WeirlogClient;
 import io.weirlog.client.WeirlogException;
+import io.weirlog.deploy.History;
+import io.weirlog.deploy.LoadThreads;
+import io.weirlog.deploy.chaos.judge.Entry;
+import io.weirlog.deploy.chaos.judge.Value;
 import io.weirlog.v1.AppendOutcome;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
 
-/// Writes at a steady rate, acks=all, and notes how long each record took from the moment at which it was due: records
-/// that had to wait behind a slow one count as slow too.
+/// Writes to all partitions in turn at a steady rate, with `acks=all`, and keeps the [History]. A record's latency
+/// counts from the moment at which it was due, so records that wait behind a slow one count as slow too.
 public final class SteadyLoad implements AutoCloseable {
-    private static final int PER_SECOND = 200;
+    static final int PER_SECOND = 200;
     private static final int VALUE_CHARS = 1_024;
+    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(5);
+
+    final History history;
 
     private final String topic;
     private final int partitions;
-    private final int perSecond;
-    private final List<String> addresses;
-    private final Object lock = new Object();
-    private final Map<PartitionRef, Map<Long, String>> acknowledged = new HashMap<>();
-    private List<Long> latenciesNanos = new ArrayList<>();
-    private @Nullable Throwable failure;
-    private int unknown;
-    private final Thread thread = Thread.ofPlatform().name("load").daemon().unstarted(this::run);
-    private volatile boolean stopping;
+    private final Writer writer;
+    private final LoadThreads threads = new LoadThreads();
+    private final Queue<String> unknown = new ConcurrentLinkedQueue<>();
+    private final BlockingQueue<Long> latenciesNanos = new LinkedBlockingQueue<>();
+
+    /// @param valueCharsMin shorter values are padded with spaces
+    record Writer(Supplier<WeirlogClient.Builder> clients, ProducerOptions options, int perSecond, int valueCharsMin) {}
 
     public SteadyLoad(String topic, int partitions, List<String> addresses) {
         this(topic, partitions, addresses, PER_SECOND);
     }
 
     SteadyLoad(String topic, int partitions, List<String> addresses, int perSecond) {
-        this.perSecond = perSecond;
+        this(topic, partitions, impatientWriter(addresses, perSecond));
+    }
+
+    SteadyLoad(String topic, int partitions, Writer writer) {
+        this.history = new History(topic);
         this.topic = topic;
         this.partitions = partitions;
-        this.addresses = addresses;
+        this.writer = writer;
+    }
+
+    private static Writer impatientWriter(List<String> addresses, int perSecond) {
+        var options = ProducerOptions.builder().linger(Duration.ZERO).requestTimeout(REQUEST_TIMEOUT);
+        return new Writer(
+                () -> WeirlogClient.builder().bootstrap(addresses).requestTimeout(REQUEST_TIMEOUT),
+                options.build(),
+                perSecond,
+                VALUE_CHARS);
     }
 
     public void start() {
-        thread.start();
+        threads.start("load", this::write);
     }
 
-    /// Lets it run for so long.
+    /// Adds a reader of each partition from its beginning, whose records go into the history.
+    void follow() {
+        IntStream.range(0, partitions).forEach(one -> threads.start("reader-" + one, () -> read(one)));
+    }
+
+    /// Lets the load run for this long.
     void await(Duration duration) throws InterruptedException {
-        thread.join(duration);
+        Thread.sleep(duration);
+        threads.assertNoFailure();
     }
 
-    private void run() {
-        var options = ProducerOptions.builder()
-                .linger(Duration.ZERO)
-                .requestTimeout(Duration.ofSeconds(5))
-                .build();
-        try (var client = WeirlogClient.builder()
-                        .bootstrap(addresses)
-                        .requestTimeout(Duration.ofSeconds(5))
-                        .build();
-                var producer = client.producer(options)) {
-            long begunNanos = System.nanoTime();
-            for (long count = 0; !stopping; count++) {
-                long dueNanos = begunNanos + count * TimeUnit.SECONDS.toNanos(1) / perSecond;
-                while (System.nanoTime() < dueNanos) {
-                    LockSupport.parkNanos(dueNanos - System.nanoTime());
-                }
-                var partition = new PartitionRef(topic, (int) (count % partitions));
-                var value = "load " + count;
-                var _ = producer.send(ProducerRecord.of(topic, value + " ".repeat(VALUE_CHARS - value.length()))
-                                .toPartition(partition.partition()))
-                        .whenComplete((acknowledgement, wrong) -> {
-                            if (acknowledgement == null) {
-                                failed(wrong);
-                            } else {
-                                done(partition, acknowledgement.offset().orElseThrow(), value, dueNanos);
-                            }
-                        });
+    private void write() {
+        try (var client = writer.clients().get().build();
+                var producer = client.producer(writer.options())) {
+            long periodNanos = TimeUnit.SECONDS.toNanos(1) / writer.perSecond();
+            long dueNanos = System.nanoTime();
+            for (long number = 0; threads.goesOnAfter(Duration.ofNanos(dueNanos - System.nanoTime())); number++) {
+                send(producer, number, dueNanos);
+                dueNanos += periodNanos;
             }
-        } catch (RuntimeException e) {
-            failed(e);
         }
     }
 
-    private void done(PartitionRef partition, long offset, String value, long dueNanos) {
-        synchronized (lock) {
-            latenciesNanos.add(System.nanoTime() - dueNanos);
-            acknowledged.computeIfAbsent(partition, _ -> new HashMap<>()).put(offset, value);
-        }
-    }
-
-    /// A record may or may not be in the log when the connection that it was sent over breaks: that is told, and is no
-    /// failure.
-    private void failed(@Nullable Throwable wrong) {
-        var cause = wrong instanceof CompletionException && wrong.getCause() != null ? wrong.getCause() : wrong;
-        synchronized (lock) {
-            if (cause instanceof WeirlogException refused
-                    && refused.outcome().equals(Optional.of(AppendOutcome.APPEND_OUTCOME_UNKNOWN))) {
-                unknown++;
+    private void send(Producer producer, long number, long dueNanos) {
+        var send = history.invoke((int) (number % partitions), Value.of(History.WRITER, number));
+        var record = ProducerRecord.of(topic, Strings.padEnd(send.value(), writer.valueCharsMin(), ' '));
+        var _ = producer.send(record.toPartition(send.partition())).whenComplete((answer, failure) -> {
+            if (failure == null) {
+                latenciesNanos.add(System.nanoTime() - dueNanos);
+                history.acknowledge(send, answer.offset());
             } else {
-                failure = cause;
+                failed(send, failure);
+            }
+        });
+    }
+
+    /// A broken connection can leave a record's outcome unknown. Each test decides whether it allows that.
+    private void failed(Entry.SendInvoked send, Throwable failure) {
+        var cause = failure instanceof CompletionException ? failure.getCause() : failure;
+        if (cause instanceof WeirlogException problem
+                && problem.outcome().equals(Optional.of(AppendOutcome.APPEND_OUTCOME_UNKNOWN))) {
+            history.add(new Entry.SendUnknown(send.process(), send.send()));
+            unknown.add(send.value() + ": " + problem);
+        } else {
+            threads.fail(failure);
+        }
+    }
+
+    private void read(int partition) {
+        var reader = "reader-" + partition;
+        history.add(new Entry.Positioned(reader, partition, 0));
+        for (var next = 0L; threads.goesOnAfter(Duration.ofMillis(100)); ) {
+            var options = ConsumerOptions.builder().partition(topic, partition, StartAt.offset(next));
+            try (var client = writer.clients().get().build();
+                    var consumer = client.consumer(options.build())) {
+                while (threads.goesOn()) {
+                    for (var record : consumer.poll(Duration.ofMillis(200))) {
+                        history.add(new Entry.Polled(reader, partition, record.offset(), value(record)));
+                        next = record.offset() + 1;
+                    }
+                }
+            } catch (WeirlogException e) {
+                // A new client continues at the same offset.
             }
         }
     }
 
-    /// Records of which nobody knows whether they are in the log.
-    int unknown() {
-        synchronized (lock) {
-            return unknown;
-        }
+    private static String value(ConsumerRecord record) {
+        return record.valueText().orElse("").strip();
     }
 
-    /// Of the records acknowledged since the last call.
+    /// Returns the records that may or may not be in the log, with the causes.
+    List<String> unknown() {
+        return List.copyOf(unknown);
+    }
+
+    /// Returns the latencies of the records that were acknowledged since the last call.
     List<Long> takeLatencies() {
-        synchronized (lock) {
-            var taken = latenciesNanos;
-            latenciesNanos = new ArrayList<>();
-            return taken;
-        }
+        var taken = new ArrayList<Long>();
+        latenciesNanos.drainTo(taken);
+        return taken;
     }
 
-    /// Ends the load; nothing of it may have failed.
+    /// Ends the load, of which no record may have been refused. Returns the acknowledged values by their offsets.
+    public Map<PartitionRef, Map<Long, String>> finish() {
+        threads.finish();
+        return history.acknowledged();
+    }
+
+    /// Judges the history of the finished load.
     ///
-    /// @return the values of all acknowledged records by their offsets
-    public Map<PartitionRef, Map<Long, String>> finish() throws InterruptedException {
-        stopping = true;
-        if (!thread.join(Duration.ofSeconds(60))) {
-            throw new AssertionError("the load does not end");
-        }
-        synchronized (lock) {
-            if (failure != null) {
-                throw new AssertionError("a record was not acknowledged", failure);
-            }
-            return acknowledged;
-        }
+    /// @param stored the topic's records, without those that it had before the load
+    void assertStored(List<ConsumerRecord> stored, int acksMin) {
+        assertEquals(partitions, history.ends().size(), "partitions that were written to");
+        stored.forEach(record -> history.add(new Entry.FinalRead(record.partition(), record.offset(), value(record))));
+        history.assertSound(acksMin);
     }
 
     @Override
     public void close() {
-        stopping = true;
+        threads.close();
     }
 }

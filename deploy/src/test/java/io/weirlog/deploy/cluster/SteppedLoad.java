@@ -1,15 +1,11 @@
 package io.weirlog.deploy.cluster;
 
-import static io.weirlog.testing.Await.await;
-
 import io.weirlog.client.WeirlogClient;
+import io.weirlog.deploy.LoadThreads;
 import io.weirlog.deploy.Records;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.locks.LockSupport;
 
 /// A program that takes numbered steps on a [FullCluster], and checks their results at the end. A step returns when its
 /// work is acknowledged. Any exception fails the test.
@@ -19,9 +15,8 @@ abstract class SteppedLoad implements AutoCloseable {
     private final Duration pause;
     private final int roundSteps;
     private final AtomicInteger acknowledged = new AtomicInteger();
-    private CompletableFuture<Void> running = CompletableFuture.completedFuture(null);
+    private final LoadThreads threads = new LoadThreads();
     private volatile int goal;
-    private volatile boolean stopping;
 
     /// @param pause between two steps, unless the test waits for them; it leaves the processors to restarting nodes
     /// @param roundSteps so many steps in a row do each kind of work
@@ -37,36 +32,30 @@ abstract class SteppedLoad implements AutoCloseable {
     abstract String check(int steps);
 
     final void start() {
-        running = CompletableFuture.runAsync(
-                this::run, Thread.ofPlatform().name(getClass().getSimpleName()).daemon()::start);
+        threads.start(getClass().getSimpleName(), this::run);
     }
 
     private void run() {
-        while (!stopping) {
+        do {
             step(acknowledged.get());
-            acknowledged.incrementAndGet();
-            if (acknowledged.get() >= goal) {
-                LockSupport.parkNanos(pause.toNanos());
-            }
-        }
+        } while (threads.goesOnAfter(acknowledged.incrementAndGet() < goal ? Duration.ZERO : pause));
     }
 
     /// Waits until each load has done each kind of its work once more.
     static void awaitRound(List<SteppedLoad> loads) {
         loads.forEach(load -> load.goal = load.acknowledged.get() + load.roundSteps);
-        loads.forEach(load -> await(load.getClass().getSimpleName() + " goes on", () -> {
-            load.running.getNow(null);
-            return load.acknowledged.get() >= load.goal;
-        }));
+        for (var load : loads) {
+            load.threads.await(
+                    load.getClass().getSimpleName() + " goes on", () -> load.acknowledged.get() >= load.goal);
+        }
     }
 
     final void stop() {
-        stopping = true;
+        threads.close();
     }
 
     final void finish() {
-        stop();
-        running.orTimeout(2, TimeUnit.MINUTES).join();
+        threads.finish();
         System.out.println(check(acknowledged.get()));
     }
 

@@ -15,8 +15,12 @@ final class CommittedNumbers implements AutoCloseable {
 
     /// @param inputPartitions number N lay in partition N mod this of the program's input
     CommittedNumbers(String bootstrap, String topic, int partitions, int inputPartitions) {
+        this(bootstrap, topic, partitions, Effects.inAnyPartition(partitions, inputPartitions));
+    }
+
+    CommittedNumbers(String bootstrap, String topic, int partitions, Effects effects) {
         this.topic = topic;
-        this.effects = Effects.inAnyPartition(partitions, inputPartitions);
+        this.effects = effects;
         this.reader = new CommittedReader(
                 bootstrap,
                 topic,
@@ -26,8 +30,12 @@ final class CommittedNumbers implements AutoCloseable {
 
     /// Reads until all numbers below `count` are there, and fails at once if the program ends.
     void await(long count, Run program) {
-        reader.readUntil(() -> missing(count) + program.output(), () -> {
-            assertTrue(program.isAlive(), program::output);
+        await(count, () -> assertTrue(program.isAlive(), program::output), program::output);
+    }
+
+    void await(long count, Runnable assertAlive, Supplier<String> output) {
+        reader.readUntil(() -> missing(count) + output.get(), () -> {
+            assertAlive.run();
             return effects.complete() >= count;
         });
     }
@@ -52,7 +60,7 @@ final class CommittedNumbers implements AutoCloseable {
     }
 
     private String missing(long count) {
-        return topic + " has only " + effects + " of " + count + " numbers\n";
+        return topic + " has only " + effects + " of " + count + " numbers, up to " + reader + "\n";
     }
 
     @Override

@@ -3,19 +3,13 @@ package io.weirlog.deploy.kafka;
 import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.weirlog.deploy.history.Entry;
-import io.weirlog.deploy.history.History;
-import io.weirlog.deploy.history.HistoryChecker;
+import io.weirlog.deploy.History;
+import io.weirlog.deploy.chaos.judge.Entry;
+import io.weirlog.deploy.chaos.judge.Value;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.TimeUnit;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
-import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.serialization.StringDeserializer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -33,16 +27,17 @@ class KafkaFaultsTest {
     private static final int KILLS = Integer.getInteger("weirlog.kafka.kills", 6);
 
     /// What runs.
-    private record Scene(KafkaNodes nodes, NotedProducer producer, List<NotedGroup> groups) {}
+    private record Scene(KafkaNodes nodes, SteadyProducer producer, List<NotedGroup> groups) {}
 
     @Test
     void nothingIsLostDoubledOrReordered(@TempDir Path folder) throws Exception {
-        var history = new History();
+
         try (var nodes = KafkaNodes.start(folder)) {
             nodes.create(TOPIC, PARTITIONS);
-            try (var classic = NotedGroup.start(nodes.bootstrap(), "classic", MEMBERS, TOPIC, history);
-                    var consumer = NotedGroup.start(nodes.bootstrap(), "consumer", MEMBERS, TOPIC, history);
-                    var producer = NotedProducer.start(nodes.bootstrap(), TOPIC, PARTITIONS, history)) {
+            try (var producer = SteadyProducer.start(
+                            nodes.bootstrap(), TOPIC, PARTITIONS, number -> Value.of(History.WRITER, number));
+                    var classic = NotedGroup.start(nodes.bootstrap(), "classic", MEMBERS, TOPIC, producer.history);
+                    var consumer = NotedGroup.start(nodes.bootstrap(), "consumer", MEMBERS, TOPIC, producer.history)) {
                 var scene = new Scene(nodes, producer, List.of(classic, consumer));
                 awaitProgress(scene);
                 killInTurn(scene);
@@ -51,10 +46,10 @@ class KafkaFaultsTest {
                 classic.finish();
                 consumer.finish();
                 System.out.println(sent + " records; " + scene.groups());
-                assertEquals(sent, readAll(nodes, history), "each is there, and once");
+                assertEquals(sent, readAll(nodes, producer.history), "each is there, and once");
+                producer.history.assertSound(1_000);
             }
         }
-        assertEquals(List.of(), HistoryChecker.check(history.entries(), 1_000));
     }
 
     private static void killInTurn(Scene scene) throws Exception {
@@ -80,9 +75,9 @@ class KafkaFaultsTest {
 
     /// Waits until more was written to each partition, and all groups have read that.
     private static void awaitProgress(Scene scene) throws InterruptedException {
-        var before = scene.producer().ends();
+        var before = scene.producer().history.ends();
         await("each partition is written to", () -> {
-            var now = scene.producer().ends();
+            var now = scene.producer().history.ends();
             return now.size() == PARTITIONS
                     && now.entrySet().stream().allMatch(end -> end.getValue() > before.getOrDefault(end.getKey(), 0L));
         });
@@ -90,7 +85,7 @@ class KafkaFaultsTest {
     }
 
     private static void awaitAllRead(Scene scene) throws InterruptedException {
-        var ends = scene.producer().ends();
+        var ends = scene.producer().history.ends();
         await(
                 () -> "read up to " + ends + ": " + scene.groups(),
                 () -> scene.groups().stream().allMatch(group -> group.hasRead(ends)));
@@ -98,25 +93,15 @@ class KafkaFaultsTest {
 
     /// Reads what the log holds in the end, and returns how many records that are.
     private static long readAll(KafkaNodes nodes, History history) {
-        var partitions = new ArrayList<TopicPartition>();
-        for (var partition = 0; partition < PARTITIONS; partition++) {
-            partitions.add(new TopicPartition(TOPIC, partition));
+        var stored = new ArrayList<Entry>();
+        try (var reader = new CommittedReader(
+                nodes.bootstrap(),
+                TOPIC,
+                PARTITIONS,
+                record -> stored.add(new Entry.FinalRead(record.partition(), record.offset(), record.value())))) {
+            reader.readToEnds();
         }
-        var configs = Map.<String, Object>of("bootstrap.servers", nodes.bootstrap(), "auto.offset.reset", "earliest");
-        try (var consumer = new KafkaConsumer<>(configs, new StringDeserializer(), new StringDeserializer())) {
-            consumer.assign(partitions);
-            var count = new long[1];
-            var ends = consumer.endOffsets(partitions);
-            await(() -> "read only " + count[0] + " records up to " + ends, () -> {
-                for (var record : consumer.poll(Duration.ofMillis(200))) {
-                    history.add(new Entry.FinalRead(record.partition(), record.offset(), record.value()));
-                    count[0]++;
-                }
-                return partitions.stream()
-                        .allMatch(partition ->
-                                consumer.position(partition) >= Objects.requireNonNull(ends.get(partition)));
-            });
-            return count[0];
-        }
+        stored.forEach(history::add);
+        return stored.size();
     }
 }

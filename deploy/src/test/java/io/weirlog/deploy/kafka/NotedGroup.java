@@ -1,10 +1,10 @@
 package io.weirlog.deploy.kafka;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.weirlog.deploy.history.Entry;
-import io.weirlog.deploy.history.History;
+import io.weirlog.deploy.History;
+import io.weirlog.deploy.LoadThreads;
+import io.weirlog.deploy.chaos.judge.Entry;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -32,13 +32,12 @@ final class NotedGroup implements AutoCloseable {
     private final String topic;
     private final History history;
     private final Map<String, Object> configs;
-    private final List<Thread> members = new ArrayList<>();
+    private final LoadThreads members = new LoadThreads();
     /// One past the last record of each partition that any member was given.
     private final Map<Integer, Long> read = new HashMap<>();
     private final Map<Integer, Long> committed = new HashMap<>();
     private final List<String> faults = new ArrayList<>();
     private int readAgain;
-    private volatile boolean stopping;
 
     private NotedGroup(String bootstrap, String protocol, String topic, History history) {
         this.name = "readers-" + protocol;
@@ -57,7 +56,7 @@ final class NotedGroup implements AutoCloseable {
         var group = new NotedGroup(bootstrap, protocol, topic, history);
         for (var number = 1; number <= members; number++) {
             var member = group.name + "-" + number;
-            group.members.add(Thread.ofPlatform().name(member).daemon().start(() -> group.run(member)));
+            group.members.start(member, () -> group.run(member));
         }
         return group;
     }
@@ -81,15 +80,13 @@ final class NotedGroup implements AutoCloseable {
                     // All that was read is committed before the next poll.
                 }
             });
-            while (!stopping) {
+            while (members.goesOn()) {
                 var records = consumer.poll(POLL);
                 records.forEach(record -> take(member, begun.add(record.partition()), record));
                 if (!records.isEmpty()) {
                     commit(consumer, records);
                 }
             }
-        } catch (RuntimeException e) {
-            fault(member + " ended: " + e);
         }
     }
 
@@ -101,18 +98,14 @@ final class NotedGroup implements AutoCloseable {
         history.add(new Entry.Polled(member, partition, record.offset(), record.value()));
         var next = read.getOrDefault(partition, 0L);
         if (record.offset() > next) {
-            fault(member + " begins at " + record.offset() + " of partition " + partition + ", where " + next
+            faults.add(member + " begins at " + record.offset() + " of partition " + partition + ", where " + next
                     + " is next");
         } else if (record.offset() < committed.getOrDefault(partition, 0L)) {
-            fault(member + " is given " + record.offset() + " of partition " + partition + " after " + committed);
+            faults.add(member + " is given " + record.offset() + " of partition " + partition + " after " + committed);
         } else if (record.offset() < next) {
             readAgain++;
         }
         read.merge(partition, record.offset() + 1, Math::max);
-    }
-
-    private synchronized void fault(String fault) {
-        faults.add(fault);
     }
 
     private void commit(KafkaConsumer<String, String> consumer, ConsumerRecords<String, String> records) {
@@ -129,14 +122,12 @@ final class NotedGroup implements AutoCloseable {
     }
 
     synchronized boolean hasRead(Map<Integer, Long> ends) {
+        members.assertNoFailure();
         return ends.entrySet().stream().allMatch(end -> read.getOrDefault(end.getKey(), 0L) >= end.getValue());
     }
 
-    void finish() throws InterruptedException {
-        stopping = true;
-        for (var member : members) {
-            assertTrue(member.join(Duration.ofSeconds(60)), member.getName() + " does not end");
-        }
+    void finish() {
+        members.finish();
         synchronized (this) {
             assertEquals(List.of(), faults);
         }
@@ -144,7 +135,7 @@ final class NotedGroup implements AutoCloseable {
 
     @Override
     public void close() {
-        stopping = true;
+        members.close();
     }
 
     @Override

@@ -2,15 +2,12 @@ package io.weirlog.deploy.kafka;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.google.common.base.Strings;
+import io.weirlog.deploy.LoadThreads;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.FutureTask;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
-import java.util.concurrent.locks.LockSupport;
 
 /// Appends the lines 0, 1, 2 … to a file or a named pipe at a steady rate, as the input of a program.
 final class NumberedLines implements AutoCloseable {
@@ -18,30 +15,24 @@ final class NumberedLines implements AutoCloseable {
     /// With leading zeros. kcat waits for 1 KiB of input at a time, so it would send short lines only seldom.
     private static final int DIGITS = 255;
 
-    private final FutureTask<Long> writing;
-    private volatile boolean stopping;
+    private final LoadThreads threads = new LoadThreads();
     /// Only the writing thread changes it.
     private volatile long written;
 
-    private NumberedLines(Path file) {
-        this.writing = new FutureTask<>(() -> write(file));
-    }
+    private NumberedLines() {}
 
     static NumberedLines start(Path file) {
-        var lines = new NumberedLines(file);
-        Thread.ofPlatform().name("lines").daemon().start(lines.writing);
+        var lines = new NumberedLines();
+        lines.threads.start("lines", () -> lines.write(file));
         return lines;
     }
 
-    private long write(Path file) throws IOException {
+    private void write(Path file) throws IOException {
         try (var output = new FileOutputStream(file.toFile(), true)) {
-            for (var number = 0L; !stopping; written = ++number) {
-                var digits = Long.toString(number);
-                output.write(("0".repeat(DIGITS - digits.length()) + digits + "\n").getBytes(UTF_8));
-                LockSupport.parkNanos(PAUSE.toNanos());
+            for (var number = 0L; threads.goesOnAfter(PAUSE); written = ++number) {
+                output.write((Strings.padStart(Long.toString(number), DIGITS, '0') + "\n").getBytes(UTF_8));
             }
         }
-        return written;
     }
 
     long written() {
@@ -49,13 +40,13 @@ final class NumberedLines implements AutoCloseable {
     }
 
     /// Closes the file, and returns how many lines it got.
-    long finish() throws InterruptedException, ExecutionException, TimeoutException {
-        stopping = true;
-        return writing.get(60, TimeUnit.SECONDS);
+    long finish() {
+        threads.finish();
+        return written;
     }
 
     @Override
     public void close() {
-        stopping = true;
+        threads.close();
     }
 }

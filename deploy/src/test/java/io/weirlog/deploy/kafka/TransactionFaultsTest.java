@@ -2,17 +2,16 @@ package io.weirlog.deploy.kafka;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.weirlog.client.ConsumerOptions;
-import io.weirlog.client.Isolation;
-import io.weirlog.client.StartAt;
 import io.weirlog.deploy.Needs;
+import io.weirlog.deploy.Records;
 import io.weirlog.deploy.Run;
 import io.weirlog.deploy.Tool;
 import io.weirlog.deploy.cluster.Namespaces;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.function.LongConsumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -43,16 +42,20 @@ class TransactionFaultsTest {
             try (var members = Members.start(
                             host -> kafkaMember(nodes, hosts, host), host -> grpcMember(nodes, hosts, host));
                     var numbers = SteadyProducer.start(nodes.bootstrap(), NUMBERS, PARTITIONS, Long::toString);
-                    var ofKafka = new Results(nodes, members, KAFKA);
-                    var ofGrpc = new Results(nodes, members, GRPC)) {
-                var results = List.of(ofKafka, ofGrpc);
-                results.forEach(one -> one.await(1));
-                new HostFaults(hosts, nodes, members).run(TOPICS, HostFaults.LONG_FAULT_SECONDS, () -> {
-                    var sent = numbers.sent();
-                    results.forEach(one -> one.await(sent));
-                });
+                    var ofKafka = new CommittedNumbers(nodes.bootstrap(), KAFKA, PARTITIONS, new Effects(PARTITIONS));
+                    var ofGrpc = new CommittedNumbers(nodes.bootstrap(), GRPC, PARTITIONS, new Effects(PARTITIONS))) {
+                var results = Map.of(KAFKA, ofKafka, GRPC, ofGrpc);
+                LongConsumer awaitResults = count -> results.forEach((group, copies) ->
+                        copies.await(count, members::assertAlive, () -> nodes.state(group) + members.output()));
+                awaitResults.accept(1);
+                new HostFaults(hosts, nodes, members)
+                        .run(TOPICS, HostFaults.LONG_FAULT_SECONDS, () -> awaitResults.accept(numbers.sent()));
                 var inputs = numbers.finish();
-                results.forEach(one -> one.assertEachOnce(inputs));
+                awaitResults.accept(inputs);
+                results.forEach((group, copies) -> {
+                    copies.assertEachOnce(inputs, () -> nodes.state(group) + members.output());
+                    assertEquals(List.of(), readByGrpc(nodes, group).anomalies(inputs), group + ", read by gRPC");
+                });
                 System.out.println(inputs + " numbers, each with its effect once\n" + members.output());
             }
         }
@@ -73,68 +76,14 @@ class TransactionFaultsTest {
                 hosts.prefix(host), Programs.WEIRLOG, "GrpcTransfers.java", brokers, NUMBERS, GRPC, GRPC, id);
     }
 
-    /// What one group has committed to its topic.
-    private static final class Results implements AutoCloseable {
-        private final Effects effects = new Effects(PARTITIONS);
-        private final KafkaNodes nodes;
-        private final Members members;
-        private final String name;
-        private final CommittedReader reader;
-
-        Results(KafkaNodes nodes, Members members, String name) {
-            this.nodes = nodes;
-            this.members = members;
-            this.name = name;
-            this.reader = new CommittedReader(
-                    nodes.bootstrap(),
-                    name,
-                    PARTITIONS,
-                    record -> effects.add(record.partition(), record.offset(), Long.parseLong(record.value())));
-        }
-
-        void await(long numbers) {
-            reader.readUntil(() -> "only " + effects + " of " + numbers + " numbers came, " + state(), () -> {
-                members.assertAlive();
-                return effects.complete() >= numbers;
-            });
-        }
-
-        void assertEachOnce(long inputs) {
-            await(inputs);
-            reader.readToEnds();
-            assertEquals(List.of(), effects.anomalies(inputs), this::state);
-            assertEquals(List.of(), readByGrpc(nodes, name, inputs).anomalies(inputs), name + ", read by gRPC");
-        }
-
-        private String state() {
-            return String.join("\n", "read up to " + reader, nodes.state(name), members.output());
-        }
-
-        @Override
-        public void close() {
-            reader.close();
-        }
-    }
-
     /// For gRPC clients the broker leaves out what was aborted; Kafka's clients do it themselves.
-    private static Effects readByGrpc(KafkaNodes nodes, String topic, long inputs) {
+    private static Effects readByGrpc(KafkaNodes nodes, String topic) {
         var effects = new Effects(PARTITIONS);
-        var options = ConsumerOptions.builder().isolation(Isolation.READ_COMMITTED);
-        for (var partition = 0; partition < PARTITIONS; partition++) {
-            options.partition(topic, partition, StartAt.earliest());
-        }
-        try (var consumer = nodes.client.consumer(options.build())) {
-            for (var count = 0L; count < inputs; ) {
-                var records = consumer.poll(Duration.ofSeconds(30));
-                if (records.isEmpty()) {
-                    break;
-                }
-                records.forEach(record -> effects.add(
-                        record.partition(),
-                        record.offset(),
-                        Long.parseLong(record.valueText().orElseThrow())));
-                count += records.size();
-            }
+        for (var record : Records.committed(nodes.client, topic)) {
+            effects.add(
+                    record.partition(),
+                    record.offset(),
+                    Long.parseLong(record.valueText().orElseThrow()));
         }
         return effects;
     }

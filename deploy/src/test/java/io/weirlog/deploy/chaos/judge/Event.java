@@ -1,6 +1,5 @@
 package io.weirlog.deploy.chaos.judge;
 
-import io.weirlog.deploy.history.Entry;
 import java.util.List;
 
 /// One line of a history. As with [Entry], an invocation is recorded before its request, and an outcome after its

@@ -4,17 +4,23 @@ package io.weirlog.deploy.chaos.judge;
 ///
 /// @param subject a workload, or the cluster
 public record Finding(Kind kind, String subject, String message) {
-    /// The kinds up to `VACUOUS` are those of `Anomaly.Kind`.
     public enum Kind {
+        /// Two values at one offset.
         INCONSISTENT_OFFSET,
+        /// One value at two offsets, or in two partitions.
         DUPLICATE,
+        /// A value that nobody sent, or a damaged one.
         PHANTOM,
+        /// A value whose send had certainly failed.
         FAILED_BUT_PRESENT,
+        /// Acknowledged or read, but missing in the end.
         LOST,
         SKIPPED,
         WENT_BACK,
         REORDERED,
+        /// A listed end is below a record that was acknowledged or read before the request.
         END_WENT_BACK,
+        /// Too little happened for the absence of anomalies to mean anything.
         VACUOUS,
         GROUP_SKIPPED,
         COMMIT_LOST,

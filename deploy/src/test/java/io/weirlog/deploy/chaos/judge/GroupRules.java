@@ -1,7 +1,6 @@
 package io.weirlog.deploy.chaos.judge;
 
 import io.weirlog.deploy.chaos.judge.Finding.Kind;
-import io.weirlog.deploy.history.Entry;
 import java.util.HashMap;
 import java.util.TreeMap;
 import java.util.TreeSet;

@@ -2,6 +2,7 @@ package io.weirlog.deploy.chaos.judge;
 
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 
 /// Checks the promises of `docs/guarantees.md` against the evidence. It uses no cluster, clock or file.
 public final class Judge {
@@ -14,11 +15,11 @@ public final class Judge {
             var findings = new Findings(recording.workload().label(), all, counts);
             switch (recording.workload()) {
                 case STREAM -> {
-                    LogRules.check(recording, findings);
+                    LogRules.check(recording, ProgressRules.SUCCESSES_MIN, findings);
                     GroupRules.check(recording, findings);
                 }
                 case ARCHIVE -> {
-                    LogRules.check(recording, findings);
+                    LogRules.check(recording, ProgressRules.SUCCESSES_MIN, findings);
                     LogRules.checkArchiveWasRead(recording, findings);
                 }
                 case TRANSFERS -> TransferRules.check(recording, findings);
@@ -31,5 +32,16 @@ public final class Judge {
         }
         ClusterRules.check(evidence, new Findings("the cluster", all, counts));
         return new Verdict(all, counts, Outage.of(evidence), evidence.skipped());
+    }
+
+    /// Judges the history of one topic, for a test that chooses its own faults.
+    ///
+    /// @param acksMin with fewer acknowledgements the history proves nothing
+    public static List<Finding> judgeLog(List<Event> events, int acksMin) {
+        // The rules of a log depend on the order of events, and not on their times.
+        var timed = events.stream().map(event -> new Recording.Timed(0, event)).toList();
+        var findings = new Findings("the log");
+        LogRules.check(new Recording(Workload.STREAM, timed), acksMin, findings);
+        return findings.all();
     }
 }

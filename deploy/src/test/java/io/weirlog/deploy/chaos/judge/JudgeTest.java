@@ -17,7 +17,6 @@ import static io.weirlog.deploy.chaos.judge.Workload.SHARES;
 import static io.weirlog.deploy.chaos.judge.Workload.STREAM;
 import static io.weirlog.deploy.chaos.judge.Workload.TABLE;
 import static io.weirlog.deploy.chaos.judge.Workload.TRANSFERS;
-import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -27,10 +26,7 @@ import io.weirlog.deploy.chaos.judge.Event.Outcome;
 import io.weirlog.deploy.chaos.judge.Event.Row;
 import io.weirlog.deploy.chaos.judge.Finding.Kind;
 import io.weirlog.deploy.chaos.report.Report;
-import io.weirlog.deploy.history.Anomaly;
-import io.weirlog.deploy.history.Entry;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
@@ -69,7 +65,6 @@ class JudgeTest {
     @Test
     void eachKindOfFindingHasASpoiledRun() {
         assertEquals(EnumSet.allOf(Kind.class), spoils().map(Spoil::expected).collect(Collectors.toSet()));
-        Arrays.stream(Anomaly.Kind.values()).forEach(kind -> assertDoesNotThrow(() -> Kind.valueOf(kind.name())));
     }
 
     @Test

@@ -1,8 +1,6 @@
 package io.weirlog.deploy.chaos.judge;
 
 import io.weirlog.deploy.chaos.judge.Finding.Kind;
-import io.weirlog.deploy.history.Entry;
-import io.weirlog.deploy.history.HistoryChecker;
 import java.util.HashMap;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -11,10 +9,8 @@ import java.util.stream.Collectors;
 final class LogRules {
     private LogRules() {}
 
-    static void check(Recording recording, Findings findings) {
-        for (var anomaly : HistoryChecker.check(entries(recording), ProgressRules.SUCCESSES_MIN)) {
-            findings.add(Kind.valueOf(anomaly.kind().name()), "%s", anomaly.message());
-        }
+    static void check(Recording recording, int acksMin, Findings findings) {
+        HistoryChecker.check(entries(recording), acksMin, findings);
         var stored = recording
                 .entries(Entry.FinalRead.class)
                 .map(Entry.FinalRead::value)

@@ -6,7 +6,6 @@ import com.google.gson.JsonParser;
 import io.weirlog.deploy.chaos.judge.Event.Lane;
 import io.weirlog.deploy.chaos.judge.Event.Place;
 import io.weirlog.deploy.chaos.judge.Event.Row;
-import io.weirlog.deploy.history.Entry;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;

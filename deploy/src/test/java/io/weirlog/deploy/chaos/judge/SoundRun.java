@@ -8,8 +8,6 @@ import io.weirlog.deploy.chaos.judge.Event.Outcome;
 import io.weirlog.deploy.chaos.judge.Event.Place;
 import io.weirlog.deploy.chaos.judge.Event.Row;
 import io.weirlog.deploy.chaos.judge.Recording.Timed;
-import io.weirlog.deploy.history.Entry;
-import io.weirlog.deploy.history.Value;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumMap;

@@ -1,10 +1,10 @@
 package io.weirlog.deploy.chaos.load;
 
 import io.weirlog.deploy.chaos.judge.Activity;
+import io.weirlog.deploy.chaos.judge.Entry;
 import io.weirlog.deploy.chaos.judge.Event;
 import io.weirlog.deploy.chaos.judge.Event.Lane;
 import io.weirlog.deploy.chaos.judge.Event.Row;
-import io.weirlog.deploy.history.Entry;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;

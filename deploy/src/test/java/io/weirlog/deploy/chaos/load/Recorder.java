@@ -2,6 +2,7 @@ package io.weirlog.deploy.chaos.load;
 
 import io.weirlog.client.WeirlogException;
 import io.weirlog.deploy.chaos.judge.Activity;
+import io.weirlog.deploy.chaos.judge.Entry;
 import io.weirlog.deploy.chaos.judge.Event;
 import io.weirlog.deploy.chaos.judge.Event.Item;
 import io.weirlog.deploy.chaos.judge.Event.Lane;
@@ -9,7 +10,6 @@ import io.weirlog.deploy.chaos.judge.Event.Outcome;
 import io.weirlog.deploy.chaos.judge.Recording;
 import io.weirlog.deploy.chaos.judge.Recording.Timed;
 import io.weirlog.deploy.chaos.judge.Workload;
-import io.weirlog.deploy.history.Entry;
 import io.weirlog.v1.AppendOutcome;
 import java.io.BufferedWriter;
 import java.io.IOException;

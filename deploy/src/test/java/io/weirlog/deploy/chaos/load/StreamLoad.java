@@ -1,5 +1,7 @@
 package io.weirlog.deploy.chaos.load;
 
+import static io.weirlog.testing.Await.await;
+
 import io.weirlog.client.ConsumerOptions;
 import io.weirlog.client.GroupConsumer;
 import io.weirlog.client.GroupOptions;
@@ -8,9 +10,9 @@ import io.weirlog.client.PartitionRef;
 import io.weirlog.client.RebalanceListener;
 import io.weirlog.client.StartAt;
 import io.weirlog.deploy.chaos.judge.Activity;
+import io.weirlog.deploy.chaos.judge.Entry;
 import io.weirlog.deploy.chaos.judge.Event.Lane;
 import io.weirlog.deploy.chaos.judge.Event.Row;
-import io.weirlog.deploy.history.Entry;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -1,4 +1,4 @@
-package io.weirlog.deploy.history;
+package io.weirlog.deploy.chaos.judge;
 
 import java.util.ArrayList;
 import java.util.List;

@@ -1,9 +1,9 @@
-package io.weirlog.deploy.history;
+package io.weirlog.deploy.chaos.judge;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.weirlog.deploy.history.Anomaly.Kind;
+import io.weirlog.deploy.chaos.judge.Finding.Kind;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -34,7 +34,7 @@ class HistoryCheckerTest {
         for (var seed = 0; seed < SEEDS; seed++) {
             var history = new ArrayList<>(SoundHistory.of(seed));
             damage.apply().accept(history, new Random(seed));
-            var found = HistoryChecker.check(history, ACKS_MIN);
+            var found = check(history);
             assertTrue(
                     found.stream().anyMatch(anomaly -> anomaly.kind() == damage.expected()),
                     "seed " + seed + ": " + damage + " was not found, only " + found);
@@ -44,7 +44,13 @@ class HistoryCheckerTest {
     @ParameterizedTest
     @MethodSource("seeds")
     void aSoundHistoryHasNoAnomaly(int seed) {
-        assertEquals(List.of(), HistoryChecker.check(SoundHistory.of(seed), ACKS_MIN), "seed " + seed);
+        assertEquals(List.of(), check(SoundHistory.of(seed)), "seed " + seed);
+    }
+
+    private static List<Finding> check(List<Entry> history) {
+        var findings = new Findings("the log");
+        HistoryChecker.check(history, ACKS_MIN, findings);
+        return findings.all();
     }
 
     static Stream<Integer> seeds() {

@@ -1,4 +1,4 @@
-package io.weirlog.deploy.history;
+package io.weirlog.deploy.chaos.judge;
 
 /// One thing that a client did or saw. Entries are kept in the order in which they happened: an invocation before the
 /// request leaves, an outcome after the answer has come. So if one operation's outcome stands before another's

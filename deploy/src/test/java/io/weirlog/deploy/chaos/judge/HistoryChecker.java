@@ -1,8 +1,6 @@
-package io.weirlog.deploy.history;
+package io.weirlog.deploy.chaos.judge;
 
-import com.google.errorprone.annotations.FormatMethod;
-import io.weirlog.deploy.history.Anomaly.Kind;
-import java.util.ArrayList;
+import io.weirlog.deploy.chaos.judge.Finding.Kind;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -13,14 +11,16 @@ import org.jspecify.annotations.Nullable;
 ///
 /// What has to be there in the end is what was acknowledged and what was read; what may be there is also what was sent
 /// with an unknown outcome. Nothing else may.
-public final class HistoryChecker {
+final class HistoryChecker {
     private final int acksMin;
     private final Map<Long, Send> sends = new HashMap<>();
     private final Map<String, Send> sendsByValue = new HashMap<>();
     private final Map<Integer, Partition> partitions = new TreeMap<>();
-    private final Map<String, Cursor> cursors = new HashMap<>();
+    /// The next offset of each reader in each partition.
+    private final Map<String, Long> cursors = new HashMap<>();
+
     private final Map<String, Long> endsAtInvocation = new HashMap<>();
-    private final List<Anomaly> anomalies = new ArrayList<>();
+    private final Findings findings;
     private int acks;
     private int finalReads;
 
@@ -49,26 +49,16 @@ public final class HistoryChecker {
         long ackedEnd;
     }
 
-    private static final class Cursor {
-        long next;
-
-        Cursor(long next) {
-            this.next = next;
-        }
-    }
-
-    private HistoryChecker(int acksMin) {
+    private HistoryChecker(int acksMin, Findings findings) {
         this.acksMin = acksMin;
+        this.findings = findings;
     }
 
-    /// All anomalies of a history.
-    ///
     /// @param acksMin with fewer acknowledgements the history proves nothing
-    public static List<Anomaly> check(List<Entry> history, int acksMin) {
-        var checker = new HistoryChecker(acksMin);
+    static void check(List<Entry> history, int acksMin, Findings findings) {
+        var checker = new HistoryChecker(acksMin, findings);
         history.forEach(checker::take);
         checker.conclude();
-        return checker.anomalies;
     }
 
     private void take(Entry entry) {
@@ -78,7 +68,7 @@ public final class HistoryChecker {
             case Entry.SendFailed(var process, var send) -> known(process, send).failed = true;
             case Entry.SendUnknown unknown -> known(unknown.process(), unknown.send());
             case Entry.Positioned(var process, var partition, var offset) ->
-                cursors.put(process + "/" + partition, new Cursor(offset));
+                cursors.put(process + "/" + partition, offset);
             case Entry.Polled polled -> polled(polled);
             case Entry.EndInvoked(var process, var partition) ->
                 endsAtInvocation.put(process + "/" + partition, partition(partition).knownEnd);
@@ -116,7 +106,7 @@ public final class HistoryChecker {
         partition.knownEnd = Math.max(partition.knownEnd, offset + 1);
         partition.ackedEnd = Math.max(partition.ackedEnd, offset + 1);
         if (offset < send.floor) {
-            report(
+            findings.add(
                     Kind.REORDERED,
                     "%s was acknowledged at offset %d of partition %d, but before it was sent one was at %d",
                     send.invoked.value(),
@@ -130,26 +120,26 @@ public final class HistoryChecker {
         see(polled.partition(), polled.offset(), polled.value(), "a poll of " + polled.process());
         var partition = partition(polled.partition());
         partition.knownEnd = Math.max(partition.knownEnd, polled.offset() + 1);
-        var cursor = cursors.computeIfAbsent(
-                polled.process() + "/" + polled.partition(), key -> new Cursor(polled.offset()));
-        if (polled.offset() < cursor.next) {
-            report(
+        var cursor = polled.process() + "/" + polled.partition();
+        long next = cursors.getOrDefault(cursor, polled.offset());
+        if (polled.offset() < next) {
+            findings.add(
                     Kind.WENT_BACK,
                     "%s was given offset %d of partition %d after it had read up to %d",
                     polled.process(),
                     polled.offset(),
                     polled.partition(),
-                    cursor.next);
-        } else if (polled.offset() > cursor.next) {
-            report(
+                    next);
+        } else if (polled.offset() > next) {
+            findings.add(
                     Kind.SKIPPED,
                     "%s was given offset %d of partition %d where %d is next",
                     polled.process(),
                     polled.offset(),
                     polled.partition(),
-                    cursor.next);
+                    next);
         }
-        cursor.next = polled.offset() + 1;
+        cursors.put(cursor, polled.offset() + 1);
     }
 
     private void listed(Entry.EndListed listed) {
@@ -158,7 +148,7 @@ public final class HistoryChecker {
             throw new IllegalArgumentException("the history has an end that was not asked for: " + listed);
         }
         if (listed.end() < floor) {
-            report(
+            findings.add(
                     Kind.END_WENT_BACK,
                     "%s was told that partition %d ends at %d, but offset %d had been there",
                     listed.process(),
@@ -173,15 +163,16 @@ public final class HistoryChecker {
     private void see(int number, long offset, String value, String where) {
         var send = sendsByValue.get(value);
         if (!Value.isIntact(value) || send == null) {
-            report(Kind.PHANTOM, "%s shows %s at offset %d of partition %d", where, value, offset, number);
+            findings.add(Kind.PHANTOM, "%s shows %s at offset %d of partition %d", where, value, offset, number);
         } else if (send.failed) {
-            report(Kind.FAILED_BUT_PRESENT, "%s shows %s at offset %d of partition %d", where, value, offset, number);
+            findings.add(
+                    Kind.FAILED_BUT_PRESENT, "%s shows %s at offset %d of partition %d", where, value, offset, number);
         } else if (send.invoked.partition() != number) {
-            report(Kind.DUPLICATE, "%s shows %s in partition %d, it was sent to another", where, value, number);
+            findings.add(Kind.DUPLICATE, "%s shows %s in partition %d, it was sent to another", where, value, number);
         }
         var before = partition(number).seen.putIfAbsent(offset, value);
         if (before != null && !before.equals(value)) {
-            report(
+            findings.add(
                     Kind.INCONSISTENT_OFFSET,
                     "%s shows %s at offset %d of partition %d, where %s was seen",
                     where,
@@ -198,10 +189,16 @@ public final class HistoryChecker {
             partition.seen.forEach((offset, value) -> {
                 var before = offsets.putIfAbsent(value, offset);
                 if (before != null) {
-                    report(Kind.DUPLICATE, "%s is at offsets %d and %d of partition %d", value, before, offset, number);
+                    findings.add(
+                            Kind.DUPLICATE,
+                            "%s is at offsets %d and %d of partition %d",
+                            value,
+                            before,
+                            offset,
+                            number);
                 }
                 if (!value.equals(partition.atTheEnd.get(offset))) {
-                    report(
+                    findings.add(
                             Kind.LOST,
                             "%s was seen at offset %d of partition %d and is not there in the end",
                             value,
@@ -211,13 +208,13 @@ public final class HistoryChecker {
                 var send = sendsByValue.get(value);
                 if (send != null && send.failed) {
                     // Told as a failure after it had been seen.
-                    report(Kind.FAILED_BUT_PRESENT, "%s is at offset %d of partition %d", value, offset, number);
+                    findings.add(Kind.FAILED_BUT_PRESENT, "%s is at offset %d of partition %d", value, offset, number);
                 }
             });
             checkFinal(number, partition);
         });
         if (acks < acksMin || finalReads == 0) {
-            report(Kind.VACUOUS, "%d acknowledgements and %d final reads", acks, finalReads);
+            findings.add(Kind.VACUOUS, "%d acknowledgements and %d final reads", acks, finalReads);
         }
     }
 
@@ -227,7 +224,7 @@ public final class HistoryChecker {
         var latestOfProcess = new HashMap<String, Long>();
         for (var offset : partition.atTheEnd.keySet()) {
             if (next >= 0 && offset != next) {
-                report(Kind.LOST, "partition %d has offset %d after %d in the end", number, offset, next - 1);
+                findings.add(Kind.LOST, "partition %d has offset %d after %d in the end", number, offset, next - 1);
             }
             next = offset + 1;
             var send = sendsByValue.get(partition.atTheEnd.get(offset));
@@ -236,7 +233,7 @@ public final class HistoryChecker {
             }
             var latest = latestOfProcess.put(send.invoked.process(), send.invoked.send());
             if (latest != null && latest > send.invoked.send()) {
-                report(
+                findings.add(
                         Kind.REORDERED,
                         "%s is at offset %d of partition %d, behind what its process sent later",
                         send.invoked.value(),
@@ -244,7 +241,7 @@ public final class HistoryChecker {
                         number);
             }
             if (send.ackedOffset == null && offset < send.floor) {
-                report(
+                findings.add(
                         Kind.REORDERED,
                         "%s is at offset %d of partition %d, but before it was sent one was at %d",
                         send.invoked.value(),
@@ -257,10 +254,5 @@ public final class HistoryChecker {
 
     private Partition partition(int number) {
         return partitions.computeIfAbsent(number, key -> new Partition());
-    }
-
-    @FormatMethod
-    private void report(Kind kind, String message, Object... arguments) {
-        anomalies.add(new Anomaly(kind, String.format(message, arguments)));
     }
 }

@@ -1,4 +1,4 @@
-package io.weirlog.deploy.history;
+package io.weirlog.deploy.chaos.judge;
 
 import java.nio.charset.StandardCharsets;
 import java.util.zip.CRC32C;
