@@ -1,5 +1,6 @@
 package io.weirlog.deploy;
 
+import static io.weirlog.deploy.Retries.eventually;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -102,23 +103,14 @@ public final class BigRecords implements AutoCloseable {
                 problem::getMessage);
     }
 
-    void awaitTaken(String topic) throws InterruptedException {
-        long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(DEADLINE_SECONDS);
-        for (var problem = append(topic); problem.isPresent(); problem = append(topic)) {
-            assertTrue(System.nanoTime() - deadlineNanos < 0, problem.get()::getMessage);
-            TimeUnit.MILLISECONDS.sleep(50);
-        }
+    void awaitTaken(String topic) {
+        eventually(() -> append(topic), Optional::isEmpty);
     }
 
     /// Waits until so many records can be read from the beginning, and reads them.
-    void awaitReadable(String topic, int count) throws InterruptedException {
-        long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(DEADLINE_SECONDS);
-        while (fetch(topic, count - 1).getRecords().getRecordsCount() == 0) {
-            assertTrue(
-                    System.nanoTime() - deadlineNanos < 0,
-                    () -> fetch(topic, count - 1).toString());
-            TimeUnit.MILLISECONDS.sleep(50);
-        }
+    void awaitReadable(String topic, int count) {
+        eventually(
+                () -> fetch(topic, count - 1), fetched -> fetched.getRecords().getRecordsCount() > 0);
         assertReadable(topic, 0, count);
     }
 

@@ -43,7 +43,7 @@ class ConsoleDownloadTest {
                 folder.resolve("input"),
                 Stream.generate(this::record).limit(RECORDS).toList());
         try (var node = Run.weirlog("dev", "--data-dir", folder.resolve("data").toString(), "--port", "0")) {
-            brokers = node.line(line -> line.startsWith("ready ")).substring("ready ".length());
+            brokers = node.awaitReady();
             var original = written("orders", input);
             var configs = ConsoleTest.browse("download.js", node, folder);
             assertAll(

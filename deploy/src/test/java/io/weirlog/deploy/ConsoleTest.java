@@ -24,7 +24,7 @@ class ConsoleTest {
         var pictures = folder.resolve("pictures");
         var data = folder.resolve("data").toString();
         try (var nodes = Run.weirlog("dev", "--nodes", "3", "--data-dir", data, "--port", "0");
-                var _ = reader(nodes.line(line -> line.startsWith("ready ")).substring("ready ".length()))) {
+                var _ = reader(nodes.awaitReady())) {
             assertEquals("every page and action works", browse("test.js", nodes, pictures));
         }
         ConsolePictures.assertTaken(pictures, ConsolePictures.OF_THE_INCIDENT.negate());

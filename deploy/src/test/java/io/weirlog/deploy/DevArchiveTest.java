@@ -22,7 +22,7 @@ class DevArchiveTest {
         var dev = Run.weirlogBuilder("dev", "--archive", "--data-dir", folder + "/data", "--port", "0");
         for (var current : List.of(folder.resolve("project"), folder)) {
             try (var node = Run.of(dev.directory(current.toFile()))) {
-                node.line(line -> line.startsWith("ready "));
+                node.awaitReady();
                 await(() -> node.output().contains("the archive's store works"));
                 assertEquals("archive " + archive.toRealPath(), node.line(line -> line.startsWith("archive ")));
             }
@@ -37,7 +37,7 @@ class DevArchiveTest {
         var numbers = IntStream.rangeClosed(1, 1000).mapToObj(n -> n + "\n").collect(Collectors.joining());
         try (var node =
                 Run.of(Run.weirlogBuilder("dev", "--archive", "--port", "0").directory(folder.toFile()))) {
-            var address = node.line(line -> line.startsWith("ready ")).substring("ready ".length());
+            var address = node.awaitReady();
             for (var step : Repository.shellCommands(Repository.ROOT.resolve("docs/archive.md"), "## Try it")) {
                 Command.runWithInput(numbers, (step.replaceFirst(".*weirlog ", "") + " -b " + address).split(" "))
                         .success();

@@ -43,8 +43,7 @@ class DevClusterTest {
                 topics.assertShownBy(address);
             }
             topics.delete(addresses.getLast(), "kept-1");
-            cluster.terminate();
-            cluster.exitCode();
+            cluster.stop();
         }
         try (var cluster = start()) {
             for (var address : addresses(cluster)) {
@@ -62,12 +61,11 @@ class DevClusterTest {
                 folder.resolve("data").toString(),
                 "--port",
                 "0");
-        run.line(line -> line.startsWith("ready "));
+        run.awaitReady();
         return run;
     }
 
     private static List<String> addresses(Run cluster) throws InterruptedException {
-        var ready = cluster.line(line -> line.startsWith("ready "));
-        return List.of(ready.substring("ready ".length()).split("[ ,]+", -1));
+        return List.of(cluster.awaitReady().split("[ ,]+", -1));
     }
 }

@@ -69,9 +69,8 @@ class DevKafkaTest {
     @Test
     void withoutTheFlagNothingIsSaidOfIt() throws Exception {
         try (var node = start()) {
-            node.line(line -> line.startsWith("ready "));
-            node.terminate();
-            node.exitCode();
+            node.awaitReady();
+            node.stop();
             assertTrue(node.lines().stream().noneMatch(line -> line.startsWith(KAFKA)), node::output);
         }
     }

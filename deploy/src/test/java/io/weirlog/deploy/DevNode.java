@@ -14,8 +14,7 @@ public final class DevNode implements AutoCloseable {
 
     public static DevNode start(Path dataDir) throws InterruptedException {
         var run = Run.weirlog("dev", "--data-dir", dataDir.toString(), "--port", "0");
-        var ready = run.line(line -> line.startsWith("ready "));
-        return new DevNode(run, ready.substring("ready ".length()));
+        return new DevNode(run, run.awaitReady());
     }
 
     @Override

@@ -40,7 +40,7 @@ class DiskFullTest {
     /// Runs a node, and kills it afterwards.
     private void withNode(SmallDisk disk, List<String> config, Work work) throws Exception {
         try (var node = disk.start(node(config))) {
-            var address = node.line(line -> line.startsWith("ready ")).substring("ready ".length());
+            var address = node.awaitReady();
             try (var records = new BigRecords(address)) {
                 work.on(records, node);
             }

@@ -56,8 +56,7 @@ class JsonLogsTest {
             assertEquals("orders", slow.get("topic").getAsString());
             assertEquals(0, slow.get("partition").getAsInt());
             assertTrue(slow.get("millis").getAsLong() >= 1, slow::toString);
-            node.terminate();
-            node.exitCode();
+            node.stop();
             for (var event : JsonLogs.events(node.lines())) {
                 assertEquals(7, event.get("node").getAsInt());
                 assertFalse(event.has("stackTrace"), event::toString);

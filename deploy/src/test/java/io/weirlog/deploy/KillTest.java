@@ -118,8 +118,7 @@ class KillTest {
             Command.run("topic", "create", "events", "-b", node.address).success();
             Command.runWithInput("one\ntwo\n", "produce", "events", "-b", node.address)
                     .success();
-            node.run.terminate();
-            var code = node.run.exitCode();
+            var code = node.run.stop();
             assertTrue(code == 0 || code == 143, "exit code " + code);
         }
         try (var node = DevNode.start(data)) {

@@ -1,5 +1,6 @@
 package io.weirlog.deploy;
 
+import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -8,16 +9,15 @@ import io.weirlog.client.TopicConfig;
 import io.weirlog.client.TopicDescription;
 import io.weirlog.client.TopicListing;
 import io.weirlog.client.WeirlogClient;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
 
 /// Topics as a cluster's answers say they are: each with its number of partitions and its `retention.ms`. Changed
 /// through one node, they must be so on every one.
 final class KnownTopics {
-    private static final long SHOWN_SECONDS_MAX = 20;
-    private static final long LOOK_AGAIN_MILLIS = 20;
+    private static final Duration SHOWN_MAX = Duration.ofSeconds(20);
 
     private final Map<String, Shape> topics = new TreeMap<>();
 
@@ -64,15 +64,12 @@ final class KnownTopics {
     }
 
     /// A node that did not answer itself hears of a change a moment later.
-    void assertShownBy(String address) throws InterruptedException {
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(SHOWN_SECONDS_MAX);
+    void assertShownBy(String address) {
         try (var client = WeirlogClient.connect(address)) {
-            var shown = shown(client);
-            while (!shown.equals(topics) && System.nanoTime() < deadline) {
-                TimeUnit.MILLISECONDS.sleep(LOOK_AGAIN_MILLIS);
-                shown = shown(client);
-            }
-            assertEquals(topics, shown, address);
+            await(
+                    () -> address + " shows " + shown(client) + ", not " + topics,
+                    SHOWN_MAX,
+                    () -> shown(client).equals(topics));
         }
     }
 

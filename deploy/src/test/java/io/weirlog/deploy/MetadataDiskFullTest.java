@@ -80,8 +80,7 @@ class MetadataDiskFullTest {
     }
 
     private static WeirlogClient client(Run node) throws InterruptedException {
-        var ready = node.line(line -> line.startsWith("ready "));
-        return WeirlogClient.connect(ready.substring("ready ".length()));
+        return WeirlogClient.connect(node.awaitReady());
     }
 
     private static int retention(WeirlogClient client) {

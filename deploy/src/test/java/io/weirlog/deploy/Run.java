@@ -133,6 +133,11 @@ public final class Run implements AutoCloseable {
         }
     }
 
+    /// Waits until a node serves, and returns the addresses that it has printed.
+    public String awaitReady() throws InterruptedException {
+        return line(line -> line.startsWith("ready ")).substring("ready ".length());
+    }
+
     /// Waits until at least so many lines are there.
     void lineCount(int count) throws InterruptedException {
         var deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(DEADLINE_SECONDS);
@@ -227,6 +232,12 @@ public final class Run implements AutoCloseable {
     /// SIGTERM. What the program says after it is read too, which a process that is destroyed would take from us.
     public void terminate() {
         process.toHandle().destroy();
+    }
+
+    /// Sends SIGTERM, waits for the end and returns the exit code.
+    public int stop() throws InterruptedException {
+        terminate();
+        return exitCode();
     }
 
     /// Kills also what the program has started: a shell's death does not end the node that it runs.

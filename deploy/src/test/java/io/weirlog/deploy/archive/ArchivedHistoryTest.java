@@ -149,10 +149,7 @@ class ArchivedHistoryTest {
                 "the archive",
                 () -> Command.run("archive", "list", "-b", nodes.address(1)).exitCode() == 0);
         // The reader must outlast the store's outage, which includes the start of a node.
-        return WeirlogClient.builder()
-                .bootstrap(nodes.addresses())
-                .requestTimeout(PATIENCE)
-                .build();
+        return nodes.client(PATIENCE);
     }
 
     private void writeUnderKills(ServerProcesses nodes, SeaweedFs store, WeirlogClient client) throws Exception {
@@ -183,7 +180,7 @@ class ArchivedHistoryTest {
         store.restart();
         write(client, RECORDS * 5 / 8, RECORDS);
         awaitArchived(client, RECORDS);
-        awaitInSync(client);
+        await("all replicas in sync", () -> nodes.areInSync(client, TOPIC));
         for (int id = 1; id <= 3; id++) {
             var data = nodes.dataDir(id);
             await(
@@ -238,9 +235,7 @@ class ArchivedHistoryTest {
         Checkpoints.awaitCurrent(client);
         store.pause();
         write(client, RECORDS, RECORDS + 3);
-        for (int id = 1; id <= 3; id++) {
-            nodes.run(id).kill();
-        }
+        nodes.killAll();
         try (var removal = Run.shell("rm -r nodes", folder)) {
             removal.success();
         }
@@ -268,13 +263,6 @@ class ArchivedHistoryTest {
         var value = new byte[RECORD_BYTES];
         new SplittableRandom(offset * PARTITIONS + partition).nextBytes(value);
         return value;
-    }
-
-    private static void awaitInSync(WeirlogClient client) {
-        await(
-                "all replicas in sync",
-                () -> client.admin().describeTopic(TOPIC).partitions().stream()
-                        .allMatch(one -> one.inSyncReplicas().size() == 3));
     }
 
     /// The deadline begins anew with each upload.

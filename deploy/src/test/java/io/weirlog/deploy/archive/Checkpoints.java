@@ -1,9 +1,9 @@
 package io.weirlog.deploy.archive;
 
+import static io.weirlog.deploy.Retries.eventually;
 import static io.weirlog.testing.Await.await;
 
 import io.weirlog.client.WeirlogClient;
-import io.weirlog.client.WeirlogException;
 import io.weirlog.v1.Backup;
 import io.weirlog.v1.PartitionArchiveStatus;
 import java.util.HashSet;
@@ -35,14 +35,11 @@ public final class Checkpoints {
     /// interval of uploads is not above that of checkpoints.
     public static void awaitCurrent(WeirlogClient client) {
         var seen = new HashSet<Backup>();
-        await("three checkpoints", () -> {
-            try {
-                client.backups().list().getBackupsList().stream()
-                        .filter(Backup::getOwn)
-                        .forEach(seen::add);
-            } catch (WeirlogException notClaimedYet) {
-                return false;
-            }
+        eventually("three checkpoints", () -> {
+            client.backups().list().getBackupsList().stream()
+                    .filter(Backup::getOwn)
+                    .forEach(seen::add);
+
             return seen.size() > 3;
         });
     }

@@ -161,9 +161,7 @@ class DisasterDrillTest {
                 load.awaitMore(10);
                 var beforeStatus = load.acknowledged();
                 var status = client.admin().describeArchive(Optional.empty());
-                for (int id = 1; id <= size; id++) {
-                    old.run(id).kill();
-                }
+                old.killAll();
                 assertEquals(0, status.getAtRiskUnknownPartitions());
                 var announced =
                         status.hasAtRiskRecords() ? OptionalLong.of(status.getAtRiskRecords()) : OptionalLong.empty();

@@ -39,13 +39,13 @@ class RestoredSchemasTest {
                 var lost = node(folder.resolve("lost"), network + 1, bucket);
                 var fresh = node(folder.resolve("fresh"), network + 2, bucket)) {
             lost.startAll();
-            try (var client = client(lost)) {
+            try (var client = lost.client()) {
                 archiveOrders(client);
             }
             lost.run(1).kill();
 
             fresh.startAll();
-            try (var client = client(fresh)) {
+            try (var client = fresh.client()) {
                 Checkpoints.awaitStore(client);
             }
             Command.run("archive", "restore", "--from", "shop", "--newer-heads", "--yes", "-b", fresh.address(1))
@@ -69,10 +69,6 @@ class RestoredSchemasTest {
                 "archive.checkpoint.interval.ms=500"));
         bucket.settings().forEach((key, value) -> settings.add(key + "=" + value));
         return new ServerProcesses(folder, 1, _ -> host, _ -> List.of(), settings);
-    }
-
-    private static WeirlogClient client(ServerProcesses nodes) {
-        return WeirlogClient.builder().bootstrap(nodes.addresses()).build();
     }
 
     private static void archiveOrders(WeirlogClient client) {

@@ -157,8 +157,7 @@ class TarballTest {
     void itsNodeLogsJsonIfItIsToldTo() throws Exception {
         try (var node = node("WEIRLOG_LOGGING_FORMAT=json")) {
             node.line(JsonLogs.saysReady());
-            node.terminate();
-            node.exitCode();
+            node.stop();
             JsonLogs.events(node.lines());
         }
     }
@@ -167,14 +166,14 @@ class TarballTest {
     @Test
     void itsNodeServesConnectionsByEpollWhereItCan() throws Exception {
         try (var node = node("WEIRLOG_JAVA_OPTS=")) {
-            node.line(line -> line.startsWith("ready "));
+            node.awaitReady();
             assertTrue(mapped(node)
                     .contains(home.resolve("native/libnetty_transport_native_epoll")
                             .toString()));
             node.kill();
         }
         try (var node = node("WEIRLOG_JAVA_OPTS=-Dio.netty.transport.noNative=true")) {
-            node.line(line -> line.startsWith("ready "));
+            node.awaitReady();
             assertFalse(mapped(node).contains("native/libnetty_transport_native_epoll"));
             node.kill();
         }

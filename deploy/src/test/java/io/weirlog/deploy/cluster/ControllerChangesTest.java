@@ -1,23 +1,18 @@
 package io.weirlog.deploy.cluster;
 
+import static io.weirlog.deploy.Retries.eventually;
+import static io.weirlog.deploy.cluster.Restarts.delete;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.weirlog.client.ControllerDescription;
-import io.weirlog.client.ControllersDescription;
-import io.weirlog.client.WeirlogClient;
-import io.weirlog.client.WeirlogException;
 import io.weirlog.deploy.Command;
 import io.weirlog.deploy.Needs;
 import io.weirlog.deploy.Tool;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -33,7 +28,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("side-by-side")
 class ControllerChangesTest {
     private static final int NODES = Integer.getInteger("weirlog.controllers", 3);
-    private static final long CHANGE_SECONDS_MAX = 60;
 
     @TempDir
     private Path folder;
@@ -51,10 +45,10 @@ class ControllerChangesTest {
                     stream.awaitMore();
                     join(servers, id);
                 }
-                assertEquals(all, voters(servers));
+                assertEquals(all, servers.voters());
                 stream.awaitMore();
-                replaceWiped(servers, stream, active(servers) % NODES + 1);
-                assertEquals(all, voters(servers));
+                replaceWiped(servers, stream, servers.activeController() % NODES + 1);
+                assertEquals(all, servers.voters());
                 shrink(servers, stream);
                 System.out.println(stream.finish() + ", while the controllers changed " + 2 * NODES + " times");
                 servers.addresses().forEach(stream::assertShownBy);
@@ -90,73 +84,26 @@ class ControllerChangesTest {
     /// The active one goes first, then the others, until one is left. They go on as brokers, also after a restart.
     private static void shrink(ServerProcesses servers, TopicStream stream) throws InterruptedException {
         for (int left = NODES; left > 1; left--) {
-            int gone = left == NODES ? active(servers) : voters(servers).getFirst();
+            int gone = left == NODES
+                    ? servers.activeController()
+                    : servers.voters().getFirst();
             change(servers, gone, "remove", Integer.toString(gone));
             stream.awaitMore();
             if (left == NODES) {
-                servers.run(gone).terminate();
-                servers.run(gone).exitCode();
-                servers.launchBroker(gone, voters(servers).getFirst());
+                servers.run(gone).stop();
+                servers.launchBroker(gone, servers.voters().getFirst());
                 servers.awaitReady(gone);
             }
         }
-        assertEquals(1, voters(servers).size());
+        assertEquals(1, servers.voters().size());
     }
 
     /// On a busy machine a controller may seem silent for a moment: the change is refused, and asked for again.
-    private static void change(ServerProcesses servers, int through, String... arguments) throws InterruptedException {
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(CHANGE_SECONDS_MAX);
+    private static void change(ServerProcesses servers, int through, String... arguments) {
+
         var command = new ArrayList<>(List.of("controller"));
         command.addAll(List.of(arguments));
         command.addAll(List.of("-b", servers.address(through)));
-        while (true) {
-            var run = Command.run(command.toArray(String[]::new));
-            if (run.exitCode() == 0) {
-                return;
-            }
-            assertTrue(System.nanoTime() < deadline, () -> command + ": " + run.output());
-            TimeUnit.MILLISECONDS.sleep(50);
-        }
-    }
-
-    private static List<Integer> voters(ServerProcesses servers) throws InterruptedException {
-        return describe(servers).controllers().stream()
-                .filter(controller -> !controller.joining())
-                .map(ControllerDescription::node)
-                .map(node -> node.value())
-                .sorted()
-                .toList();
-    }
-
-    private static int active(ServerProcesses servers) throws InterruptedException {
-        return describe(servers).active().orElseThrow().value();
-    }
-
-    /// Once there is an active controller.
-    private static ControllersDescription describe(ServerProcesses servers) throws InterruptedException {
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(CHANGE_SECONDS_MAX);
-        try (var client = WeirlogClient.builder().bootstrap(servers.addresses()).build()) {
-            while (true) {
-                try {
-                    var described = client.controllers().describe();
-                    if (described.active().isPresent() || System.nanoTime() > deadline) {
-                        return described;
-                    }
-                } catch (WeirlogException e) {
-                    if (System.nanoTime() > deadline) {
-                        throw e;
-                    }
-                }
-                TimeUnit.MILLISECONDS.sleep(50);
-            }
-        }
-    }
-
-    private static void delete(Path folder) throws IOException {
-        try (var paths = Files.walk(folder)) {
-            for (var path : paths.sorted(Comparator.reverseOrder()).toList()) {
-                Files.delete(path);
-            }
-        }
+        eventually(() -> Command.run(command.toArray(String[]::new)), run -> run.exitCode() == 0);
     }
 }

@@ -14,10 +14,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.Executors;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -36,7 +34,6 @@ class ControllerDiskTest {
     private static final int WRITERS = 16;
     private static final int FIRST = 1_000_000_000;
     private static final int CHANGES_MAX = 5_000;
-    private static final Duration DEADLINE = Duration.ofSeconds(60);
     /// Several at a time: the log has allocated the next part of its file already, and that is to be used up.
     private static final Set<String> KEYS =
             Set.of("retention.ms", "retention.bytes", "segment.ms", "delete.retention.ms", "min.compaction.lag.ms");
@@ -53,14 +50,11 @@ class ControllerDiskTest {
                         id -> "127.90.0." + id,
                         id -> id == OF_SMALL_DISK ? disk.prefix() : List.of(),
                         List.of("http.port=off", "disk.reserve=0"));
-                var client = WeirlogClient.builder()
-                        .bootstrap(servers.addresses())
-                        .requestTimeout(Duration.ofSeconds(20))
-                        .build()) {
+                var client = servers.client(Duration.ofSeconds(20))) {
             servers.startAll();
             client.admin().createTopic(NewTopic.named(TOPIC));
-            while (active(client) != OF_SMALL_DISK) {
-                var other = active(client);
+            while (servers.activeController() != OF_SMALL_DISK) {
+                var other = servers.activeController();
                 servers.run(other).kill();
                 servers.start(other);
             }
@@ -73,7 +67,7 @@ class ControllerDiskTest {
             }
             assertNotEquals(0, full.exitCode());
             assertTrue(full.output().contains("the metadata's log cannot be written"), full::output);
-            assertNotEquals(OF_SMALL_DISK, active(client));
+            assertNotEquals(OF_SMALL_DISK, servers.activeController());
             client.admin().alterTopic(TOPIC, Map.of("retention.ms", "77777"), Set.of());
         }
     }
@@ -88,28 +82,6 @@ class ControllerDiskTest {
             } catch (WeirlogException e) {
                 return;
             }
-        }
-    }
-
-    /// Waits until there is one.
-    private static int active(WeirlogClient client) throws InterruptedException {
-        var deadlineNanos = System.nanoTime() + DEADLINE.toNanos();
-        for (var found = lookUp(client); ; found = lookUp(client)) {
-            if (found.isPresent()) {
-                return found.getAsInt();
-            }
-            assertTrue(System.nanoTime() - deadlineNanos < 0, "nobody is the active controller");
-            TimeUnit.MILLISECONDS.sleep(50);
-        }
-    }
-
-    private static OptionalInt lookUp(WeirlogClient client) {
-        try {
-            return client.controllers().describe().active().stream()
-                    .mapToInt(id -> id.value())
-                    .findFirst();
-        } catch (WeirlogException e) {
-            return OptionalInt.empty();
         }
     }
 }

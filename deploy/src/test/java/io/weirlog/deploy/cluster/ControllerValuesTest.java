@@ -1,21 +1,19 @@
 package io.weirlog.deploy.cluster;
 
+import static io.weirlog.deploy.Retries.eventually;
+import static io.weirlog.deploy.cluster.Restarts.delete;
 import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.weirlog.client.ControllerDescription;
 import io.weirlog.client.NewTopic;
 import io.weirlog.client.WeirlogClient;
-import io.weirlog.client.WeirlogException;
 import io.weirlog.deploy.Command;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -41,12 +39,8 @@ class ControllerValuesTest {
 
     @Test
     void aClusterGrowsAndNeverBecomesTwo() throws Exception {
-        try (var servers = new ServerProcesses(
-                folder, BROKERS, id -> "127.89.0." + id, id -> List.of(), List.of("http.port=off"))) {
-            for (int id = 1; id <= 3; id++) {
-                servers.launchAmong(id, 1);
-            }
-            awaitReady(servers, 1, 3);
+        try (var servers = ServerProcesses.onLoopback(folder, BROKERS)) {
+            servers.startEach(id -> servers.launchAmong(id, 1), 1, 2, 3);
             try (var client = WeirlogClient.connect(servers.address(1))) {
                 client.admin().createTopic(new NewTopic(TOPIC, 3, 3, Map.of()));
             }
@@ -54,19 +48,17 @@ class ControllerValuesTest {
             separateControllersGetNobody(servers);
             try (var stream = new TopicStream(servers.addresses())) {
                 restart(servers, 3, 1, 2, 3);
-                assertEquals(List.of(1, 2, 3), voters(servers));
+                assertEquals(List.of(1, 2, 3), servers.voters());
                 stream.awaitMore();
 
                 // New pods start together, and those that run are restarted after them.
-                servers.launchAmong(5, 1, 2, 3, 4, 5);
-                servers.launchAmong(4, 1, 2, 3, 4, 5);
-                awaitReady(servers, 4, 5);
+                servers.startEach(id -> servers.launchAmong(id, 1, 2, 3, 4, 5), 5, 4);
                 restart(servers, 3, 1, 2, 3, 4, 5);
-                assertEquals(List.of(1, 2, 3, 4, 5), voters(servers));
+                assertEquals(List.of(1, 2, 3, 4, 5), servers.voters());
                 stream.awaitMore();
 
                 volumeIsLost(servers, 5);
-                assertEquals(List.of(1, 2, 3, 4, 5), voters(servers));
+                assertEquals(List.of(1, 2, 3, 4, 5), servers.voters());
                 System.out.println(stream.finish() + ", while the controllers became 5");
                 servers.addresses().forEach(stream::assertShownBy);
             }
@@ -87,12 +79,6 @@ class ControllerValuesTest {
         }
     }
 
-    private static void awaitReady(ServerProcesses servers, int from, int to) throws InterruptedException {
-        for (int id = from; id <= to; id++) {
-            servers.awaitReady(id);
-        }
-    }
-
     private static void produce(ServerProcesses servers, int number) {
         Command.runWithInput("record " + number + "\n", "produce", TOPIC, "-b", servers.address(number))
                 .success();
@@ -102,20 +88,17 @@ class ControllerValuesTest {
     private void separateControllersGetNobody(ServerProcesses servers) throws Exception {
         try (var separate = servers.launchAmong(SEPARATE, SEPARATE)) {
             servers.awaitReady(SEPARATE);
-            stop(servers, 3);
+            servers.run(3).stop();
             var refused = servers.launchAmong(3, SEPARATE);
             assertNotEquals(0, refused.exitCode(), refused::output);
             assertTrue(refused.output().contains("the metadata has no broker 3"), refused::output);
-            stop(servers, 1);
+            servers.run(1).stop();
             var controller = servers.launchBroker(1, SEPARATE);
             assertNotEquals(0, controller.exitCode(), controller::output);
             assertTrue(controller.output().contains("this node is a controller"), controller::output);
             separate.kill();
         }
-        servers.launchAmong(1, 1);
-        servers.launchAmong(3, 1);
-        servers.awaitReady(1);
-        servers.awaitReady(3);
+        servers.startEach(id -> servers.launchAmong(id, 1), 1, 3);
         try (var files = Files.walk(folder)) {
             assertTrue(files.noneMatch(file -> file.toString().contains(".stray")));
         }
@@ -125,8 +108,8 @@ class ControllerValuesTest {
     private static void restart(ServerProcesses servers, int last, int... controllers) throws InterruptedException {
         for (int id = last; id >= 1; id--) {
             int node = id;
-            await(() -> "a stop of node " + node + " to be safe", () -> canStop(servers, node));
-            stop(servers, id);
+            eventually("a stop of node " + node + " to be safe", () -> canStop(servers, node));
+            servers.run(id).stop();
             servers.launchAmong(id, controllers);
             servers.awaitReady(id);
         }
@@ -144,14 +127,7 @@ class ControllerValuesTest {
                             .allMatch(one -> one.progress()
                                     .filter(progress -> progress.lagEntries() < 100)
                                     .isPresent());
-        } catch (WeirlogException e) {
-            return false;
         }
-    }
-
-    private static void stop(ServerProcesses servers, int id) throws InterruptedException {
-        servers.run(id).terminate();
-        servers.run(id).exitCode();
     }
 
     /// The pod comes back with an empty volume, waits until its old self was removed, and joins.
@@ -167,24 +143,5 @@ class ControllerValuesTest {
             return removal.exitCode() == 0;
         });
         servers.awaitReady(id);
-    }
-
-    private static void delete(Path folder) throws IOException {
-        try (var paths = Files.walk(folder)) {
-            for (var path : paths.sorted(Comparator.reverseOrder()).toList()) {
-                Files.delete(path);
-            }
-        }
-    }
-
-    private static List<Integer> voters(ServerProcesses servers) {
-        try (var client = WeirlogClient.builder().bootstrap(servers.addresses()).build()) {
-            return client.controllers().describe().controllers().stream()
-                    .filter(controller -> !controller.joining())
-                    .map(ControllerDescription::node)
-                    .map(node -> node.value())
-                    .sorted()
-                    .toList();
-        }
     }
 }

@@ -54,22 +54,20 @@ class ControllersAwayTest {
 
     @Test
     void whatRunsRunsOn() throws Exception {
-        var net = ProcessHandle.current().pid() % 250;
-        var settings = List.of(
-                "http.port=" + HTTP_PORT,
-                "broker.session.timeout.ms=4000",
-                "auto.leader.rebalance.enable=false",
-                "broker.rack=here");
-        try (var servers = new ServerProcesses(
-                        folder, BROKERS, id -> "127.73." + net + "." + id, id -> List.of(), settings);
+
+        try (var servers = ServerProcesses.onLoopback(
+                        folder,
+                        BROKERS,
+                        "http.port=" + HTTP_PORT,
+                        "broker.session.timeout.ms=4000",
+                        "auto.leader.rebalance.enable=false",
+                        "broker.rack=here");
                 var load = new SteadyLoad(TOPIC, PARTITIONS, servers.addresses());
                 var readers = new CaughtUpReaders(TOPIC, PARTITIONS);
-                var client = client(servers)) {
+                var client = servers.client()) {
             startControllers(servers);
-            brokers().forEach(id -> servers.launchApart(id, CONTROLLERS));
-            for (int id = 1; id <= BROKERS; id++) {
-                servers.awaitReady(id);
-            }
+            servers.startEach(
+                    id -> servers.launchApart(id, CONTROLLERS), brokers().toArray());
             for (var topic : List.of(TOPIC, LATER)) {
                 client.admin()
                         .createTopic(new NewTopic(topic, PARTITIONS, BROKERS, Map.of("min.insync.replicas", "2")));
@@ -99,29 +97,14 @@ class ControllersAwayTest {
         return IntStream.rangeClosed(1, BROKERS);
     }
 
-    private static WeirlogClient client(ServerProcesses servers) {
-        return WeirlogClient.builder().bootstrap(servers.addresses()).build();
-    }
-
     private static void startControllers(ServerProcesses servers) throws InterruptedException {
-        for (int id : CONTROLLERS) {
-            servers.launchApart(id, CONTROLLERS);
-        }
-        for (int id : CONTROLLERS) {
-            servers.awaitReady(id);
-        }
-    }
-
-    private static void killControllers(ServerProcesses servers) throws InterruptedException {
-        for (int id : CONTROLLERS) {
-            servers.run(id).kill();
-        }
+        servers.startEach(id -> servers.launchApart(id, CONTROLLERS), CONTROLLERS);
     }
 
     private static void goAway(ServerProcesses servers, SteadyLoad load) throws Exception {
         var linesBefore = lines(servers);
         long goneNanos = System.nanoTime();
-        killControllers(servers);
+        servers.kill(CONTROLLERS);
         newcomersAreServed(servers);
         changesAreRefused(servers);
         load.await(AWAY.minusNanos(System.nanoTime() - goneNanos));
@@ -146,7 +129,7 @@ class ControllersAwayTest {
                             + servers.run(CONTROLLERS[0]).lines());
             assertTrue(said.size() - linesBefore.get(id - 1) <= LINES_MAX, () -> "too much is said: " + said);
         }
-        try (var client = client(servers)) {
+        try (var client = servers.client()) {
             client.admin().createTopic(new NewTopic("made-after-it", 1, BROKERS, Map.of()));
         }
     }
@@ -172,22 +155,17 @@ class ControllersAwayTest {
                 producer.send(ProducerRecord.of(LATER, "record " + id)).join();
             }
         }
-        try (var client = client(servers);
+        try (var client = servers.client();
                 var consumer = client.groupConsumer(GroupOptions.builder("newcomers")
                         .topic(LATER)
                         .start(StartAt.earliest())
                         .build())) {
-            var found = new ArrayList<String>();
-            await(() -> "a new group reads all: " + found, () -> {
-                consumer.poll(Duration.ofMillis(200))
-                        .forEach(record -> found.add(record.valueText().orElse("")));
-                return found.size() == BROKERS;
-            });
+            assertEquals(BROKERS, NumberedTopics.read(consumer, BROKERS).size());
         }
     }
 
     private static void changesAreRefused(ServerProcesses servers) {
-        try (var client = client(servers)) {
+        try (var client = servers.client()) {
             for (var mostMillis : List.of(10_000L, 3_000L)) {
                 long askedNanos = System.nanoTime();
                 var refusal = assertThrows(
@@ -207,7 +185,7 @@ class ControllersAwayTest {
     /// Nobody can take it out of the in-sync sets, so that writers who want all replicas wait. They go on by
     /// themselves once there is a controller.
     private static void aBrokerDiesToo(ServerProcesses servers, WeirlogClient client) throws InterruptedException {
-        killControllers(servers);
+        servers.kill(CONTROLLERS);
         servers.run(BROKERS).kill();
         try (var producer = client.producer(ProducerOptions.builder().build())) {
             var waiting = new ArrayList<CompletableFuture<Acknowledgement>>();

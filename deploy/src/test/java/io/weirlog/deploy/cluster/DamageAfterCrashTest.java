@@ -143,7 +143,7 @@ class DamageAfterCrashTest {
             }
         }
         cluster.awaitHealthy();
-        cluster.crash();
+        cluster.servers.killAll();
     }
 
     private boolean hasSaved(int node, String topicId, long[] ends, int beyond) throws IOException {

@@ -6,12 +6,8 @@ import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.weirlog.client.ConsumerOptions;
 import io.weirlog.client.HealthProblem;
 import io.weirlog.client.NewTopic;
-import io.weirlog.client.PartitionDescription;
-import io.weirlog.client.ProducerRecord;
-import io.weirlog.client.StartAt;
 import io.weirlog.client.WeirlogClient;
 import io.weirlog.deploy.Needs;
 import io.weirlog.deploy.Networks;
@@ -19,13 +15,9 @@ import io.weirlog.deploy.Run;
 import io.weirlog.deploy.Tool;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -48,6 +40,7 @@ class ElectionByLogsTest {
 
     private ServerProcesses servers;
     private WeirlogClient client;
+    private NumberedTopics topics;
 
     @BeforeEach
     void start() throws Exception {
@@ -76,6 +69,7 @@ class ElectionByLogsTest {
         client = WeirlogClient.builder()
                 .bootstrap(List.of(servers.address(1), servers.address(2)))
                 .build();
+        topics = new NumberedTopics(client);
     }
 
     @AfterEach
@@ -89,23 +83,25 @@ class ElectionByLogsTest {
         for (var topic : List.of(SYNCED, CACHED)) {
             client.admin()
                     .createTopic(new NewTopic(topic, 1, 2, Map.of("durability", topic, "min.insync.replicas", "2")));
-            write(topic, 0, 30, "");
+            topics.write(topic, 0, 30);
             copy(log(1, topic), folder.resolve(topic));
-            write(topic, 30, 60, "");
+            topics.write(topic, 30, 60);
         }
         crashAndShortenTheFirst();
         start(1, 2);
-        assertServes(SYNCED, 60);
-        assertServes(CACHED, 60);
+        topics.assertHolds(SYNCED, 60);
+        topics.assertHolds(CACHED, 60);
         await(this::health, () -> health().isEmpty());
 
         crashAndShortenTheFirst();
         start(1);
-        await("one synced replica to suffice", () -> partition(SYNCED).leader().isPresent());
+        await(
+                "one synced replica to suffice",
+                () -> topics.partition(SYNCED).leader().isPresent());
         assertTrue(health().contains("Bring back the replicas on broker 2."), this::health);
         start(2);
-        assertServes(CACHED, 60);
-        assertServes(SYNCED, 30);
+        topics.assertHolds(CACHED, 60);
+        topics.assertHolds(SYNCED, 30);
         var words = "broker 2 keeps offsets 30 to 59 in ";
         await(this::health, () -> health().contains(words));
         var kept = health().lines()
@@ -127,10 +123,10 @@ class ElectionByLogsTest {
     void twoWrongBitsThatLookLikeATornWriteLoseNothing() throws Exception {
         client.admin()
                 .createTopic(new NewTopic(SYNCED, 1, 2, Map.of("durability", SYNCED, "min.insync.replicas", "2")));
-        write(SYNCED, 0, 30, "");
+        topics.write(SYNCED, 0, 30);
         var note = log(1, SYNCED).resolve("synced-offset");
         var earlier = Files.readAllBytes(note);
-        write(SYNCED, 30, 60, " ".repeat(200));
+        topics.write(SYNCED, 30, 60, " ".repeat(200));
         crash();
         // A power failure takes the latest notes of the synced offset with it.
         Files.write(note, earlier);
@@ -143,16 +139,16 @@ class ElectionByLogsTest {
 
         start(1, 2);
 
-        assertServes(SYNCED, 60);
+        topics.assertHolds(SYNCED, 60);
         await(this::health, () -> health().isEmpty());
     }
 
     @Test
     void anUncleanElectionPrefersTheCopyOfAMoveToAnEmptyOriginal() throws Exception {
         client.admin().createTopic(new NewTopic(SYNCED, 1, 1, Map.of()));
-        var source = partition(SYNCED).leader().orElseThrow().broker().value();
+        var source = topics.partition(SYNCED).leader().orElseThrow().broker().value();
         var target = 3 - source;
-        write(SYNCED, 0, 100, " ".repeat(50_000));
+        topics.write(SYNCED, 0, 100, " ".repeat(50_000));
         var address = "--bootstrap-server=" + servers.address(target);
         weirlog("topic", "reassign", SYNCED, "--brokers=" + target, "--yes", "--no-wait", address);
         var copy = new StoredLog(log(target, SYNCED));
@@ -167,7 +163,7 @@ class ElectionByLogsTest {
         var copied = copy.batches(StoredLog.Age.ACTIVE).size();
         assertTrue(copied > 0, "the copy has lost its records");
         weirlog("topic", "elect-leaders", SYNCED, "--unclean", address);
-        assertServes(SYNCED, copied);
+        topics.assertHolds(SYNCED, copied);
     }
 
     /// The saved watermarks go too, as if the crash had come before their next checkpoint.
@@ -188,41 +184,11 @@ class ElectionByLogsTest {
     }
 
     private void start(int... brokers) throws InterruptedException {
-        IntStream.of(brokers).forEach(id -> servers.launchBroker(id, CONTROLLER));
-        for (var id : brokers) {
-            servers.awaitReady(id);
-        }
-    }
-
-    private void write(String topic, int from, int to, String padding) throws Exception {
-        try (var producer = client.producer()) {
-            for (var number = from; number < to; number++) {
-                producer.send(ProducerRecord.of(topic, number + padding)).get(30, TimeUnit.SECONDS);
-            }
-        }
-    }
-
-    private void assertServes(String topic, int count) {
-        var found = new ArrayList<String>();
-        try (var consumer = client.consumer(ConsumerOptions.builder()
-                .partition(topic, 0, StartAt.earliest())
-                .build())) {
-            await(() -> topic + " holds " + found, () -> {
-                consumer.poll(Duration.ofMillis(200))
-                        .forEach(record ->
-                                found.add(record.valueText().orElseThrow().strip()));
-                return found.size() >= count;
-            });
-        }
-        assertEquals(IntStream.range(0, count).mapToObj(Integer::toString).toList(), found);
+        servers.startEach(id -> servers.launchBroker(id, CONTROLLER), brokers);
     }
 
     private Path log(int broker, String topic) {
         return servers.dataDir(broker).resolve("partitions").resolve(topic + "-0");
-    }
-
-    private PartitionDescription partition(String topic) {
-        return client.admin().describeTopic(topic).partitions().getFirst();
     }
 
     private String health() {

@@ -1,5 +1,6 @@
 package io.weirlog.deploy.cluster;
 
+import static io.weirlog.deploy.Retries.eventually;
 import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -11,7 +12,6 @@ import io.weirlog.client.Producer;
 import io.weirlog.client.ProducerRecord;
 import io.weirlog.client.StartAt;
 import io.weirlog.client.WeirlogClient;
-import io.weirlog.client.WeirlogException;
 import io.weirlog.common.BrokerId;
 import io.weirlog.deploy.Needs;
 import io.weirlog.deploy.Networks;
@@ -25,7 +25,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -65,7 +64,7 @@ class FrozenDiskTest {
                 id -> "127.91." + network + "." + id,
                 id -> disks.get(id - 1).prefix(),
                 List.of("http.port=" + HTTP_PORT));
-        client = WeirlogClient.builder().bootstrap(servers.addresses()).build();
+        client = servers.client();
         producer = client.producer();
         for (var id = 1; id <= NODES; id++) {
             disks.add(FreezableDisk.mount(servers.dataDir(id)));
@@ -90,21 +89,19 @@ class FrozenDiskTest {
         try {
             freezeEachRole();
         } catch (Exception | AssertionError e) {
-            IntStream.rangeClosed(1, NODES)
-                    .forEach(id -> System.out.println(
-                            "node " + id + ":\n" + servers.run(id).output()));
+            System.out.println(servers.output());
             throw e;
         }
     }
 
     private void freezeEachRole() throws Exception {
         awaitHealthy();
-        var other = active() % NODES + 1;
+        var other = servers.activeController() % NODES + 1;
         assertTrue(leads(other));
         freezeAndThaw("a leader", other);
         assertFalse(leads(other));
         freezeAndThaw("a follower", other);
-        var active = active();
+        var active = servers.activeController();
         freezeAndThaw("the active controller", active);
 
         var ends = client.admin().listOffsets(TOPIC, StartAt.latest());
@@ -159,16 +156,6 @@ class FrozenDiskTest {
         eventually("no problems", () -> client.admin().checkHealth().isEmpty());
     }
 
-    private static void eventually(String what, BooleanSupplier condition) {
-        await(what, () -> {
-            try {
-                return condition.getAsBoolean();
-            } catch (WeirlogException e) {
-                return false;
-            }
-        });
-    }
-
     private int readiness(int id) throws Exception {
         var url = URI.create("http://" + servers.host(id) + ":" + HTTP_PORT + "/readyz")
                 .toURL();
@@ -189,9 +176,5 @@ class FrozenDiskTest {
         return partitions().stream()
                 .flatMap(partition -> partition.leader().stream())
                 .anyMatch(leader -> leader.broker().value() == id);
-    }
-
-    private int active() {
-        return client.controllers().describe().active().orElseThrow().value();
     }
 }

@@ -1,5 +1,6 @@
 package io.weirlog.deploy.cluster;
 
+import static io.weirlog.deploy.Retries.eventually;
 import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -8,7 +9,6 @@ import io.grpc.ManagedChannelBuilder;
 import io.weirlog.client.NewTopic;
 import io.weirlog.client.ProducerOptions;
 import io.weirlog.client.WeirlogClient;
-import io.weirlog.client.WeirlogException;
 import io.weirlog.deploy.Needs;
 import io.weirlog.deploy.Repository;
 import io.weirlog.deploy.Run;
@@ -63,13 +63,10 @@ class GroupConsumerTest {
         try (var lines = Files.lines(consumerFile)) {
             assertTrue(lines.count() < 100, "the consumer has grown");
         }
-        var net = ProcessHandle.current().pid() % 250;
-        try (var servers = new ServerProcesses(
-                folder, NODES, id -> "127.71." + net + "." + id, id -> List.of(), List.of("http.port=off"))) {
+        try (var servers = ServerProcesses.onLoopback(folder, NODES)) {
             servers.startAll();
             // The first call loads the client's classes, which can take longer than the short timeout below.
-            try (var client =
-                    WeirlogClient.builder().bootstrap(servers.addresses()).build()) {
+            try (var client = servers.client()) {
                 client.admin().createTopic(new NewTopic(TOPIC, PARTITIONS, NODES, Map.of("min.insync.replicas", "2")));
             }
             Supplier<WeirlogClient.Builder> clients =
@@ -102,7 +99,7 @@ class GroupConsumerTest {
             awaitProgress(scene);
             pauses.put(what, TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - killed));
             scene.servers.start(id);
-            await("all replicas are in sync again", () -> allInSync(scene));
+            eventually("all replicas are in sync again", () -> scene.servers.areInSync(scene.client, TOPIC));
         }
         scene.load.finish();
         assertEquals(List.of(), scene.load.unknown());
@@ -161,15 +158,6 @@ class GroupConsumerTest {
         await(
                 "the consumer prints " + wanted.size() + " records",
                 () -> printed(scene).containsAll(wanted));
-    }
-
-    private static boolean allInSync(Scene scene) {
-        try {
-            return scene.client.admin().describeTopic(TOPIC).partitions().stream()
-                    .allMatch(partition -> partition.inSyncReplicas().size() == NODES);
-        } catch (WeirlogException e) {
-            return false;
-        }
     }
 
     private static Set<String> printed(Scene scene) {

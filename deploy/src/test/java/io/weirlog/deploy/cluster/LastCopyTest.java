@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.weirlog.client.NewTopic;
 import io.weirlog.client.PartitionRef;
 import io.weirlog.client.ProducerRecord;
-import io.weirlog.client.WeirlogClient;
 import io.weirlog.common.BrokerId;
 import io.weirlog.deploy.Needs;
 import io.weirlog.deploy.Networks;
@@ -55,7 +54,7 @@ class LastCopyTest {
         servers.start(1);
         fill(1);
         restart();
-        try (var client = client();
+        try (var client = servers.client();
                 var disk = FreezableDisk.mount(servers.dataDir(2))) {
             startSecondOn(disk);
             var move = Map.of(new PartitionRef("t", 0), List.of(new BrokerId(2)));
@@ -121,12 +120,8 @@ class LastCopyTest {
         servers.start(1, settings);
     }
 
-    private WeirlogClient client() {
-        return WeirlogClient.builder().bootstrap(servers.addresses()).build();
-    }
-
     private void fill(int partitions) throws Exception {
-        try (var client = client();
+        try (var client = servers.client();
                 var producer = client.producer()) {
             client.admin().createTopic(new NewTopic("t", partitions, 1, Map.of("durability", "page-cache")));
             for (var number = 0; number < partitions * RECORDS; number++) {
@@ -137,7 +132,7 @@ class LastCopyTest {
 
     /// Returns the offset of one more record.
     private long append(int partition) throws Exception {
-        try (var client = client();
+        try (var client = servers.client();
                 var producer = client.producer()) {
             return producer.send(record(partition, RECORDS)).get().offset().orElseThrow();
         }
@@ -148,7 +143,7 @@ class LastCopyTest {
     }
 
     private void readAll(int partitions) {
-        try (var client = client()) {
+        try (var client = servers.client()) {
             new CheckedReads("t", partitions, RECORDS).overGrpc(client);
         }
     }

@@ -41,17 +41,12 @@ class LeaderMovesTest {
 
     @Test
     void nobodySkipsOrRepeatsOrIsRefused() throws Exception {
-        var net = ProcessHandle.current().pid() % 250;
-        var settings = List.of("http.port=off", "auto.leader.rebalance.enable=false", "broker.rack=here");
-        try (var servers = new ServerProcesses(
-                        folder, NODES, id -> "127.72." + net + "." + id, id -> List.of(), settings);
+        try (var servers = ServerProcesses.onLoopback(
+                        folder, NODES, "auto.leader.rebalance.enable=false", "broker.rack=here");
                 var load = new SteadyLoad(TOPIC, PARTITIONS, servers.addresses());
                 var readers = new CaughtUpReaders(TOPIC, PARTITIONS)) {
             servers.startAll();
-            try (var client = WeirlogClient.builder()
-                    .bootstrap(servers.addresses())
-                    .requestTimeout(Duration.ofSeconds(60))
-                    .build()) {
+            try (var client = servers.client(Duration.ofSeconds(60))) {
                 client.admin().createTopic(new NewTopic(TOPIC, PARTITIONS, NODES, Map.of("min.insync.replicas", "2")));
                 begin(readers, servers);
                 load.start();

@@ -1,7 +1,7 @@
 package io.weirlog.deploy.cluster;
 
+import static io.weirlog.deploy.Retries.eventually;
 import static io.weirlog.server.InternalTopics.OFFSETS;
-import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -11,7 +11,6 @@ import io.weirlog.client.NewTopic;
 import io.weirlog.client.PartitionDescription;
 import io.weirlog.client.PartitionRef;
 import io.weirlog.client.WeirlogClient;
-import io.weirlog.client.WeirlogException;
 import io.weirlog.deploy.Command;
 import io.weirlog.deploy.Networks;
 import io.weirlog.deploy.SmallDisk;
@@ -25,10 +24,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.IntConsumer;
-import java.util.function.Predicate;
-import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.function.Executable;
@@ -70,7 +66,7 @@ final class LoadedCluster implements AutoCloseable {
                 id -> network + id,
                 id -> disks.get(id - 1).prefix(),
                 all);
-        client = WeirlogClient.builder().bootstrap(servers.addresses()).build();
+        client = servers.client();
         load = new LockstepLoad(client, TOPIC, PARTITIONS);
     }
 
@@ -98,8 +94,7 @@ final class LoadedCluster implements AutoCloseable {
         try {
             step.execute();
         } catch (Exception | AssertionError e) {
-            NODES.forEach(id ->
-                    System.out.println("node " + id + ":\n" + servers.run(id).output()));
+            System.out.println(servers.output());
             throw new AssertionError(name + ": " + e.getMessage(), e);
         }
         System.out.println(name + ": " + (System.nanoTime() - begunNanos) / 1_000_000 + " ms");
@@ -133,29 +128,6 @@ final class LoadedCluster implements AutoCloseable {
         eventually(
                 client.admin()::checkHealth,
                 problems -> problems.stream().allMatch(problem -> problem.kind().endsWith("FLAPPING_REPLICAS")));
-    }
-
-    void crash() throws InterruptedException {
-        for (var node : NODES) {
-            servers.run(node).kill();
-        }
-    }
-
-    /// Repeats a call until its result is as wanted.
-    static <T> T eventually(Supplier<T> call, Predicate<T> isWanted) {
-        var wanted = new ArrayList<T>();
-        var last = new AtomicReference<Object>("no answer");
-        await(() -> "the last result is " + last, () -> {
-            try {
-                var result = call.get();
-                last.set(result);
-                return isWanted.test(result) && wanted.add(result);
-            } catch (WeirlogException e) {
-                last.set(e);
-                return false;
-            }
-        });
-        return wanted.getFirst();
     }
 
     /// Each commit is the only one of its group, so every record of `__offsets` is needed.

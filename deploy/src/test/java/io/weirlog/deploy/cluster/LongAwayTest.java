@@ -4,8 +4,6 @@ import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.weirlog.client.Acks;
-import io.weirlog.client.ConsumerOptions;
-import io.weirlog.client.ConsumerRecord;
 import io.weirlog.client.NewTopic;
 import io.weirlog.client.PartitionDescription;
 import io.weirlog.client.PartitionRef;
@@ -14,14 +12,15 @@ import io.weirlog.client.ProducerRecord;
 import io.weirlog.client.StartAt;
 import io.weirlog.client.WeirlogClient;
 import io.weirlog.client.WeirlogException;
+import io.weirlog.deploy.Records;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -51,20 +50,9 @@ class LongAwayTest {
 
     @Test
     void nothingDeletedAndNothingUncommittedComesBack() throws Exception {
-        var net = ProcessHandle.current().pid() % 250;
-        try (var servers = new ServerProcesses(
-                        folder,
-                        NODES,
-                        id -> "127.74." + net + "." + id,
-                        id -> List.of(),
-                        List.of(
-                                "http.port=off",
-                                "log.cleaner.backoff.ms=100",
-                                "leader.imbalance.check.interval.seconds=3600"));
-                var client = WeirlogClient.builder()
-                        .bootstrap(servers.addresses())
-                        .requestTimeout(Duration.ofSeconds(20))
-                        .build()) {
+        try (var servers = ServerProcesses.onLoopback(
+                        folder, NODES, "log.cleaner.backoff.ms=100", "leader.imbalance.check.interval.seconds=3600");
+                var client = servers.client(Duration.ofSeconds(20))) {
             servers.startAll();
             create(client);
             for (var key = 0; key < KEYS; key++) {
@@ -78,13 +66,13 @@ class LongAwayTest {
             }
             for (var election = 0; election < ELECTIONS; election++) {
                 forgetTombstones(client);
-                lead(client, others(away).get(election % 2), away);
+                lead(client, others(away)[election % 2], away);
             }
             var end = offset(client, StartAt.latest());
             client.admin().deleteRecords(Map.of(new PartitionRef(RETAINED, 0), end - 1));
 
             servers.start(away);
-            awaitInSync(client);
+            await("all replicas to be in sync", () -> servers.areInSync(client, COMPACTED, RETAINED));
             lead(client, away, 0);
             var found = state(client);
             found.keySet().removeIf(key -> key.startsWith("filler"));
@@ -125,9 +113,7 @@ class LongAwayTest {
     /// The others are dead while it writes, and it is killed before they are back. To stop them for a while would
     /// not do: what the system has received for them they would still take in.
     private static void writeWhatNobodyElseHas(ServerProcesses servers, int leader) throws Exception {
-        for (var other : others(leader)) {
-            servers.run(other).kill();
-        }
+        servers.kill(others(leader));
         var options = ProducerOptions.builder().acks(Acks.LEADER).build();
         try (var client = WeirlogClient.builder()
                         .bootstrap(List.of(servers.address(leader)))
@@ -138,23 +124,18 @@ class LongAwayTest {
             }
         }
         servers.run(leader).kill();
-        for (var other : others(leader)) {
-            servers.launch(other);
-        }
-        for (var other : others(leader)) {
-            servers.awaitReady(other);
-        }
+        servers.startEach(servers::launch, others(leader));
     }
 
-    private static List<Integer> others(int node) {
-        return List.of(1, 2, 3).stream().filter(other -> other != node).toList();
+    private static int[] others(int node) {
+        return IntStream.rangeClosed(1, NODES).filter(other -> other != node).toArray();
     }
 
     /// Fills segments until the leader has none of the tombstones any more.
     private static void forgetTombstones(WeirlogClient client) throws Exception {
         await("the tombstones to go", () -> {
             fill(client);
-            return read(client, COMPACTED).stream().noneMatch(record -> record.value() == null);
+            return Records.committed(client, COMPACTED).stream().noneMatch(record -> record.value() == null);
         });
     }
 
@@ -197,14 +178,6 @@ class LongAwayTest {
         }
     }
 
-    private static void awaitInSync(WeirlogClient client) throws Exception {
-        await(
-                "all replicas to be in sync",
-                () -> List.of(COMPACTED, RETAINED).stream()
-                        .allMatch(topic ->
-                                partition(client, topic).inSyncReplicas().size() == NODES));
-    }
-
     private static long offset(WeirlogClient client, StartAt position) {
         return client.admin()
                 .listOffsets(RETAINED, position)
@@ -215,24 +188,10 @@ class LongAwayTest {
 
     private static Map<String, String> state(WeirlogClient client) {
         var state = new TreeMap<String, String>();
-        for (var record : read(client, COMPACTED)) {
+        for (var record : Records.committed(client, COMPACTED)) {
             var key = record.keyText().orElseThrow();
             record.valueText().ifPresentOrElse(value -> state.put(key, value), () -> state.remove(key));
         }
         return state;
-    }
-
-    /// All that there is now.
-    private static List<ConsumerRecord> read(WeirlogClient client, String topic) {
-        var records = new ArrayList<ConsumerRecord>();
-        try (var consumer = client.consumer(ConsumerOptions.builder()
-                .partition(topic, 0, StartAt.earliest())
-                .build())) {
-            await("the end of " + topic, () -> {
-                records.addAll(consumer.poll(Duration.ofMillis(200)));
-                return consumer.caughtUp();
-            });
-        }
-        return records;
     }
 }

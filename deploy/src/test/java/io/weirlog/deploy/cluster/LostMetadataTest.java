@@ -11,7 +11,6 @@ import io.weirlog.client.TransactionOptions;
 import io.weirlog.client.WeirlogClient;
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.TopicId;
-import io.weirlog.deploy.Networks;
 import io.weirlog.deploy.Repository;
 import io.weirlog.deploy.Run;
 import io.weirlog.record.RecordBatch;
@@ -23,8 +22,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeSet;
-import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -48,21 +45,17 @@ class LostMetadataTest {
     private Path folder;
 
     private ServerProcesses servers;
-    private final Set<Integer> launched = new TreeSet<>();
 
     @RegisterExtension
     final TestExecutionExceptionHandler printLogs = (_, failure) -> {
-        launched.forEach(
-                id -> System.out.println("node " + id + ":\n" + servers.run(id).output()));
+        System.out.println(servers.output());
         throw failure;
     };
 
     @BeforeEach
-    void prepare() throws Exception {
-        var network = "127.91." + Networks.claim() + ".";
-        var settings =
-                List.of("http.port=off", "broker.session.timeout.ms=8000", "controller.election.timeout.ms=1500");
-        servers = new ServerProcesses(folder, 3, id -> network + id, _ -> List.of(), settings);
+    void prepare() {
+        servers = ServerProcesses.onLoopback(
+                folder, 3, "broker.session.timeout.ms=8000", "controller.election.timeout.ms=1500");
     }
 
     @AfterEach
@@ -73,7 +66,7 @@ class LostMetadataTest {
     /// Nodes 1 to 3 are controllers, and 1, 4 and 5 are brokers. The survivor has missed every producer and move.
     @Test
     void theManualsForceSingleLosesNoRecordAndRepeatsNoId() throws Exception {
-        start(this::launchOfFive, 1, 2, 3, 4, 5);
+        servers.startEach(this::launchOfFive, 1, 2, 3, 4, 5);
         var brokers = List.of(servers.address(4), servers.address(5));
         try (var client = WeirlogClient.builder().bootstrap(brokers).build();
                 var load = new SteadyLoad(STEADY, 1, brokers, 10)) {
@@ -81,7 +74,7 @@ class LostMetadataTest {
             var ids = new ArrayList<TopicId>();
             Stream.of("moved", "moving").forEach(topic -> ids.add(topics.create(topic, 4)));
             Stream.of("ids", "epochs", "open", STEADY).forEach(topic -> ids.add(topics.create(topic, 4, 5, 1)));
-            kill(3);
+            servers.kill(3);
             load.start();
             ids.addAll(List.of(topics.create("unknown", 5), topics.create("away", 1)));
             writeLostHistory(topics);
@@ -95,7 +88,7 @@ class LostMetadataTest {
                     transaction.send("open", "0");
                     await(() -> topics.partition("open").highWatermark().orElse(0) == 1);
                     assertFalse(client.reassignments().ongoing().isEmpty(), "a move is in progress");
-                    kill(1, 2, 4, 5);
+                    servers.kill(1, 2, 4, 5);
                     followTheManual(client);
                     transaction.send("open", "1");
                 });
@@ -106,8 +99,8 @@ class LostMetadataTest {
                 IntStream.range(0, 5).forEach(n -> ids.add(topics.create("new-" + n, 4)));
                 assertNothingRepeats(ids, lostEpoch);
 
-                start(this::launchOfFive, 1, 2);
-                assertRejoined(client, 1, 2);
+                servers.startEach(this::launchOfFive, 1, 2);
+                assertRejoined(client, 5, Set.of(1, 2));
                 topics.assertContinues("away", 20);
                 topics.assertContinues("open", 2);
                 topics.assertContinues("ids", OLD_PRODUCERS + NEW_PRODUCERS);
@@ -151,7 +144,7 @@ class LostMetadataTest {
                 System.out.println("$ " + line + "\n" + String.join("\n", run.success()));
             }
             if (line.endsWith("force-single weirlog-data")) {
-                start(this::launchOfFive, 3, 4, 5);
+                servers.startEach(this::launchOfFive, 3, 4, 5);
             }
         }
     }
@@ -180,8 +173,8 @@ class LostMetadataTest {
 
     @Test
     void aMajorityWithAnOlderCopyKeepsBothHistories() throws Exception {
-        start(servers::launch, 1, 2, 3);
-        try (var client = WeirlogClient.builder().bootstrap(servers.addresses()).build()) {
+        servers.startEach(servers::launch, 1, 2, 3);
+        try (var client = servers.client()) {
             var topics = new NumberedTopics(client);
             for (var topic : List.of("both", "lost")) {
                 topics.create(topic, 1, 2, 3);
@@ -190,20 +183,20 @@ class LostMetadataTest {
             servers.pause(3);
             Restarts.copy(servers.dataDir(3), folder.resolve("copy"));
             servers.resume(3);
-            kill(2);
+            servers.kill(2);
             Stream.of("both", "lost").forEach(topic -> topics.write(topic, 30, 60));
         }
-        kill(1, 3);
+        servers.kill(1, 3);
         Restarts.delete(servers.dataDir(3));
         Files.move(folder.resolve("copy"), servers.dataDir(3));
-        start(servers::launch, 2, 3);
-        try (var client = WeirlogClient.builder().bootstrap(servers.addresses()).build()) {
+        servers.startEach(servers::launch, 2, 3);
+        try (var client = servers.client()) {
             var topics = new NumberedTopics(client);
             topics.write("both", 100, 130);
 
-            start(servers::launch, 1);
+            servers.startEach(servers::launch, 1);
 
-            assertRejoined(client, 1);
+            assertRejoined(client, 3, Set.of(1));
             await(
                     () -> client.recoveries().describe().toString(),
                     () -> client.recoveries().describe().stopped().stream()
@@ -218,24 +211,16 @@ class LostMetadataTest {
         }
     }
 
-    private void assertRejoined(WeirlogClient client, Integer... returned) {
+    private void assertRejoined(WeirlogClient client, int nodes, Set<Integer> returned) {
         assertEquals(3, client.controllers().describe().controllers().size());
-        for (var id : launched) {
+        for (int id = 1; id <= nodes; id++) {
             assertTrue(servers.run(id).isAlive(), "node " + id);
-            assertEquals(
-                    List.of(returned).contains(id),
-                    Files.exists(servers.dataDir(id).resolve("metadata.removed1")));
+            assertEquals(returned.contains(id), Files.exists(servers.dataDir(id).resolve("metadata.removed1")));
         }
     }
 
-    private static void end(WeirlogClient client, String topic) {
-        await(
-                topic + " in sync",
-                () -> new NumberedTopics(client)
-                                .partition(topic)
-                                .inSyncReplicas()
-                                .size()
-                        == 3);
+    private void end(WeirlogClient client, String topic) {
+        await(topic + " in sync", () -> servers.areInSync(client, topic));
         await(
                 () -> client.recoveries().describe().toString(),
                 () -> client.recoveries().describe().stoppedCount() == 0);
@@ -251,19 +236,5 @@ class LostMetadataTest {
 
     private Run launchOfFive(int id) {
         return id == 1 ? servers.launch(id) : servers.launchApart(id, 1, 2, 3);
-    }
-
-    private void start(IntConsumer launch, Integer... ids) throws InterruptedException {
-        Stream.of(ids).forEach(launch::accept);
-        launched.addAll(List.of(ids));
-        for (var id : ids) {
-            servers.awaitReady(id);
-        }
-    }
-
-    private void kill(int... ids) throws InterruptedException {
-        for (var id : ids) {
-            servers.run(id).kill();
-        }
     }
 }

@@ -78,11 +78,12 @@ record NumberedTopics(WeirlogClient client) {
     /// Asserts that the topic has exactly the numbers below `count`, and that it stores the next one.
     void assertContinues(String topic, int count) {
         write(topic, count, count + 1);
+        assertHolds(topic, count + 1);
+    }
+
+    void assertHolds(String topic, int count) {
         try (var consumer = consumer(topic)) {
-            assertEquals(
-                    IntStream.rangeClosed(0, count).mapToObj(Integer::toString).toList(),
-                    read(consumer, count + 1),
-                    topic);
+            assertEquals(IntStream.range(0, count).mapToObj(Integer::toString).toList(), read(consumer, count), topic);
         }
     }
 

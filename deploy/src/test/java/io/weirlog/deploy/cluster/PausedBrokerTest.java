@@ -29,7 +29,6 @@ import io.weirlog.wire.Problems;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -54,15 +53,9 @@ class PausedBrokerTest {
     @TempDir
     private Path folder;
 
-    private ServerProcesses servers() {
-        var net = ProcessHandle.current().pid() % 250;
-        return new ServerProcesses(
-                folder, NODES, id -> "127.79." + net + "." + id, id -> List.of(), List.of("http.port=off"));
-    }
-
     @Test
     void aTopicThatWasCreatedMeanwhileIsWaitedFor() throws Exception {
-        try (var servers = servers()) {
+        try (var servers = ServerProcesses.onLoopback(folder, NODES)) {
             servers.startAll();
             var paused = connect(servers.address(NODES));
             try (var client = WeirlogClient.builder()
@@ -102,12 +95,9 @@ class PausedBrokerTest {
 
     @Test
     void aFormerLeaderSaysNothingFinalByItsOldState() throws Exception {
-        try (var servers = servers()) {
+        try (var servers = ServerProcesses.onLoopback(folder, NODES)) {
             servers.startAll();
-            try (var client = WeirlogClient.builder()
-                    .bootstrap(servers.addresses())
-                    .requestTimeout(Duration.ofSeconds(5))
-                    .build()) {
+            try (var client = servers.client(Duration.ofSeconds(5))) {
                 client.admin().createTopic(new NewTopic(TOPIC, 1, NODES, Map.of("min.insync.replicas", "2")));
             }
             var paused = leader(servers, 1);

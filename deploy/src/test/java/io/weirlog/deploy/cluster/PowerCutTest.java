@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.client.NewTopic;
-import io.weirlog.client.WeirlogClient;
 import io.weirlog.deploy.Needs;
 import io.weirlog.deploy.Networks;
 import io.weirlog.deploy.Tool;
@@ -57,7 +56,7 @@ class PowerCutTest {
     @Test
     void acknowledgedRecordsSurvive() throws Exception {
         var missingRecords = 0L;
-        try (var client = WeirlogClient.builder().bootstrap(servers.addresses()).build();
+        try (var client = servers.client();
                 var load = new LockstepLoad(client, TOPIC, PARTITIONS, Duration.ZERO)) {
             client.admin().createTopic(new NewTopic(TOPIC, PARTITIONS, 1, Map.of("segment.bytes", "200000")));
             load.start();

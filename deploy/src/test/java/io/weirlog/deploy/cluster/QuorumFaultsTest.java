@@ -1,5 +1,6 @@
 package io.weirlog.deploy.cluster;
 
+import static io.weirlog.deploy.Retries.eventually;
 import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -14,16 +15,13 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -64,13 +62,13 @@ class QuorumFaultsTest {
                 client.admin().createTopic(new NewTopic(WATCHED, 6, NODES, Map.of()));
             }
             workload.start();
-            int follower = active(servers) % NODES + 1;
+            int follower = servers.activeController() % NODES + 1;
             var cut = SESSION.plusSeconds(2);
             struck(servers, workload, follower, cut, hosts::unplug, hosts::plug);
-            struck(servers, workload, active(servers), cut, hosts::unplug, hosts::plug);
+            struck(servers, workload, servers.activeController(), cut, hosts::unplug, hosts::plug);
             var still = SESSION.multipliedBy(3);
-            struck(servers, workload, active(servers), still, servers::pause, servers::resume);
-            tornEnd(servers, active(servers) % NODES + 1);
+            struck(servers, workload, servers.activeController(), still, servers::pause, servers::resume);
+            tornEnd(servers, servers.activeController() % NODES + 1);
             workload.finish();
             for (var address : servers.addresses()) {
                 await(
@@ -154,34 +152,9 @@ class QuorumFaultsTest {
                 .toList();
     }
 
-    private static int active(ServerProcesses servers) throws InterruptedException {
-        var found = new ArrayList<Integer>();
-        await("an active controller", () -> {
-            var active = ask(
-                    servers.addresses(),
-                    client -> client.controllers().describe().active());
-            active.flatMap(id -> id).ifPresent(id -> found.add(id.value()));
-            return !found.isEmpty();
-        });
-        return found.getFirst();
-    }
-
-    @FunctionalInterface
-    private interface Question<T> {
-        T ask(WeirlogClient client);
-    }
-
-    private static <T> Optional<T> ask(List<String> addresses, Question<T> question) {
-        try (var client = client(addresses)) {
-            return Optional.of(question.ask(client));
-        } catch (WeirlogException e) {
-            return Optional.empty();
-        }
-    }
-
-    private static WeirlogClient client(List<String> addresses) {
+    private static WeirlogClient client(String address) {
         return WeirlogClient.builder()
-                .bootstrap(addresses)
+                .bootstrap(address)
                 .requestTimeout(Duration.ofSeconds(2))
                 .build();
     }
@@ -191,43 +164,35 @@ class QuorumFaultsTest {
         for (int node = 1; node <= NODES; node++) {
             var address = servers.address(node);
             var said = new AtomicReference<>("nothing");
-            await(() -> "all brokers are in service, says " + address + "; it said: " + said + outputs(servers), () -> {
-                try (var client = client(List.of(address))) {
-                    var cluster = client.admin().describeCluster();
-                    said.set(cluster.toString());
-                    return cluster.brokers().size() == NODES
-                            && cluster.brokers().stream().noneMatch(broker -> broker.fenced());
-                } catch (WeirlogException e) {
-                    said.set(e.toString());
-                    return false;
-                }
-            });
+            await(
+                    () -> "all brokers are in service, says " + address + "; it said: " + said + "\n"
+                            + servers.output(),
+                    () -> {
+                        try (var client = client(address)) {
+                            var cluster = client.admin().describeCluster();
+                            said.set(cluster.toString());
+                            return cluster.brokers().size() == NODES
+                                    && cluster.brokers().stream().noneMatch(broker -> broker.fenced());
+                        } catch (WeirlogException e) {
+                            said.set(e.toString());
+                            return false;
+                        }
+                    });
         }
     }
 
-    private static String outputs(ServerProcesses servers) {
-        return IntStream.rangeClosed(1, NODES)
-                .mapToObj(node -> "\n\nnode " + node + ":\n" + servers.run(node).output())
-                .collect(Collectors.joining());
+    private static Controllers.MetadataHash hashAt(String address) {
+        try (var client = client(address)) {
+            return client.controllers().hash();
+        }
     }
 
     /// The same index, the same hash: by what the nodes say, and by what is on their disks.
     private static void compareMetadata(ServerProcesses servers) throws InterruptedException {
-        var hashes = new ArrayList<Controllers.MetadataHash>();
-        await(() -> "all nodes are at the same index: " + hashes, () -> {
-            hashes.clear();
-            servers.addresses()
-                    .forEach(address -> ask(
-                                    List.of(address),
-                                    client -> client.controllers().hash())
-                            .ifPresent(hashes::add));
-            return hashes.size() == NODES
-                    && hashes.stream()
-                                    .map(Controllers.MetadataHash::index)
-                                    .distinct()
-                                    .count()
-                            == 1;
-        });
+        var hashes = eventually(
+                () -> servers.addresses().stream().map(QuorumFaultsTest::hashAt).toList(),
+                found -> found.stream()
+                        .allMatch(hash -> hash.index() == found.getFirst().index()));
         var expected = hashes.getFirst().index() + " " + hashes.getFirst().hash();
         for (var hash : hashes) {
             assertEquals(expected, hash.index() + " " + hash.hash());

@@ -1,8 +1,8 @@
 package io.weirlog.deploy.cluster;
 
+import static io.weirlog.deploy.Retries.eventually;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.client.ConsumerOptions;
 import io.weirlog.client.NewTopic;
@@ -13,7 +13,6 @@ import io.weirlog.client.ProducerOptions;
 import io.weirlog.client.ProducerRecord;
 import io.weirlog.client.StartAt;
 import io.weirlog.client.WeirlogClient;
-import io.weirlog.client.WeirlogException;
 import io.weirlog.common.BrokerId;
 import io.weirlog.deploy.Command;
 import io.weirlog.deploy.Records;
@@ -29,6 +28,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -58,8 +58,7 @@ class ReassignmentUnderLoadTest {
 
     @Test
     void anEvacuationSurvivesWhatIsKilled() throws Exception {
-        var settings = List.of("reassignment.bytes.per.second=" + BYTES_PER_SECOND);
-        try (var servers = new ServerProcesses(folder, 3, id -> "127.0.0." + (20 + id), id -> List.of(), settings);
+        try (var servers = ServerProcesses.onLoopback(folder, 3, "reassignment.bytes.per.second=" + BYTES_PER_SECOND);
                 var load = new SteadyLoad(TOPIC, PARTITIONS, servers.addresses())) {
             servers.startAll();
             var filled = fill(servers);
@@ -107,10 +106,7 @@ class ReassignmentUnderLoadTest {
     }
 
     private static WeirlogClient connect(ServerProcesses servers) {
-        return WeirlogClient.builder()
-                .bootstrap(servers.addresses())
-                .requestTimeout(Duration.ofSeconds(5))
-                .build();
+        return servers.client(Duration.ofSeconds(5));
     }
 
     /// Returns how many records each partition has then.
@@ -164,26 +160,9 @@ class ReassignmentUnderLoadTest {
                 .sum();
     }
 
-    @FunctionalInterface
-    private interface Condition {
-        boolean holds(WeirlogClient client);
-    }
-
-    private static void await(ServerProcesses servers, String what, Condition condition) throws InterruptedException {
-        var deadlineNanos = System.nanoTime() + TimeUnit.MINUTES.toNanos(10);
+    private static void await(ServerProcesses servers, String what, Predicate<WeirlogClient> condition) {
         try (var client = connect(servers)) {
-            while (!holds(client, condition)) {
-                assertTrue(System.nanoTime() - deadlineNanos < 0, () -> "in vain: " + what);
-                TimeUnit.MILLISECONDS.sleep(100);
-            }
-        }
-    }
-
-    private static boolean holds(WeirlogClient client, Condition condition) {
-        try {
-            return condition.holds(client);
-        } catch (WeirlogException e) {
-            return false;
+            eventually(what, Duration.ofMinutes(10), () -> condition.test(client));
         }
     }
 

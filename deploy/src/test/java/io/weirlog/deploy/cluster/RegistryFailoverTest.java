@@ -6,12 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.client.WeirlogClient;
 import io.weirlog.client.WeirlogException;
+import io.weirlog.deploy.LoadThreads;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.ListSchemaVersionsRequest;
 import io.weirlog.v1.SchemaDefinition;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -19,11 +19,8 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicIntegerArray;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -55,40 +52,26 @@ class RegistryFailoverTest {
 
     private final Queue<String> anomalies = new ConcurrentLinkedQueue<>();
     private volatile String lastError = "none";
-    private volatile boolean stopping;
 
     private record Version(String subject, int number, int id) {}
 
     @Test
     void idsSurviveTheirLeaders(@TempDir Path folder) throws Exception {
-        var machines = new Machines.Local(BROKERS, folder);
-        var settings = List.of("http.port=off", "schemas.port=8081");
-        try (var servers = new ServerProcesses(folder, BROKERS, machines::address, _ -> List.of(), settings)) {
+        try (var servers = ServerProcesses.onLoopback(folder, BROKERS, "schemas.port=8081")) {
             servers.startAll();
-            try (var operator = WeirlogClient.builder()
-                            .bootstrap(servers.addresses())
-                            .build();
-                    var threads = Executors.newFixedThreadPool(CLIENTS)) {
-                var clients = new ArrayList<Future<?>>();
-                try {
-                    IntStream.range(0, CLIENTS)
-                            .forEach(client -> clients.add(threads.submit(() -> work(servers, client))));
-                    for (int kill = 0; kill < KILLS; kill++) {
-                        awaitProgress();
-                        killLeader(servers, operator);
-                    }
+            try (var operator = servers.client();
+                    var threads = new LoadThreads()) {
+                IntStream.range(0, CLIENTS)
+                        .forEach(one -> threads.start("client-" + one, () -> work(servers, one, threads)));
+                for (int kill = 0; kill < KILLS; kill++) {
                     awaitProgress();
-                } finally {
-                    stopping = true;
+                    killLeader(servers, operator);
                 }
-                for (var client : clients) {
-                    client.get();
-                }
+                awaitProgress();
+                threads.finish();
             }
             // A broker's cache could hide the loss of an id.
-            for (int id = 1; id <= BROKERS; id++) {
-                servers.run(id).kill();
-            }
+            servers.killAll();
             servers.startAll();
             servers.addresses().forEach(this::readAll);
         }
@@ -106,12 +89,11 @@ class RegistryFailoverTest {
     }
 
     /// Registers at one broker, and reads at all.
-    private void work(ServerProcesses servers, int client) {
+    private void work(ServerProcesses servers, int client, LoadThreads threads) {
         var brokers =
                 servers.addresses().stream().map(RegistryFailoverTest::connect).toList();
         try {
-            while (!stopping) {
-                LockSupport.parkNanos(PAUSE.toNanos());
+            while (threads.goesOnAfter(PAUSE)) {
                 // Four clients race for each schema, two in each of two subjects.
                 int ticket = tickets.getAndIncrement();
                 var subject = "s" + ticket / 200 + "-" + ticket % 2;

@@ -110,12 +110,7 @@ class RestartChoicesTest {
         var written = new LinkedHashMap<String, List<String>>();
         try (var servers = processes(disks)) {
             startController(servers);
-            for (var id = 1; id <= BROKERS; id++) {
-                servers.launchBroker(id, CONTROLLER);
-            }
-            for (var id = 1; id <= BROKERS; id++) {
-                servers.awaitReady(id);
-            }
+            servers.startEach(id -> servers.launchBroker(id, CONTROLLER), 1, 2, 3);
             try (var client = WeirlogClient.builder()
                     .bootstrap(List.of(servers.address(1)))
                     .build()) {
@@ -131,11 +126,7 @@ class RestartChoicesTest {
                 }
                 write(client, written, "last");
             }
-            for (var id = 1; id <= CONTROLLER; id++) {
-                if (!earlier.contains(id)) {
-                    servers.run(id).kill();
-                }
-            }
+            servers.killAll();
         }
         var complete = new TreeSet<>(IntStream.rangeClosed(1, BROKERS).boxed().toList());
         complete.removeAll(earlier);

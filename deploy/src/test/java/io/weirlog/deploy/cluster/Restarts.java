@@ -1,9 +1,10 @@
 package io.weirlog.deploy.cluster;
 
-import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.common.io.MoreFiles;
+import com.google.common.io.RecursiveDeleteOption;
 import io.weirlog.client.ConsumerOptions;
 import io.weirlog.client.NewTopic;
 import io.weirlog.client.PartitionDescription;
@@ -111,17 +112,11 @@ final class Restarts {
             }
             for (var partition = 0; partition < PARTITIONS; partition++) {
                 var expected = written.getOrDefault(topic.name() + "-" + partition, List.of());
-                var found = new ArrayList<String>();
-                try (var consumer = client.consumer(ConsumerOptions.builder()
-                        .partition(topic.name(), partition, StartAt.earliest())
-                        .build())) {
-                    await(() -> topic.name() + " holds " + found, () -> {
-                        consumer.poll(Duration.ofMillis(200))
-                                .forEach(record -> found.add(record.valueText().orElse("")));
-                        return found.size() >= expected.size();
-                    });
+                var options = ConsumerOptions.builder().partition(topic.name(), partition, StartAt.earliest());
+                try (var consumer = client.consumer(options.build())) {
+                    assertEquals(
+                            expected, NumberedTopics.read(consumer, expected.size()), topic.name() + "-" + partition);
                 }
-                assertEquals(expected, found, topic.name() + "-" + partition);
             }
         }
     }
@@ -134,12 +129,7 @@ final class Restarts {
 
     static void delete(Path directory) throws IOException {
         if (Files.exists(directory)) {
-            try (var files = Files.walk(directory)) {
-                for (var file :
-                        files.sorted((one, other) -> other.compareTo(one)).toList()) {
-                    Files.delete(file);
-                }
-            }
+            MoreFiles.deleteRecursively(directory, RecursiveDeleteOption.ALLOW_INSECURE);
         }
     }
 }

@@ -145,7 +145,7 @@ class RollingUpgradeTest {
             cluster.node(id).killWithChildren();
         }
         var node = cluster.restartInOtherVersion(id);
-        node.line(line -> line.startsWith("ready "));
+        node.awaitReady();
         if (id == KILLED) {
             node.line(line -> line.contains("replayed the entries of"));
         }

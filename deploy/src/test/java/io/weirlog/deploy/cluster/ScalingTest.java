@@ -60,8 +60,7 @@ class ScalingTest {
                 "controller.election.timeout.ms=2000",
                 "disk.timeout.ms=20000");
         try (var servers = new ServerProcesses(folder, 3, this::host, _ -> List.of(), settings);
-                var client =
-                        WeirlogClient.builder().bootstrap(servers.addresses()).build();
+                var client = servers.client();
                 var load = new SteadyLoad(TOPIC, PARTITIONS, servers.addresses(), RECORDS_PER_SECOND);
                 var prometheus = Prometheus.watchInRealTime(folder.resolve("prometheus"), List.of())) {
             servers.startAll();
@@ -75,10 +74,7 @@ class ScalingTest {
             load.await(Duration.ofSeconds(10));
             print("three brokers", load);
 
-            servers.launchAmong(4, 1, 2, 3);
-            servers.launchAmong(5, 1, 2, 3);
-            servers.awaitReady(4);
-            servers.awaitReady(5);
+            servers.startEach(id -> servers.launchAmong(id, 1, 2, 3), 4, 5);
             watch(prometheus, 5);
             print("two brokers start", load);
             run(servers, "cluster rebalance", "--yes");
@@ -89,8 +85,7 @@ class ScalingTest {
             print("shrinking", load);
             watch(prometheus, 3);
             for (int id : List.of(4, 5)) {
-                servers.run(id).terminate();
-                servers.run(id).exitCode();
+                servers.run(id).stop();
                 run(servers, "broker unregister " + id);
             }
             assertEven(client, 3);

@@ -170,8 +170,7 @@ class SecuringClusterTest {
     private void restartAll(String tlsMode, String authMode) throws InterruptedException {
         for (int id = 1; id <= NODES; id++) {
             long begunNanos = System.nanoTime();
-            servers.run(id).terminate();
-            servers.run(id).exitCode();
+            servers.run(id).stop();
             servers.start(
                     id,
                     "tls.mode=" + tlsMode,

@@ -1,15 +1,23 @@
 package io.weirlog.deploy.cluster;
 
+import static io.weirlog.deploy.Retries.eventually;
+
+import io.weirlog.client.ControllersDescription;
+import io.weirlog.client.WeirlogClient;
+import io.weirlog.deploy.Networks;
 import io.weirlog.deploy.Run;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.IntConsumer;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /// The nodes of one cluster, each a `weirlog server` process with both roles.
 public final class ServerProcesses implements AutoCloseable {
@@ -38,13 +46,21 @@ public final class ServerProcesses implements AutoCloseable {
         this.settings = List.copyOf(settings);
     }
 
+    /// Returns nodes with loopback addresses of their own, and without HTTP ports unless the settings name one.
+    public static ServerProcesses onLoopback(Path folder, int count, String... settings) {
+        var network = "127.71." + Networks.claim() + ".";
+        var all = Stream.concat(Stream.of("http.port=off"), Stream.of(settings));
+        return new ServerProcesses(folder, count, id -> network + id, _ -> List.of(), all.toList());
+    }
+
     public void startAll() throws InterruptedException {
-        for (var id = 1; id <= count; id++) {
-            launch(id, all());
-        }
-        for (var id = 1; id <= count; id++) {
-            awaitReady(id);
-        }
+        startEach(this::launch, all().toArray());
+    }
+
+    /// Launches all these nodes before it waits for the first, which may need the others.
+    public void startEach(IntConsumer launch, int... ids) throws InterruptedException {
+        IntStream.of(ids).forEach(launch);
+        awaitReady(ids);
     }
 
     /// @param more settings for this start only, `key=value`
@@ -115,8 +131,29 @@ public final class ServerProcesses implements AutoCloseable {
         return run;
     }
 
-    public void awaitReady(int id) throws InterruptedException {
-        run(id).line(line -> line.startsWith("ready "));
+    public void awaitReady(int... ids) throws InterruptedException {
+        for (var id : ids) {
+            run(id).awaitReady();
+        }
+    }
+
+    public void kill(int... ids) throws InterruptedException {
+        for (var id : ids) {
+            run(id).kill();
+        }
+    }
+
+    public void killAll() throws InterruptedException {
+        for (var run : running.values()) {
+            run.kill();
+        }
+    }
+
+    /// Returns the output of each node's latest process.
+    public String output() {
+        return running.keySet().stream()
+                .map(id -> "node " + id + ":\n" + run(id).output())
+                .collect(Collectors.joining("\n"));
     }
 
     public Run run(int id) {
@@ -145,6 +182,45 @@ public final class ServerProcesses implements AutoCloseable {
 
     public List<String> addresses() {
         return all().mapToObj(this::address).toList();
+    }
+
+    /// Returns a new client that knows all nodes.
+    public WeirlogClient client() {
+        return WeirlogClient.builder().bootstrap(addresses()).build();
+    }
+
+    public WeirlogClient client(Duration requestTimeout) {
+        return WeirlogClient.builder()
+                .bootstrap(addresses())
+                .requestTimeout(requestTimeout)
+                .build();
+    }
+
+    /// Returns whether every node is an in-sync replica of each partition of these topics.
+    public boolean areInSync(WeirlogClient client, String... topics) {
+        return Stream.of(topics)
+                .flatMap(topic -> client.admin().describeTopic(topic).partitions().stream())
+                .allMatch(partition -> partition.inSyncReplicas().size() == count);
+    }
+
+    int activeController() {
+        return awaitControllers().active().orElseThrow().value();
+    }
+
+    List<Integer> voters() {
+        return awaitControllers().controllers().stream()
+                .filter(controller -> !controller.joining())
+                .map(controller -> controller.node().value())
+                .sorted()
+                .toList();
+    }
+
+    private ControllersDescription awaitControllers() {
+        try (var client = client(Duration.ofSeconds(5))) {
+            return eventually(
+                    () -> client.controllers().describe(),
+                    found -> found.active().isPresent());
+        }
     }
 
     /// Stops all nodes properly.

@@ -45,14 +45,11 @@ class VoterRestartsTest {
     static void writeAndKill() throws Exception {
         try (var servers = processes(killed)) {
             servers.startAll();
-            try (var client =
-                    WeirlogClient.builder().bootstrap(servers.addresses()).build()) {
+            try (var client = servers.client()) {
                 topics().forEach(client.admin()::createTopic);
                 write(client, WRITTEN, "record");
             }
-            for (var id = 1; id <= BROKERS; id++) {
-                servers.run(id).kill();
-            }
+            servers.killAll();
         }
     }
 
@@ -93,10 +90,7 @@ class VoterRestartsTest {
 
     private static void assertServedBy(ServerProcesses servers, int one, int other) throws InterruptedException {
         var launched = System.nanoTime();
-        servers.launch(one);
-        servers.launch(other);
-        servers.awaitReady(one);
-        servers.awaitReady(other);
+        servers.startEach(servers::launch, one, other);
         var started = System.nanoTime();
         try (var client = client(List.of(servers.address(one), servers.address(other)))) {
             assertAllLed(client, Set.of(one, other), started);

@@ -59,7 +59,7 @@ record DevScript(List<String> prefix, Results results) {
     }
 
     private static WeirlogClient connect(Run dev) throws InterruptedException {
-        return WeirlogClient.connect(dev.line(line -> line.startsWith("ready ")).substring("ready ".length()));
+        return WeirlogClient.connect(dev.awaitReady());
     }
 
     private static void write(WeirlogClient client, NewTopic topic) {

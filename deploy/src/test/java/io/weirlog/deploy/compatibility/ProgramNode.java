@@ -61,7 +61,7 @@ final class ProgramNode implements AutoCloseable {
         }
         process = Run.of(builder);
         try {
-            address = process.line(line -> line.startsWith("ready ")).substring("ready ".length());
+            address = process.awaitReady();
             admin = WeirlogClient.builder().bootstrap(address).token(adminToken).build();
             token = admin.admin()
                     .access()

@@ -57,7 +57,7 @@ class ReleasedCopiesTest {
     }
 
     private static WeirlogClient client(Run server, int port) throws InterruptedException {
-        server.line(line -> line.startsWith("ready "), 120);
+        server.awaitReady();
         return WeirlogClient.connect("127.0.0.1:" + port);
     }
 

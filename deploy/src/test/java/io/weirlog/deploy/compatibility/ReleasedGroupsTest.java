@@ -63,7 +63,7 @@ class ReleasedGroupsTest {
     }
 
     private WeirlogClient client(Run server) throws InterruptedException {
-        server.line(line -> line.startsWith("ready "), 120);
+        server.awaitReady();
         return WeirlogClient.connect("127.0.0.1:" + clientPort);
     }
 

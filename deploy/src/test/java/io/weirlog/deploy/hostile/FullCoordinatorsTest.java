@@ -90,7 +90,7 @@ class FullCoordinatorsTest {
         var builder = Run.weirlogBuilder(arguments.toArray(String[]::new));
         builder.environment().put("WEIRLOG_JAVA_OPTS", "-Xmx256m -XX:+UseSerialGC -XX:+ExitOnOutOfMemoryError");
         var node = Run.of(builder);
-        node.line(line -> line.startsWith("ready "));
+        node.awaitReady();
         return node;
     }
 

@@ -112,7 +112,7 @@ class HostileRequestsTest {
         var builder = Run.weirlogBuilder(arguments.toArray(String[]::new));
         builder.environment().put("WEIRLOG_JAVA_OPTS", "-Xmx256m -XX:+UseSerialGC -XX:TieredStopAtLevel=1");
         var node = Run.of(builder);
-        node.line(line -> line.startsWith("ready "));
+        node.awaitReady();
         return node;
     }
 

@@ -82,7 +82,7 @@ class OverloadTest {
         builder.environment()
                 .put("WEIRLOG_JAVA_OPTS", "-XX:MaxRAM=" + chartMib() + "m -XX:+ExitOnOutOfMemoryError " + javaOptions);
         var node = Run.of(builder);
-        node.line(line -> line.startsWith("ready "));
+        node.awaitReady();
         return node;
     }
 

@@ -103,7 +103,7 @@ class StrangersTest {
                 .forEach(setting -> arguments.addAll(List.of("-c", setting)));
         Stream.of(more).forEach(setting -> arguments.addAll(List.of("-c", setting)));
         var node = Run.weirlog(arguments.toArray(String[]::new));
-        node.line(line -> line.startsWith("ready "));
+        node.awaitReady();
         return node;
     }
 

@@ -59,8 +59,7 @@ class ConnectTest {
                 """.formatted(input));
             connect.configureSink(worker, "lines", output);
             awaitCopied(worker, output, HALF);
-            worker.terminate();
-            worker.exitCode();
+            worker.stop();
         }
         append(input, HALF);
         try (var worker = connect.start()) {

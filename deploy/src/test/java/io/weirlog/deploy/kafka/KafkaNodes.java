@@ -44,7 +44,7 @@ final class KafkaNodes implements AutoCloseable {
     private KafkaNodes(IntFunction<String> hosts, ServerProcesses processes) {
         this.hosts = hosts;
         this.processes = processes;
-        this.client = WeirlogClient.builder().bootstrap(processes.addresses()).build();
+        this.client = processes.client();
         this.admin = Admin.create(Map.of("bootstrap.servers", bootstrap()));
     }
 
@@ -126,9 +126,7 @@ final class KafkaNodes implements AutoCloseable {
         found.add(outcome(admin.describeConsumerGroups(List.of(group)).all()));
         found.add(outcome(admin.listConsumerGroupOffsets(group).partitionsToOffsetAndMetadata()));
         found.add(outcome(admin.listTransactions().all()));
-        for (var node = 1; node <= COUNT; node++) {
-            found.add("node " + node + ":\n" + processes.run(node).output());
-        }
+        found.add(processes.output());
         return String.join("\n", found);
     }
 

@@ -51,11 +51,8 @@ class LibraryWritersTest {
 
     @Test
     void eachRecordIsStoredOnceAndInOrder(@TempDir Path folder) throws Exception {
-        var net = "127.146." + ProcessHandle.current().pid() % 250 + ".";
-        try (var servers =
-                        new ServerProcesses(folder, NODES, id -> net + id, _ -> List.of(), List.of("http.port=off"));
-                var client =
-                        WeirlogClient.builder().bootstrap(servers.addresses()).build()) {
+        try (var servers = ServerProcesses.onLoopback(folder, NODES);
+                var client = servers.client()) {
             servers.startAll();
             PROGRAMS.forEach((topic, program) -> {
                 client.admin().createTopic(new NewTopic(topic, PARTITIONS, NODES, Map.of("min.insync.replicas", "2")));
@@ -64,7 +61,9 @@ class LibraryWritersTest {
                 programs.put(topic, Run.shell(command, Repository.ROOT));
             });
             for (var victim = 1; victim <= NODES; victim++) {
-                await("all replicas are in sync", () -> allInSync(client));
+                await(
+                        "all replicas are in sync",
+                        () -> servers.areInSync(client, PROGRAMS.keySet().toArray(String[]::new)));
                 awaitProgress();
                 servers.run(victim).kill();
                 awaitProgress();
@@ -79,12 +78,6 @@ class LibraryWritersTest {
         } finally {
             programs.values().forEach(Run::close);
         }
-    }
-
-    private static boolean allInSync(WeirlogClient client) {
-        return PROGRAMS.keySet().stream()
-                .flatMap(topic -> client.admin().describeTopic(topic).partitions().stream())
-                .allMatch(partition -> partition.inSyncReplicas().size() == NODES);
     }
 
     private void awaitProgress() {

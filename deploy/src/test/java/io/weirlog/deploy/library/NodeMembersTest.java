@@ -4,14 +4,12 @@ import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.client.NewTopic;
-import io.weirlog.client.WeirlogClient;
 import io.weirlog.deploy.Needs;
 import io.weirlog.deploy.Repository;
 import io.weirlog.deploy.Run;
 import io.weirlog.deploy.Tool;
 import io.weirlog.deploy.cluster.ServerProcesses;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Tag;
@@ -35,11 +33,8 @@ class NodeMembersTest {
     void eachRecordIsHandledInOrder(@TempDir Path folder) throws Exception {
         int seed = Integer.getInteger("seed", new SplittableRandom().nextInt(1_000_000));
         System.out.println("seed " + seed);
-        var net = "127.163." + ProcessHandle.current().pid() % 250 + ".";
-        try (var servers =
-                        new ServerProcesses(folder, NODES, id -> net + id, _ -> List.of(), List.of("http.port=off"));
-                var client =
-                        WeirlogClient.builder().bootstrap(servers.addresses()).build()) {
+        try (var servers = ServerProcesses.onLoopback(folder, NODES);
+                var client = servers.client()) {
             servers.startAll();
             client.admin().createTopic(new NewTopic(TOPIC, 6, NODES, Map.of("min.insync.replicas", "2")));
             var command = "exec node api/node/test/members.mjs %s %s %d"
@@ -51,7 +46,7 @@ class NodeMembersTest {
                     stop(servers.run(victim), (seed + turn) % 2 == 0);
                     awaitProgress(members);
                     servers.start(victim, "broker.rack=rack-" + victim);
-                    await("all replicas are in sync", () -> allInSync(client));
+                    await("all replicas are in sync", () -> servers.areInSync(client, TOPIC));
                     awaitProgress(members);
                 }
                 var summary = members.input("").success().getLast();
@@ -65,14 +60,8 @@ class NodeMembersTest {
         if (abruptly) {
             server.kill();
         } else {
-            server.terminate();
-            server.exitCode();
+            server.stop();
         }
-    }
-
-    private static boolean allInSync(WeirlogClient client) {
-        return client.admin().describeTopic(TOPIC).partitions().stream()
-                .allMatch(partition -> partition.inSyncReplicas().size() == NODES);
     }
 
     private static void awaitProgress(Run members) throws InterruptedException {

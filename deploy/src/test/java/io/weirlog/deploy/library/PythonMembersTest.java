@@ -6,7 +6,6 @@ import io.weirlog.deploy.Run;
 import io.weirlog.deploy.Tool;
 import io.weirlog.deploy.cluster.ServerProcesses;
 import java.nio.file.Path;
-import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -23,8 +22,7 @@ class PythonMembersTest {
 
     @Test
     void eachRecordIsHandledInOrder(@TempDir Path folder) throws Exception {
-        var net = "127.183." + ProcessHandle.current().pid() % 250 + ".";
-        try (var servers = new ServerProcesses(folder, 3, id -> net + id, _ -> List.of(), List.of("http.port=off"))) {
+        try (var servers = ServerProcesses.onLoopback(folder, 3)) {
             servers.startAll();
             var command = "exec env PYTHONPATH=src /usr/bin/python3 tests/members.py %s %d"
                     .formatted(String.join(",", servers.addresses()), Long.getLong("weirlog.seed", 1));
@@ -47,10 +45,7 @@ class PythonMembersTest {
             switch (words[2]) {
                 case "start" -> servers.start(broker, "broker.rack=rack-" + broker);
                 case "kill" -> servers.run(broker).kill();
-                case "stop" -> {
-                    servers.run(broker).terminate();
-                    servers.run(broker).exitCode();
-                }
+                case "stop" -> servers.run(broker).stop();
                 default -> throw new IllegalArgumentException(words[2]);
             }
             System.out.println(String.join(" ", words) + " is done");
