@@ -8,6 +8,7 @@ import io.weirlog.client.NewTopic;
 import io.weirlog.client.WeirlogClient;
 import io.weirlog.testing.FreePorts;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
@@ -25,19 +26,15 @@ class JsonLogsTest {
     private final int port = FreePorts.next();
 
     private Run node(String... settings) {
-        var builder = Run.weirlogBuilder("server");
-        for (var setting : List.of(
+        var all = new ArrayList<>(List.of(
                 "node.id=7",
                 "data.dir=" + folder,
                 "client.host=127.0.0.1",
                 "client.port=" + port,
                 "internal.port=0",
-                "raft.port=0")) {
-            builder.command().addAll(List.of("-c", setting));
-        }
-        for (var setting : settings) {
-            builder.command().addAll(List.of("-c", setting));
-        }
+                "raft.port=0"));
+        all.addAll(List.of(settings));
+        var builder = Run.serverBuilder(all);
         builder.environment().put("WEIRLOG_LOGGING_FORMAT", "json");
         return Run.of(builder);
     }

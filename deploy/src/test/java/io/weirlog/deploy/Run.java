@@ -44,6 +44,13 @@ public final class Run implements AutoCloseable {
         return withWeirlog(new ProcessBuilder(command));
     }
 
+    /// @param settings `key=value`; a later one overrides an earlier one
+    public static ProcessBuilder serverBuilder(List<String> settings) {
+        var builder = weirlogBuilder("server");
+        settings.forEach(setting -> builder.command().addAll(List.of("-c", setting)));
+        return builder;
+    }
+
     /// What it starts runs what was built here, and no two of them want the same port for watchers. It ends before the
     /// second compiler pays off, which would take half of its processor time.
     static ProcessBuilder withWeirlog(ProcessBuilder builder) {

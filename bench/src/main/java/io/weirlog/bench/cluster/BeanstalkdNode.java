@@ -21,8 +21,8 @@ public final class BeanstalkdNode extends Nodes {
     private final int port;
 
     public BeanstalkdNode(Path folder) throws IOException {
-        super(folder, 1);
-        this.port = Ports.free(1).getFirst();
+        super(folder, 1, 1);
+        this.port = port(1, 0);
     }
 
     public static boolean isInstalled() {

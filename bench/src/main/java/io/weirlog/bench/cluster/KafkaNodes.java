@@ -32,7 +32,6 @@ public final class KafkaNodes extends Nodes {
     private static final String CLUSTER_ID = "d2VpcmxvZy1iZW5jaC0xMg";
 
     private final Map<String, String> settings;
-    private final List<Integer> ports;
     private final String heap;
     /// These ports are advertised at their proxies.
     private final Set<Integer> delayed = new HashSet<>();
@@ -50,10 +49,9 @@ public final class KafkaNodes extends Nodes {
 
     /// @param heap the heap size in JVM notation, such as `1g`
     public KafkaNodes(Path folder, int nodes, Map<String, String> settings, String heap) throws IOException {
-        super(folder, nodes);
+        super(folder, nodes, PORTS_EACH);
         this.heap = heap;
         this.settings = Map.copyOf(settings);
-        this.ports = Ports.free(PORTS_EACH * nodes);
         this.controllers = nodes;
     }
 
@@ -139,7 +137,7 @@ public final class KafkaNodes extends Nodes {
 
     private List<String> java(Path logging, String main, String... arguments) {
         var command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                NodeProcess.JAVA,
                 "-Xmx" + heap,
                 "-Xms" + heap,
                 "-XX:+UseG1GC",
@@ -183,10 +181,6 @@ public final class KafkaNodes extends Nodes {
         properties.setProperty("log.dirs", folder().resolve("node-" + id).toString());
         ownSettings(id).forEach(properties::setProperty);
         return properties;
-    }
-
-    private int port(int id, int which) {
-        return ports.get(PORTS_EACH * (id - 1) + which);
     }
 
     private String advertised(int port) {

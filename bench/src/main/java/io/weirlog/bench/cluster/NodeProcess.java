@@ -12,6 +12,9 @@ import java.util.concurrent.TimeUnit;
 
 /// A process whose output goes to a file, so that nothing waits for a reader.
 public final class NodeProcess {
+    static final String JAVA =
+            Path.of(System.getProperty("java.home"), "bin", "java").toString();
+
     private static final long STOP_SECONDS_MAX = 20;
     private static final long EXIT_SECONDS_MAX = 300;
     private static final long LOOK_AGAIN_MILLIS = 2;
@@ -36,10 +39,8 @@ public final class NodeProcess {
 
     /// Returns the command that runs a class of the benchmarks in a JVM of its own.
     public static List<String> java(List<String> options, Class<?> main, String... arguments) {
-        var command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "--enable-native-access=ALL-UNNAMED",
-                "--sun-misc-unsafe-memory-access=allow"));
+        var command = new ArrayList<>(
+                List.of(JAVA, "--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow"));
         command.addAll(options);
         command.addAll(List.of("-cp", System.getProperty("java.class.path"), main.getName()));
         command.addAll(List.of(arguments));
@@ -58,9 +59,25 @@ public final class NodeProcess {
     }
 
     void awaitEnd(long secondsMax) throws IOException, InterruptedException {
-        if (!process.waitFor(secondsMax, TimeUnit.SECONDS) || process.exitValue() != 0) {
-            throw new IOException("the process failed:\n" + Files.readString(output));
+        if (exitCode(secondsMax) != 0) {
+            throw new IOException("the process failed:\n" + output());
         }
+    }
+
+    /// Waits for the process to exit.
+    int exitCode(long secondsMax) throws IOException, InterruptedException {
+        if (!process.waitFor(secondsMax, TimeUnit.SECONDS)) {
+            throw new IOException("the process does not exit:\n" + output());
+        }
+        return process.exitValue();
+    }
+
+    boolean isAlive() {
+        return process.isAlive();
+    }
+
+    String output() throws IOException {
+        return Files.readString(output);
     }
 
     /// Sends SIGTERM, and waits for the process to exit.
@@ -74,19 +91,13 @@ public final class NodeProcess {
     /// Sends SIGTERM, and fails unless the process exits by itself.
     public void stopCleanly() throws IOException, InterruptedException {
         process.destroy();
-        awaitExit();
+        exitCode(EXIT_SECONDS_MAX);
     }
 
     /// Sends SIGKILL, and waits for the process to exit.
     public void crash() throws IOException, InterruptedException {
         kill();
-        awaitExit();
-    }
-
-    private void awaitExit() throws IOException, InterruptedException {
-        if (!process.waitFor(EXIT_SECONDS_MAX, TimeUnit.SECONDS)) {
-            throw new IOException("the process does not exit:\n" + Files.readString(output));
-        }
+        exitCode(EXIT_SECONDS_MAX);
     }
 
     /// Counts the lines of the output that contain this text.

@@ -20,14 +20,23 @@ public abstract class Nodes implements AutoCloseable {
 
     private final Path folder;
     private final int count;
+    private final int portsEach;
+    private final List<Integer> ports;
     private final TreeMap<Integer, NodeProcess> running = new TreeMap<>();
     private final Map<Integer, Map<String, String>> ownSettings = new TreeMap<>();
     private final Map<Integer, Map<String, String>> environments = new TreeMap<>();
     private final List<DelayProxy> proxies = new ArrayList<>();
 
-    Nodes(Path folder, int count) {
+    Nodes(Path folder, int count, int portsEach) throws IOException {
         this.folder = folder;
         this.count = count;
+        this.portsEach = portsEach;
+        this.ports = Ports.free(portsEach * count);
+    }
+
+    /// @param which counts a node's ports from 0
+    final int port(int id, int which) {
+        return ports.get(portsEach * (id - 1) + which);
     }
 
     public abstract void startAll() throws IOException, InterruptedException;

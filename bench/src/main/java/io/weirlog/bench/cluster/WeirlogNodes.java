@@ -26,7 +26,6 @@ public final class WeirlogNodes extends Nodes {
     private final List<String> roles;
     private final Map<String, String> settings;
     private final Extras extras;
-    private final List<Integer> ports;
 
     /// Optional node settings.
     ///
@@ -44,11 +43,10 @@ public final class WeirlogNodes extends Nodes {
 
     public WeirlogNodes(Path folder, List<String> roles, Map<String, String> settings, Extras extras)
             throws IOException {
-        super(folder, roles.size());
+        super(folder, roles.size(), PORTS_EACH);
         this.extras = extras;
         this.roles = List.copyOf(roles);
         this.settings = Map.copyOf(settings);
-        this.ports = Ports.free(PORTS_EACH * roles.size());
     }
 
     /// Starts `count` nodes, each a controller and a broker, and waits until they are ready.
@@ -62,13 +60,20 @@ public final class WeirlogNodes extends Nodes {
     /// Makes an authority and a certificate for all nodes, as a user would, and returns the settings that name them.
     /// The authority is the file `ca.crt`.
     public static Map<String, String> tls(Path folder) throws IOException, InterruptedException {
-        var command = List.of(launcher().toString(), "tls", "init", folder.toString(), "--node", "127.0.0.1");
-        NodeProcess.start(command, home(), folder.resolveSibling("tls.out")).awaitEnd(READY_SECONDS_MAX);
+        var arguments = List.of("tls", "init", folder.toString(), "--node", "127.0.0.1");
+        command(arguments, folder.resolveSibling("tls.out")).awaitEnd(READY_SECONDS_MAX);
         return Map.of(
                 "tls.mode", "on",
                 "tls.certificate", folder.resolve("127.0.0.1.crt").toString(),
                 "tls.key", folder.resolve("127.0.0.1.key").toString(),
                 "tls.ca", folder.resolve("ca.crt").toString());
+    }
+
+    /// Starts a `weirlog` command of this run's build.
+    static NodeProcess command(List<String> arguments, Path output) throws IOException {
+        var command = new ArrayList<>(arguments);
+        command.addFirst(launcher().toString());
+        return NodeProcess.start(command, home(), output);
     }
 
     static Path launcher() {
@@ -139,10 +144,6 @@ public final class WeirlogNodes extends Nodes {
 
     private void awaitReady(int id) throws IOException, InterruptedException {
         process(id).awaitLine("ready ", READY_SECONDS_MAX);
-    }
-
-    private int port(int id, int which) {
-        return ports.get(PORTS_EACH * (id - 1) + which);
     }
 
     @Override

@@ -1,7 +1,9 @@
 package io.weirlog.bench.cluster;
 
+import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.client.NewTopic;
@@ -22,10 +24,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
@@ -110,30 +109,19 @@ class MoveFromKafkaTest {
 
     // The command.
 
-    private static Process begin(Path output, String... arguments) throws IOException {
-        var command = new ArrayList<>(
-                List.of(System.getProperty("weirlog.launcher", ""), "migrate", "--from", kafka.addresses()));
-        command.addAll(List.of("--bootstrap-server", weirlog.address(1)));
-        command.addAll(List.of(arguments));
-        var builder = new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(output.toFile());
-        builder.environment()
-                .put(
-                        "WEIRLOG_HOME",
-                        Path.of("..", "deploy", "target", "weirlog")
-                                .toAbsolutePath()
-                                .normalize()
-                                .toString());
-        return builder.start();
+    private static NodeProcess begin(String... options) throws IOException {
+        var arguments = new ArrayList<>(
+                List.of("migrate", "--from", kafka.addresses(), "--bootstrap-server", weirlog.address(1)));
+        arguments.addAll(List.of(options));
+        return WeirlogNodes.command(arguments, Files.createTempFile(folder, "migrate", ".out"));
     }
 
     /// What the command prints.
     private static String migrate(int expectedStatus, String... arguments) throws Exception {
-        var output = Files.createTempFile(folder, "migrate", ".out");
-        var process = begin(output, arguments);
-        assertTrue(process.waitFor(MOVE_SECONDS_MAX, TimeUnit.SECONDS), "it does not end");
-        var text = Files.readString(output);
-        assertEquals(expectedStatus, process.exitValue(), text);
-        return text;
+        var process = begin(arguments);
+        int status = process.exitCode(MOVE_SECONDS_MAX);
+        assertEquals(expectedStatus, status, process.output());
+        return process.output();
     }
 
     // Kafka.
@@ -161,14 +149,6 @@ class MoveFromKafkaTest {
 
     private static String weirlogAddress() {
         return "127.0.0.1:" + kafkaPort;
-    }
-
-    private static void await(String what, BooleanSupplier condition) {
-        var deadlineNanos = System.nanoTime() + Duration.ofSeconds(60).toNanos();
-        while (!condition.getAsBoolean()) {
-            assertTrue(System.nanoTime() < deadlineNanos, "not within a minute: " + what);
-            LockSupport.parkNanos(Duration.ofMillis(20).toNanos());
-        }
     }
 
     /// All that a reader of committed records sees of a topic: where it begins and ends, and each record.
@@ -341,12 +321,10 @@ class MoveFromKafkaTest {
         var first = 60_000;
         create(topic, 2, Map.of());
         write(topic, 2, 0, first);
-        var output = folder.resolve("killed.out");
-        var killed = begin(output, "--topic", topic);
+        var killed = begin("--topic", topic);
         await("the copy has begun", () -> copied(topic) > 0 || !killed.isAlive());
-        killed.destroyForcibly();
-        assertTrue(killed.waitFor(20, TimeUnit.SECONDS));
-        assertTrue(killed.exitValue() != 0, () -> "it was done before it was killed: " + output);
+        killed.kill();
+        assertNotEquals(0, killed.exitCode(20), "it was done before it was killed");
 
         var again = migrate(0, "--topic", topic);
         assertTrue(again.contains("--finish"), again);
@@ -474,12 +452,7 @@ class MoveFromKafkaTest {
                 .get();
         await("Kafka lists both limits", () -> {
             var quotas = admin.describeClientQuotas(ClientQuotaFilter.all()).entities();
-            return quotas.toCompletionStage()
-                            .toCompletableFuture()
-                            .join()
-                            .getOrDefault(ann, Map.of())
-                            .size()
-                    == 2;
+            return quotas.get().getOrDefault(ann, Map.of()).size() == 2;
         });
         var told = migrate(0, "--access");
         assertTrue(told.contains("Kafka has no authorizer"), told);

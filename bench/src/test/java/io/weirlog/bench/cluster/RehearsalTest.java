@@ -17,7 +17,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -115,7 +114,7 @@ class RehearsalTest {
         }
     }
 
-    private Process begin(Map<String, String> login, String... options) throws IOException {
+    private NodeProcess begin(Map<String, String> login, String... options) throws IOException {
         var command = new ArrayList<>(List.of(folder.resolve("bin/weirlog").toString(), "migrate", "-b", address));
         command.addAll(List.of(
                 "--from",
@@ -123,20 +122,17 @@ class RehearsalTest {
                 "--from-config",
                 ShopPrograms.save(folder, login).toString()));
         command.addAll(List.of(options));
-        var builder = new ProcessBuilder(command)
-                .redirectErrorStream(true)
-                .redirectOutput(folder.resolve("migrate.out").toFile());
-        builder.environment().put("WEIRLOG_JAVA_OPTS", kafka.javaOptions());
-        var process = builder.start();
-        started.push(process::destroyForcibly);
+        var process = NodeProcess.start(
+                command, Map.of("WEIRLOG_JAVA_OPTS", kafka.javaOptions()), folder.resolve("migrate.out"));
+        started.push(process::kill);
         return process;
     }
 
-    private static String end(Process process, int code) throws Exception {
-        assertTrue(process.waitFor(SECONDS_MAX, TimeUnit.SECONDS));
-        var output = Files.readString(folder.resolve("migrate.out"));
-        System.out.println("migrate ended with " + process.exitValue() + "\n" + output);
-        assertEquals(code, process.exitValue(), output);
+    private static String end(NodeProcess process, int code) throws Exception {
+        int actual = process.exitCode(SECONDS_MAX);
+        var output = process.output();
+        System.out.println("migrate ended with " + actual + "\n" + output);
+        assertEquals(code, actual, output);
         return output;
     }
 
@@ -286,7 +282,8 @@ class RehearsalTest {
             long before = copied("orders");
             var process = begin(mover);
             programs.await("the copy advances", () -> copied("orders") > before || !process.isAlive());
-            end(process.destroyForcibly(), KILLED);
+            process.kill();
+            end(process, KILLED);
         }
         configure(ConfigResource.Type.TOPIC, "orders", "retention.ms", "-1");
         configure(ConfigResource.Type.GROUP, "workers", "share.delivery.count.limit", "9");

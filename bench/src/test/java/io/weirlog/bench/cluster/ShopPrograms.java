@@ -98,7 +98,7 @@ final class ShopPrograms implements AutoCloseable {
         configs.putAll(Map.of("replication.factor", "1", "num.stream.threads", "1", "commit.interval.ms", "1000"));
         var state = Files.createTempDirectory(folder, "streams");
         var command = List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                NodeProcess.JAVA,
                 "-XX:TieredStopAtLevel=1",
                 "-cp",
                 "../deploy/programs/target/lib/*",

@@ -39,7 +39,6 @@ public final class Checkpoints {
             client.backups().list().getBackupsList().stream()
                     .filter(Backup::getOwn)
                     .forEach(seen::add);
-
             return seen.size() > 3;
         });
     }

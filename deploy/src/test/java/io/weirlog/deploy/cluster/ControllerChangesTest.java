@@ -100,7 +100,6 @@ class ControllerChangesTest {
 
     /// On a busy machine a controller may seem silent for a moment: the change is refused, and asked for again.
     private static void change(ServerProcesses servers, int through, String... arguments) {
-
         var command = new ArrayList<>(List.of("controller"));
         command.addAll(List.of(arguments));
         command.addAll(List.of("-b", servers.address(through)));

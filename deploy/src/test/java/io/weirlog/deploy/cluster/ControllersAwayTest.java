@@ -54,7 +54,6 @@ class ControllersAwayTest {
 
     @Test
     void whatRunsRunsOn() throws Exception {
-
         try (var servers = ServerProcesses.onLoopback(
                         folder,
                         BROKERS,

@@ -173,7 +173,7 @@ class LostMetadataTest {
 
     @Test
     void aMajorityWithAnOlderCopyKeepsBothHistories() throws Exception {
-        servers.startEach(servers::launch, 1, 2, 3);
+        servers.startAll();
         try (var client = servers.client()) {
             var topics = new NumberedTopics(client);
             for (var topic : List.of("both", "lost")) {
@@ -194,7 +194,7 @@ class LostMetadataTest {
             var topics = new NumberedTopics(client);
             topics.write("both", 100, 130);
 
-            servers.startEach(servers::launch, 1);
+            servers.start(1);
 
             assertRejoined(client, 3, Set.of(1));
             await(

@@ -46,6 +46,7 @@ class ReassignmentUnderLoadTest {
     private static final String TOPIC = "large";
     private static final int PARTITIONS = 4;
     private static final int FILL_VALUE_BYTES = 16 * 1024;
+    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(5);
     private static final long BYTES = Long.getLong("weirlog.reassign.bytes", 48L << 20);
     private static final long BYTES_PER_SECOND = Math.max(6L << 20, BYTES / 80);
 
@@ -105,13 +106,9 @@ class ReassignmentUnderLoadTest {
         return Run.weirlog("broker", "evacuate", "1", "--yes", "-b", String.join(",", servers.addresses()));
     }
 
-    private static WeirlogClient connect(ServerProcesses servers) {
-        return servers.client(Duration.ofSeconds(5));
-    }
-
     /// Returns how many records each partition has then.
     private static Map<Integer, Long> fill(ServerProcesses servers) throws Exception {
-        try (var client = connect(servers)) {
+        try (var client = servers.client(REQUEST_TIMEOUT)) {
             // On 1 and 2, whatever would have been chosen.
             client.admin().createTopic(new NewTopic(TOPIC, PARTITIONS, 2, Map.of("segment.bytes", "16777216")));
             var targets = new TreeMap<PartitionRef, List<BrokerId>>();
@@ -161,13 +158,13 @@ class ReassignmentUnderLoadTest {
     }
 
     private static void await(ServerProcesses servers, String what, Predicate<WeirlogClient> condition) {
-        try (var client = connect(servers)) {
+        try (var client = servers.client(REQUEST_TIMEOUT)) {
             eventually(what, Duration.ofMinutes(10), () -> condition.test(client));
         }
     }
 
     private static void check(ServerProcesses servers, Map<Integer, Long> filled, SteadyLoad load) throws Exception {
-        try (var client = connect(servers)) {
+        try (var client = servers.client(REQUEST_TIMEOUT)) {
             var both = List.of(new BrokerId(2), new BrokerId(3));
             for (var partition : client.admin().describeTopic(TOPIC).partitions()) {
                 assertEquals(both, partition.replicas().stream().sorted().toList());

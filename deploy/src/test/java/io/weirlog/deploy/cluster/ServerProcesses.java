@@ -110,20 +110,17 @@ public final class ServerProcesses implements AutoCloseable {
     private Run launch(int id, IntStream controllers, String... more) {
         var quorum =
                 controllers.mapToObj(node -> node + "@" + hosts.apply(node)).collect(Collectors.joining(","));
-        var own = List.of(
+        var all = new ArrayList<>(List.of(
                 "node.id=" + id,
                 "cluster.id=processes",
                 "data.dir=" + dataDir(id),
                 "client.host=" + hosts.apply(id),
                 "client.port=" + CLIENT_PORT,
                 "internal.host=" + hosts.apply(id),
-                "controller.quorum=" + quorum);
-        var arguments = new ArrayList<String>();
-        arguments.add("server");
-        own.forEach(setting -> arguments.addAll(List.of("-c", setting)));
-        settings.forEach(setting -> arguments.addAll(List.of("-c", setting)));
-        List.of(more).forEach(setting -> arguments.addAll(List.of("-c", setting)));
-        var builder = Run.weirlogBuilder(arguments.toArray(String[]::new));
+                "controller.quorum=" + quorum));
+        all.addAll(settings);
+        all.addAll(List.of(more));
+        var builder = Run.serverBuilder(all);
         builder.command().addAll(0, prefixes.apply(id));
         builder.environment().put("WEIRLOG_JAVA_OPTS", "-Xmx256m -XX:TieredStopAtLevel=1 -XX:+UseSerialGC");
         var run = Run.of(builder);

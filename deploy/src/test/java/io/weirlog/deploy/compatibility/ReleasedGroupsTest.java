@@ -47,17 +47,14 @@ class ReleasedGroupsTest {
     private Path folder;
 
     private Run server(List<String> version) {
-        var builder = Run.weirlogBuilder("server");
-        for (var setting : List.of(
+        var builder = Run.serverBuilder(List.of(
                 "client.host=127.0.0.1",
                 "http.port=off",
                 "internal.port=0",
                 "client.port=" + clientPort,
                 "kafka.port=" + kafkaPort,
                 "raft.port=" + raftPort,
-                "data.dir=" + folder)) {
-            builder.command().addAll(List.of("-c", setting));
-        }
+                "data.dir=" + folder));
         builder.command().addAll(0, version);
         return Run.of(builder);
     }

@@ -26,7 +26,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -68,26 +67,23 @@ class FullCoordinatorsTest {
     private Path folder;
 
     private Run start() throws Exception {
-        var arguments = new ArrayList<>(List.of("server"));
-        Stream.of(
-                        "node.id=1",
-                        "cluster.id=full",
-                        "data.dir=" + folder.resolve("data"),
-                        "client.host=127.0.0.1",
-                        "client.port=" + ports.get(0),
-                        "internal.port=" + ports.get(1),
-                        "raft.port=" + ports.get(2),
-                        "http.port=off",
-                        "auth.mode=on",
-                        "auth.admin.token.file=" + Files.writeString(folder.resolve("token"), ADMIN_TOKEN),
-                        // A busy machine is no fault of the node's.
-                        "broker.session.timeout.ms=60000",
-                        "controller.broken.stream.grace.ms=60000")
-                .forEach(setting -> arguments.addAll(List.of("-c", setting)));
+        var builder = Run.serverBuilder(List.of(
+                "node.id=1",
+                "cluster.id=full",
+                "data.dir=" + folder.resolve("data"),
+                "client.host=127.0.0.1",
+                "client.port=" + ports.get(0),
+                "internal.port=" + ports.get(1),
+                "raft.port=" + ports.get(2),
+                "http.port=off",
+                "auth.mode=on",
+                "auth.admin.token.file=" + Files.writeString(folder.resolve("token"), ADMIN_TOKEN),
+                // A busy machine is no fault of the node's.
+                "broker.session.timeout.ms=60000",
+                "controller.broken.stream.grace.ms=60000"));
         if (IS_SHORT) {
-            arguments.addAll(List.of("-c", "coordinator.memory.bytes=8MiB"));
+            builder.command().addAll(List.of("-c", "coordinator.memory.bytes=8MiB"));
         }
-        var builder = Run.weirlogBuilder(arguments.toArray(String[]::new));
         builder.environment().put("WEIRLOG_JAVA_OPTS", "-Xmx256m -XX:+UseSerialGC -XX:+ExitOnOutOfMemoryError");
         var node = Run.of(builder);
         node.awaitReady();

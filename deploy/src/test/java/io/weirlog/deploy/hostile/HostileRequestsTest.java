@@ -94,22 +94,19 @@ class HostileRequestsTest {
     private final InetSocketAddress watchers = new InetSocketAddress(InetAddress.getLoopbackAddress(), free.get(2));
 
     private Run start(Path folder) throws InterruptedException {
-        var arguments = new ArrayList<>(List.of("server"));
-        Stream.of(
-                        "node.id=" + NODE,
-                        "cluster.id=" + CLUSTER,
-                        "data.dir=" + folder,
-                        "client.host=" + HOST,
-                        "client.port=" + client.getPort(),
-                        "internal.port=" + internal.getPort(),
-                        "raft.port=" + free.get(3),
-                        "http.port=" + watchers.getPort(),
-                        "http.records.enable=true",
-                        // A busy machine is no fault of the node's.
-                        "broker.session.timeout.ms=60000",
-                        "controller.broken.stream.grace.ms=60000")
-                .forEach(setting -> arguments.addAll(List.of("-c", setting)));
-        var builder = Run.weirlogBuilder(arguments.toArray(String[]::new));
+        var builder = Run.serverBuilder(List.of(
+                "node.id=" + NODE,
+                "cluster.id=" + CLUSTER,
+                "data.dir=" + folder,
+                "client.host=" + HOST,
+                "client.port=" + client.getPort(),
+                "internal.port=" + internal.getPort(),
+                "raft.port=" + free.get(3),
+                "http.port=" + watchers.getPort(),
+                "http.records.enable=true",
+                // A busy machine is no fault of the node's.
+                "broker.session.timeout.ms=60000",
+                "controller.broken.stream.grace.ms=60000"));
         builder.environment().put("WEIRLOG_JAVA_OPTS", "-Xmx256m -XX:+UseSerialGC -XX:TieredStopAtLevel=1");
         var node = Run.of(builder);
         node.awaitReady();

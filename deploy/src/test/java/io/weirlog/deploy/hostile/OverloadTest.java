@@ -63,22 +63,19 @@ class OverloadTest {
 
     private Run start(Path folder, String javaOptions, String... moreArguments)
             throws IOException, InterruptedException {
-        var arguments = new ArrayList<>(List.of("server"));
-        Stream.of(
-                        "node.id=1",
-                        "data.dir=" + folder,
-                        "client.host=127.0.0.1",
-                        "http.port=" + port,
-                        "client.port=" + ports.get(1),
-                        "internal.port=" + ports.get(2),
-                        "raft.port=" + ports.get(3),
-                        "kafka.port=" + ports.get(4),
-                        "schemas.port=" + ports.get(5),
-                        "cluster.id=" + SlowClients.CLUSTER,
-                        "http.records.enable=true")
-                .forEach(setting -> arguments.addAll(List.of("-c", setting)));
-        arguments.addAll(List.of(moreArguments));
-        var builder = Run.weirlogBuilder(arguments.toArray(String[]::new));
+        var builder = Run.serverBuilder(List.of(
+                "node.id=1",
+                "data.dir=" + folder,
+                "client.host=127.0.0.1",
+                "http.port=" + port,
+                "client.port=" + ports.get(1),
+                "internal.port=" + ports.get(2),
+                "raft.port=" + ports.get(3),
+                "kafka.port=" + ports.get(4),
+                "schemas.port=" + ports.get(5),
+                "cluster.id=" + SlowClients.CLUSTER,
+                "http.records.enable=true"));
+        builder.command().addAll(List.of(moreArguments));
         builder.environment()
                 .put("WEIRLOG_JAVA_OPTS", "-XX:MaxRAM=" + chartMib() + "m -XX:+ExitOnOutOfMemoryError " + javaOptions);
         var node = Run.of(builder);

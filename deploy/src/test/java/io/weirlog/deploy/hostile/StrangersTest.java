@@ -38,7 +38,6 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Stream;
 import javax.net.SocketFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
@@ -88,21 +87,19 @@ class StrangersTest {
 
     private Run start(Path folder, String... more) throws Exception {
         var token = Files.writeString(folder.resolve("admin-token"), ADMIN_TOKEN);
-        var arguments = new ArrayList<>(List.of("server"));
-        Stream.of(
-                        "data.dir=" + folder.resolve("data"),
-                        "client.host=" + HOST,
-                        "client.port=" + client.getPort(),
-                        "kafka.port=" + kafka.getPort(),
-                        "http.port=" + http.getPort(),
-                        "internal.port=" + free.get(3),
-                        "raft.port=" + free.get(4),
-                        "http.records.enable=true",
-                        "auth.mode=on",
-                        "auth.admin.token.file=" + token)
-                .forEach(setting -> arguments.addAll(List.of("-c", setting)));
-        Stream.of(more).forEach(setting -> arguments.addAll(List.of("-c", setting)));
-        var node = Run.weirlog(arguments.toArray(String[]::new));
+        var settings = new ArrayList<>(List.of(
+                "data.dir=" + folder.resolve("data"),
+                "client.host=" + HOST,
+                "client.port=" + client.getPort(),
+                "kafka.port=" + kafka.getPort(),
+                "http.port=" + http.getPort(),
+                "internal.port=" + free.get(3),
+                "raft.port=" + free.get(4),
+                "http.records.enable=true",
+                "auth.mode=on",
+                "auth.admin.token.file=" + token));
+        settings.addAll(List.of(more));
+        var node = Run.of(Run.serverBuilder(settings));
         node.awaitReady();
         return node;
     }

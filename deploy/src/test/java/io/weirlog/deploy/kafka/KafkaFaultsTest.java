@@ -31,7 +31,6 @@ class KafkaFaultsTest {
 
     @Test
     void nothingIsLostDoubledOrReordered(@TempDir Path folder) throws Exception {
-
         try (var nodes = KafkaNodes.start(folder)) {
             nodes.create(TOPIC, PARTITIONS);
             try (var producer = SteadyProducer.start(

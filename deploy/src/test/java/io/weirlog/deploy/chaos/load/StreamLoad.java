@@ -1,7 +1,5 @@
 package io.weirlog.deploy.chaos.load;
 
-import static io.weirlog.testing.Await.await;
-
 import io.weirlog.client.ConsumerOptions;
 import io.weirlog.client.GroupConsumer;
 import io.weirlog.client.GroupOptions;
