@@ -32,7 +32,6 @@ import java.util.function.UnaryOperator;
 import java.util.stream.LongStream;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.message.ShareFetchRequestData;
 import org.apache.kafka.common.message.ShareFetchResponseData;
@@ -228,12 +227,11 @@ class ShareFetchTest {
             node.create(topic, 1);
             try (var greedy = new ShareWire(node, topic, topic)) {
                 var request = greedy.next(1).setMaxWaitMs(0);
-                for (int topics = 0; topics < 160; topics++) {
-                    var wide = new ShareFetchRequestData.FetchTopic().setTopicId(Uuid.randomUuid());
-                    for (int number = 0; number < 100; number++) {
-                        wide.partitions().add(new ShareFetchRequestData.FetchPartition().setPartitionIndex(number));
-                    }
-                    request.topics().add(wide);
+                // The collection would need quadratic time to grow.
+                var partitions = new ShareFetchRequestData.FetchPartitionCollection(16_001);
+                request.topics().iterator().next().setPartitions(partitions);
+                for (int number = 0; number < 16_000; number++) {
+                    partitions.add(new ShareFetchRequestData.FetchPartition().setPartitionIndex(number));
                 }
                 var answer = greedy.ask(request);
                 assertEquals(Errors.SHARE_SESSION_LIMIT_REACHED.code(), answer.errorCode());

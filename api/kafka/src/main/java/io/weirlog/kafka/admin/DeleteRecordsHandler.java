@@ -16,6 +16,7 @@ import org.apache.kafka.common.message.DeleteRecordsRequestData;
 import org.apache.kafka.common.message.DeleteRecordsRequestData.DeleteRecordsTopic;
 import org.apache.kafka.common.message.DeleteRecordsResponseData;
 import org.apache.kafka.common.message.DeleteRecordsResponseData.DeleteRecordsPartitionResult;
+import org.apache.kafka.common.message.DeleteRecordsResponseData.DeleteRecordsPartitionResultCollection;
 import org.apache.kafka.common.message.DeleteRecordsResponseData.DeleteRecordsTopicResult;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
@@ -38,8 +39,16 @@ public final class DeleteRecordsHandler extends BrokerHandler<DeleteRecordsReque
                 DeleteRecordsHandler::denied);
     }
 
+    /// The collection gets its final size, because it needs quadratic time to grow with consecutive numbers.
+    private static DeleteRecordsTopicResult entryFor(DeleteRecordsTopic topic) {
+        return new DeleteRecordsTopicResult()
+                .setName(topic.name())
+                .setPartitions(new DeleteRecordsPartitionResultCollection(
+                        topic.partitions().size() + 1));
+    }
+
     private static DeleteRecordsTopicResult denied(DeleteRecordsTopic topic, short error) {
-        var entry = new DeleteRecordsTopicResult().setName(topic.name());
+        var entry = entryFor(topic);
         for (var partition : topic.partitions()) {
             entry.partitions()
                     .add(new DeleteRecordsPartitionResult()
@@ -73,7 +82,7 @@ public final class DeleteRecordsHandler extends BrokerHandler<DeleteRecordsReque
                 .iterator();
         var answer = new DeleteRecordsResponseData();
         for (var topic : request.topics()) {
-            var entry = new DeleteRecordsTopicResult().setName(topic.name());
+            var entry = entryFor(topic);
             for (var partition : topic.partitions()) {
                 var result = results.next();
                 // Kafka's brokers report a negative offset as out of range, not as a malformed request.

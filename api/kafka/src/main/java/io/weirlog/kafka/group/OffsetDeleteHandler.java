@@ -21,6 +21,7 @@ import org.apache.kafka.common.message.OffsetDeleteRequestData;
 import org.apache.kafka.common.message.OffsetDeleteRequestData.OffsetDeleteRequestTopic;
 import org.apache.kafka.common.message.OffsetDeleteResponseData;
 import org.apache.kafka.common.message.OffsetDeleteResponseData.OffsetDeleteResponsePartition;
+import org.apache.kafka.common.message.OffsetDeleteResponseData.OffsetDeleteResponsePartitionCollection;
 import org.apache.kafka.common.message.OffsetDeleteResponseData.OffsetDeleteResponseTopic;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
@@ -40,8 +41,16 @@ public final class OffsetDeleteHandler extends GroupHandler<OffsetDeleteRequestD
                 OffsetDeleteHandler::denied);
     }
 
+    /// The collection gets its final size, because it needs quadratic time to grow with consecutive numbers.
+    private static OffsetDeleteResponseTopic entryFor(OffsetDeleteRequestTopic topic) {
+        return new OffsetDeleteResponseTopic()
+                .setName(topic.name())
+                .setPartitions(new OffsetDeleteResponsePartitionCollection(
+                        topic.partitions().size() + 1));
+    }
+
     private static OffsetDeleteResponseTopic denied(OffsetDeleteRequestTopic topic, short error) {
-        var entry = new OffsetDeleteResponseTopic().setName(topic.name());
+        var entry = entryFor(topic);
         for (var partition : topic.partitions()) {
             entry.partitions()
                     .add(new OffsetDeleteResponsePartition()
@@ -72,7 +81,13 @@ public final class OffsetDeleteHandler extends GroupHandler<OffsetDeleteRequestD
     }
 
     private CompletableFuture<Reply> delete(OffsetDeleteRequestData request) {
-        var answer = new OffsetDeleteResponse.Builder();
+        var entries = new OffsetDeleteResponseData();
+        for (var topic : request.topics()) {
+            if (!topic.partitions().isEmpty() && entries.topics().find(topic.name()) == null) {
+                entries.topics().add(entryFor(topic));
+            }
+        }
+        var answer = new OffsetDeleteResponse.Builder().merge(entries);
         var known = new LinkedHashMap<TopicPartition, String>();
         for (var topic : request.topics()) {
             for (var wanted : topic.partitions()) {

@@ -204,9 +204,7 @@ final class Exchange {
                         (short) 0,
                         Errors.UNSUPPORTED_VERSION));
             }
-            request = bare
-                    ? login()
-                    : AbstractRequest.parseRequest(api.key(), context.version(), new BoundedReader(body)).request;
+            request = bare ? login() : RequestParser.parse(api.key(), context.version(), body);
         } catch (RuntimeException | Error e) {
             return CompletableFuture.completedFuture(
                     new Result.Disconnect("its " + api.key().name + " request cannot be read: " + e));

@@ -14,6 +14,7 @@ import org.apache.kafka.common.message.AddPartitionsToTxnRequestData;
 import org.apache.kafka.common.message.AddPartitionsToTxnRequestData.AddPartitionsToTxnTopic;
 import org.apache.kafka.common.message.AddPartitionsToTxnResponseData;
 import org.apache.kafka.common.message.AddPartitionsToTxnResponseData.AddPartitionsToTxnPartitionResult;
+import org.apache.kafka.common.message.AddPartitionsToTxnResponseData.AddPartitionsToTxnPartitionResultCollection;
 import org.apache.kafka.common.message.AddPartitionsToTxnResponseData.AddPartitionsToTxnTopicResult;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
@@ -86,7 +87,11 @@ public final class AddPartitionsToTxnHandler
             AddPartitionsToTxnRequestData request, BiFunction<String, Integer, Errors> errors) {
         var answer = new AddPartitionsToTxnResponseData();
         for (var topic : request.v3AndBelowTopics()) {
-            var result = new AddPartitionsToTxnTopicResult().setName(topic.name());
+            // The collection would need quadratic time to grow with consecutive numbers.
+            var result = new AddPartitionsToTxnTopicResult()
+                    .setName(topic.name())
+                    .setResultsByPartition(new AddPartitionsToTxnPartitionResultCollection(
+                            topic.partitions().size() + 1));
             for (var number : topic.partitions()) {
                 var error = errors.apply(topic.name(), number);
                 result.resultsByPartition()
