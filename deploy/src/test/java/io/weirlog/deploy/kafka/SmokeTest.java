@@ -8,6 +8,8 @@ import io.weirlog.client.ConsumerOptions;
 import io.weirlog.client.GroupOptions;
 import io.weirlog.client.StartAt;
 import io.weirlog.deploy.Command;
+import io.weirlog.deploy.Needs;
+import io.weirlog.deploy.Tool;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,6 +27,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.GroupState;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -90,6 +93,14 @@ class SmokeTest {
         }
         assertKafkasMemberReads(acknowledged.subList(committed, acknowledged.size()));
         assertEquals(acknowledged.size(), nodes.committed(GROUP, TOPIC));
+    }
+
+    @Nested
+    @Needs(Tool.KCAT)
+    class Kcat extends KcatRecords {
+        Kcat() {
+            super(nodes);
+        }
     }
 
     private void writeByBoth(String when) throws Exception {
