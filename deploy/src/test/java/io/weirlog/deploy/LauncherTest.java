@@ -186,7 +186,7 @@ class LauncherTest {
 
     /// With a real JVM. `TrainingTest` has the order of events.
     @Test
-    @Tag("slow")
+    @Tag("long")
     void theCacheForFastStartsIsMadeOnce() throws Exception {
         var home = Files.createDirectories(folder.resolve("home"));
         Files.createSymbolicLink(home.resolve("lib"), Path.of(BUILT, "lib"));
