@@ -1,11 +1,13 @@
 package io.weirlog.deploy;
 
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /// Where things are in a checkout.
 public final class Repository {
@@ -23,6 +25,24 @@ public final class Repository {
             throw new IllegalStateException("the tests run outside of a checkout");
         }
         return folder;
+    }
+
+    /// Returns the files with these endings, such as `md|xml`, at or below the places. It enters no build output.
+    public static List<Path> files(List<String> places, String endings) {
+        var wanted = Pattern.compile("\\.(" + endings + ")$").asPredicate();
+        return places.stream()
+                .flatMap(place -> below(ROOT.resolve(place).toFile()))
+                .filter(file -> wanted.test(file.getName()))
+                .map(File::toPath)
+                .toList();
+    }
+
+    private static Stream<File> below(File file) {
+        if (file.getName().equals("target") || file.getName().equals("node_modules")) {
+            return Stream.empty();
+        }
+        var children = file.listFiles();
+        return children == null ? Stream.of(file) : Stream.of(children).flatMap(Repository::below);
     }
 
     /// The commands of all shell blocks of a document: lines, or several that a backslash joins.

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.deploy.Repository;
 import io.weirlog.deploy.Run;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -13,6 +12,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
@@ -33,9 +33,11 @@ class LinksTest {
     /// A page that a comment or message names.
     private static final String NAMED_PAGE = "\\b(docs/[a-z0-9/-]+\\.md(?:#[a-z0-9-]+)?)";
 
+    private final Map<Path, Set<String>> sections = new HashMap<>();
+
     @Test
-    void ofPages() throws IOException {
-        assertNoBrokenLinks(files("md"));
+    void ofPages() {
+        assertNoBrokenLinks(Repository.files(PLACES, "md"));
     }
 
     @Test
@@ -48,7 +50,7 @@ class LinksTest {
         }
     }
 
-    private static void assertNoBrokenLinks(List<Path> pages) {
+    private void assertNoBrokenLinks(List<Path> pages) {
         var broken = new ArrayList<String>();
         var count = 0;
         for (var page : pages) {
@@ -66,11 +68,12 @@ class LinksTest {
     }
 
     @Test
-    void ofSourcesAndSettings() throws IOException {
+    void ofSourcesAndSettings() {
         var broken = new ArrayList<String>();
         var count = 0;
-        for (var file : files("java|proto|js|yml|yaml|tpl|sh|service")) {
-            for (var page : Documents.matches(NAMED_PAGE, Documents.text(file))) {
+        for (var file : Repository.files(PLACES, "java|proto|js|yml|yaml|tpl|sh|service")) {
+            var text = Documents.text(file);
+            for (var page : text.contains("docs/") ? Documents.matches(NAMED_PAGE, text) : List.<String>of()) {
                 count++;
                 if (!leadsSomewhere(Repository.ROOT.resolve("README.md"), page)) {
                     broken.add(Repository.ROOT.relativize(file) + ": " + page);
@@ -81,14 +84,17 @@ class LinksTest {
         assertTrue(count > 20, "only " + count + " pages are named");
     }
 
-    private static boolean leadsSomewhere(Path page, String link) {
+    private boolean leadsSomewhere(Path page, String link) {
         var parts = link.split("#", 2);
         var target = parts[0].isEmpty() ? page : page.resolveSibling(parts[0]).normalize();
-        return Files.exists(target) && (parts.length == 1 || sections(target).contains(parts[1]));
+        return Files.exists(target)
+                && (parts.length == 1
+                        || sections.computeIfAbsent(target, LinksTest::sectionsOf)
+                                .contains(parts[1]));
     }
 
     /// The names that GitHub gives to a page's headings.
-    private static Set<String> sections(Path page) {
+    private static Set<String> sectionsOf(Path page) {
         var sections = new HashSet<String>();
         var seen = new HashMap<String, Integer>();
         for (var heading : Documents.matches(HEADING, prose(page))) {
@@ -104,18 +110,5 @@ class LinksTest {
 
     private static String prose(Path page) {
         return CODE_BLOCK.matcher(Documents.text(page)).replaceAll("");
-    }
-
-    private static List<Path> files(String endings) throws IOException {
-        var found = new ArrayList<Path>();
-        for (var place : PLACES) {
-            try (var files = Files.walk(Repository.ROOT.resolve(place))) {
-                files.filter(file -> file.toString().matches(".*\\.(" + endings + ")"))
-                        .filter(file -> !file.toString().matches(".*/(target|node_modules)/.*"))
-                        .filter(Files::isRegularFile)
-                        .forEach(found::add);
-            }
-        }
-        return found;
     }
 }

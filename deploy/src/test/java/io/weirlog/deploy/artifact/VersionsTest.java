@@ -4,13 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.deploy.Repository;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -44,16 +40,14 @@ class VersionsTest {
     }
 
     @Test
-    void isTheOneThatPagesAndExamplesName() throws IOException {
+    void isTheOneThatPagesAndExamplesName() {
         var named = new ArrayList<String>();
-        for (var page : PAGES) {
-            for (var file : files(Repository.ROOT.resolve(page))) {
-                var text = Documents.text(file);
-                for (var pattern : NAMED) {
-                    var found = pattern.matcher(text);
-                    while (found.find()) {
-                        named.add(Repository.ROOT.relativize(file) + " " + found.group(1));
-                    }
+        for (var file : Repository.files(PAGES, "md|xml|yaml|yml|sh|txt")) {
+            var text = Documents.text(file);
+            for (var pattern : NAMED) {
+                var found = pattern.matcher(text);
+                while (found.find()) {
+                    named.add(Repository.ROOT.relativize(file) + " " + found.group(1));
                 }
             }
         }
@@ -63,14 +57,5 @@ class VersionsTest {
                 named.stream()
                         .filter(one -> !one.endsWith(" " + Settings.version()))
                         .toList());
-    }
-
-    private static List<Path> files(Path top) throws IOException {
-        try (Stream<Path> files = Files.walk(top)) {
-            return files.filter(file -> file.toString().matches(".*\\.(md|xml|yaml|yml|sh|txt)"))
-                    .filter(file -> !file.toString().matches(".*/(target|node_modules)/.*"))
-                    .filter(Files::isRegularFile)
-                    .toList();
-        }
     }
 }

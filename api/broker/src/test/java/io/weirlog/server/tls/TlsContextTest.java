@@ -273,7 +273,9 @@ class TlsContextTest {
 
     private void renew(String name, KeyPair keys) throws Exception {
         issue("server", name, keys, CertificateWriter.Use.NODE);
-        issue("client", name, keys, CertificateWriter.Use.NODE);
+        for (var ending : List.of(".crt", ".key")) {
+            Files.write(folder.resolve("client" + ending), Files.readAllBytes(folder.resolve("server" + ending)));
+        }
         assertInstanceOf(TlsKeys.Reload.Changed.class, serverKeys.reload());
         assertInstanceOf(TlsKeys.Reload.Changed.class, clientKeys.reload());
     }
