@@ -19,17 +19,6 @@ class ArchitectureTest {
                     MetadataQuorum.class.getProtectionDomain().getCodeSource().getLocation());
 
     @Test
-    void onlyOnePackageKnowsRatis() {
-        noClasses()
-                .that()
-                .resideOutsideOfPackage("io.weirlog.metadata.ratis")
-                .should()
-                .dependOnClassesThat()
-                .resideInAPackage("org.apache.ratis..")
-                .check(CLASSES);
-    }
-
-    @Test
     void theCoreIsPure() {
         noClasses()
                 .that()

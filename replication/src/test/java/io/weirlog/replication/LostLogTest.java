@@ -18,11 +18,11 @@ import io.weirlog.replication.directory.HighWatermarkCheckpoint;
 import io.weirlog.replication.directory.KeptTails;
 import io.weirlog.replication.partition.FollowerRole;
 import io.weirlog.replication.partition.PartitionView;
+import io.weirlog.testing.Folders;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -48,7 +48,7 @@ class LostLogTest extends ThreeBrokers {
         appended(ONE);
         awaitSameLogs(ALL, 4);
         stopAll();
-        copy(first(), older());
+        Folders.copy(first(), older());
         restartWith(ALL);
         for (var i = 0; i < 3; i++) {
             appended(ONE);
@@ -86,25 +86,9 @@ class LostLogTest extends ThreeBrokers {
         }
     }
 
-    private static void copy(Path from, Path to) throws IOException {
-        try (var files = Files.walk(from)) {
-            for (var file : files.toList()) {
-                Files.copy(file, to.resolve(from.relativize(file)));
-            }
-        }
-    }
-
-    private static void delete(Path directory) throws IOException {
-        try (var files = Files.walk(directory)) {
-            for (var file : files.sorted(Comparator.reverseOrder()).toList()) {
-                Files.delete(file);
-            }
-        }
-    }
-
     private void putOlderLogBack() throws IOException {
-        delete(first().resolve(LOG));
-        copy(older().resolve(LOG), first().resolve(LOG));
+        Folders.delete(first().resolve(LOG));
+        Folders.copy(older().resolve(LOG), first().resolve(LOG));
     }
 
     private PartitionView view(BrokerId broker) {
@@ -123,7 +107,7 @@ class LostLogTest extends ThreeBrokers {
     @EnumSource
     void aMissingLogIsCopiedFromAnotherReplica(Durability durability) throws Exception {
         writeAndStop(durability);
-        delete(first().resolve(LOG));
+        Folders.delete(first().resolve(LOG));
         restartWith(ALL);
         assertHealed();
     }
@@ -131,7 +115,7 @@ class LostLogTest extends ThreeBrokers {
     @Test
     void aMissingLogIsNoticedWithoutASavedWatermark() throws Exception {
         writeAndStop(Durability.FSYNC);
-        delete(first());
+        Folders.delete(first());
         restartWith(ALL);
         assertHealed();
     }
@@ -305,11 +289,11 @@ class LostLogTest extends ThreeBrokers {
     @ValueSource(booleans = {false, true})
     void followersKeepWhatACleanlyElectedLeaderLacks(boolean emptied) throws Exception {
         writeAndStop(Durability.FSYNC);
-        delete(first());
+        Folders.delete(first());
         if (emptied) {
             Files.createDirectories(first().resolve(LOG));
         } else {
-            copy(older(), first());
+            Folders.copy(older(), first());
         }
         var logged = new ListAppender<ILoggingEvent>();
         logged.list = new CopyOnWriteArrayList<>();
@@ -333,8 +317,8 @@ class LostLogTest extends ThreeBrokers {
     @Test
     void followersGiveUpWhatTheLeaderLacksIfTheTopicAllowsIt() throws Exception {
         writeAndStop(Durability.FSYNC);
-        delete(first());
-        copy(older(), first());
+        Folders.delete(first());
+        Folders.copy(older(), first());
         lagMax = Duration.ofMillis(750);
         restartWith(ALL);
         await(() -> controller().current().metadata().inSync().equals(List.of(ONE)));
@@ -353,7 +337,7 @@ class LostLogTest extends ThreeBrokers {
             lone.host(LogConfig.defaults());
             lone.append();
             lone.close();
-            delete(folder.resolve(LOG));
+            Folders.delete(folder.resolve(LOG));
             lone.restart();
             lone.host(LogConfig.defaults());
             assertEquals(

@@ -20,8 +20,6 @@ import io.weirlog.v1.ErrorReason;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.URI;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -281,15 +279,12 @@ class GroupDirectReadsTest {
         return metric(1, RELAYED) == before;
     }
 
-    private long metric(int id, String pattern) throws IOException {
-        var page =
-                URI.create("http://127.0.0.1:" + nodes.node(id).node.httpPort().orElseThrow() + "/metrics");
-        try (var body = page.toURL().openStream()) {
-            return new String(body.readAllBytes(), StandardCharsets.UTF_8)
-                    .lines()
-                    .filter(line -> line.toLowerCase(Locale.ROOT).matches(pattern))
-                    .mapToLong(line -> (long) Double.parseDouble(line.substring(line.lastIndexOf(' ') + 1)))
-                    .sum();
-        }
+    private long metric(int id, String pattern) {
+        return nodes.node(id)
+                .metrics()
+                .lines()
+                .filter(line -> line.toLowerCase(Locale.ROOT).matches(pattern))
+                .mapToLong(line -> (long) Double.parseDouble(line.substring(line.lastIndexOf(' ') + 1)))
+                .sum();
     }
 }

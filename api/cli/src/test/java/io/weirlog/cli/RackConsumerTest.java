@@ -13,10 +13,6 @@ import io.weirlog.common.BrokerId;
 import io.weirlog.server.config.ControllerKeys;
 import io.weirlog.server.config.NodeKeys;
 import io.weirlog.server.fixture.TestCluster;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -71,7 +67,10 @@ class RackConsumerTest {
                 };
                 await("it reads from its rack", () -> {
                     exchange.run();
-                    return followerReadBytes() > 0;
+                    return cluster.node(2)
+                                    .samples("weirlog_replication_follower_read_bytes_total", "")
+                                    .sum()
+                            > 0;
                 });
                 cluster.stop(2);
                 for (int i = 0; i < 20; i++) {
@@ -97,19 +96,5 @@ class RackConsumerTest {
                     && client.reassignments().ongoing().isEmpty();
         });
         client.admin().electLeaders(io.weirlog.client.LeaderElection.PREFERRED, List.of(new PartitionRef("t", 0)));
-    }
-
-    private double followerReadBytes() throws Exception {
-        try (var http = HttpClient.newHttpClient()) {
-            var request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:"
-                            + cluster.node(2).node.httpPort().orElseThrow() + "/metrics"))
-                    .build();
-            return http.send(request, HttpResponse.BodyHandlers.ofString())
-                    .body()
-                    .lines()
-                    .filter(line -> line.startsWith("weirlog_replication_follower_read_bytes_total"))
-                    .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' ') + 1)))
-                    .sum();
-        }
     }
 }

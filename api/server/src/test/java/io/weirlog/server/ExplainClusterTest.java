@@ -10,6 +10,7 @@ import io.grpc.StatusRuntimeException;
 import io.weirlog.server.config.NodeKeys;
 import io.weirlog.server.config.StorageKeys;
 import io.weirlog.server.fixture.TestCluster;
+import io.weirlog.testing.Folders;
 import io.weirlog.v1.ClusterSubject;
 import io.weirlog.v1.CreateTopicRequest;
 import io.weirlog.v1.ExplainRequest;
@@ -19,11 +20,9 @@ import io.weirlog.v1.Finding;
 import io.weirlog.v1.FindingKind;
 import io.weirlog.v1.PartitionSubject;
 import io.weirlog.v1.Replicas;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -71,7 +70,7 @@ class ExplainClusterTest {
         cluster.stop(FULL);
         cluster.stop(LOST_A_DISK);
         assertTrue(cluster.node(WELL).append("copied", 0, "a").getFirst().hasAppended());
-        delete(lost);
+        Folders.delete(lost);
         // Nothing can be read there.
         Files.createFile(lost);
         cluster.with(FULL, StorageKeys.DISK_RESERVE, RESERVE_GIB + "GiB");
@@ -90,14 +89,6 @@ class ExplainClusterTest {
                         .putAllConfigs(configs)
                         .addAllReplicas(List.of(partitions))
                         .build());
-    }
-
-    private static void delete(Path folder) throws IOException {
-        try (var files = Files.walk(folder)) {
-            for (var file : files.sorted(Comparator.reverseOrder()).toList()) {
-                Files.delete(file);
-            }
-        }
     }
 
     @AfterAll

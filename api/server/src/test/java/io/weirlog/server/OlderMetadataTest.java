@@ -17,6 +17,7 @@ import io.weirlog.metadata.inspect.MetadataFiles;
 import io.weirlog.metadata.inspect.SoleVoter;
 import io.weirlog.server.fixture.HistoryProposal;
 import io.weirlog.server.fixture.TestCluster;
+import io.weirlog.testing.Folders;
 import io.weirlog.v1.AlterReassignmentsRequest;
 import io.weirlog.v1.CommitOffsetsRequest;
 import io.weirlog.v1.CreateTopicRequest;
@@ -213,7 +214,7 @@ class OlderMetadataTest {
 
     private void copyAndRestart(String part) throws IOException {
         cluster.stop(1);
-        OlderCopyTest.copy(folder.resolve(part), folder.resolve("copy"));
+        Folders.copy(folder.resolve(part), folder.resolve("copy"));
         cluster.start(1);
     }
 

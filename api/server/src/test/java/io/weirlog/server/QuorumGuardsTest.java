@@ -15,14 +15,13 @@ import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.server.node.Node;
 import io.weirlog.testing.Await;
+import io.weirlog.testing.Folders;
 import io.weirlog.v1.Controller;
 import io.weirlog.v1.DescribeQuorumRequest;
 import io.weirlog.v1.RemoveControllerRequest;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -53,7 +52,7 @@ class QuorumGuardsTest {
             cluster.node(3).append("orders", 0, "one");
 
             cluster.stop(3);
-            delete(folder.resolve("node-3"));
+            Folders.delete(folder.resolve("node-3"));
             var replaced = CompletableFuture.runAsync(() -> cluster.start(3));
             assertThrows(
                     TimeoutException.class,
@@ -108,7 +107,7 @@ class QuorumGuardsTest {
             var refused = String.valueOf(start.get(40, TimeUnit.SECONDS).getMessage());
             assertTrue(refused.contains("was removed from the controllers while it was down"), refused);
 
-            delete(folder.resolve("node-3").resolve("metadata"));
+            Folders.delete(folder.resolve("node-3").resolve("metadata"));
             cluster.start(3);
             assertEquals(List.of(1, 2, 3), voters(cluster.node(1)));
         }
@@ -245,13 +244,5 @@ class QuorumGuardsTest {
                 .filter(controller -> !controller.getJoining())
                 .map(Controller::getNodeId)
                 .toList();
-    }
-
-    private static void delete(Path folder) throws IOException {
-        try (var paths = Files.walk(folder)) {
-            for (var path : paths.sorted(Comparator.reverseOrder()).toList()) {
-                Files.delete(path);
-            }
-        }
     }
 }

@@ -15,6 +15,7 @@ import io.weirlog.server.config.ControllerKeys;
 import io.weirlog.server.config.RequestKeys;
 import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.server.node.Node;
+import io.weirlog.testing.Folders;
 import io.weirlog.testing.FreePorts;
 import io.weirlog.v1.CreateTopicRequest;
 import io.weirlog.v1.Replicas;
@@ -77,7 +78,7 @@ class ReturningVotersTest {
     @Test
     void aVoterWithTheLaterHistoryYieldsAlthoughItStartsFirst() throws Exception {
         cluster.stop(3);
-        OlderCopyTest.copy(folder.resolve("node-3"), folder.resolve("copy"));
+        Folders.copy(folder.resolve("node-3"), folder.resolve("copy"));
         cluster.start(3);
         cluster.stop(2);
         writeOnFirst();
@@ -103,7 +104,7 @@ class ReturningVotersTest {
     @Test
     void anOlderCopyAndAnEmptyDiskJoinByThemselves() throws Exception {
         cluster.stop(3);
-        OlderCopyTest.copy(folder.resolve("node-3"), folder.resolve("copy-3"));
+        Folders.copy(folder.resolve("node-3"), folder.resolve("copy-3"));
         cluster.start(3);
         writeOnFirst();
         // An election would make the others forget what 3 has acknowledged, and it would catch up like any laggard.
@@ -130,7 +131,7 @@ class ReturningVotersTest {
     @Test
     void anOlderCopyThatHasStartedRaftStopsWithTheRemedy() throws Exception {
         cluster.stop(3);
-        OlderCopyTest.copy(folder.resolve("node-3"), folder.resolve("copy-3"));
+        Folders.copy(folder.resolve("node-3"), folder.resolve("copy-3"));
         cluster.start(3);
         var own = cluster.config(3).cluster().controller(new BrokerId(3)).orElseThrow();
         var list = "3@127.0.0.1:" + own.raftPort() + ":" + own.internalPort() + ",9@127.0.0.1:" + FreePorts.next() + ":"
@@ -153,7 +154,7 @@ class ReturningVotersTest {
             cluster.stop(id);
         }
         for (int id = 2; id <= 3; id++) {
-            OlderCopyTest.copy(folder.resolve("node-" + id), folder.resolve("copy-" + id));
+            Folders.copy(folder.resolve("node-" + id), folder.resolve("copy-" + id));
         }
         cluster.start(2, 3);
         writeOnFirst();
@@ -182,7 +183,7 @@ class ReturningVotersTest {
     private void putBack(int id) throws IOException {
         var data = folder.resolve("node-" + id);
         Files.move(data, Files.createTempDirectory(folder, "replaced").resolve("data"));
-        OlderCopyTest.copy(folder.resolve("copy-" + id), data);
+        Folders.copy(folder.resolve("copy-" + id), data);
     }
 
     private void writeOnFirst() {

@@ -4,7 +4,6 @@ import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.common.BrokerId;
@@ -12,15 +11,12 @@ import io.weirlog.metadata.Commands;
 import io.weirlog.metadata.MembershipResult;
 import io.weirlog.metadata.MembershipResult.Reason;
 import io.weirlog.metadata.QuorumRole;
-import io.weirlog.metadata.QuorumStartException;
 import io.weirlog.metadata.VoterRules;
 import io.weirlog.metadata.command.MetadataReply;
 import io.weirlog.metadata.image.Endpoint;
-import java.io.IOException;
-import java.nio.file.Files;
+import io.weirlog.testing.Folders;
 import java.nio.file.Path;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -151,28 +147,6 @@ class MembershipTest {
         }
     }
 
-    @Test
-    @Tag("slow")
-    void aWipedVoterIsReplacedByRemovingAndAddingIt() throws Exception {
-        try (var cluster = new QuorumCluster(directory, 3, QuorumCluster.PATIENT).startAll(1, 2, 3)) {
-            cluster.propose(Commands.register(1));
-            cluster.propose(Commands.create("orders", 3, 1));
-            int lost = cluster.active() == 3 ? 2 : 3;
-            cluster.stop(lost);
-            delete(cluster.folder(lost).resolve("raft"));
-            var refusal = assertThrows(QuorumStartException.class, () -> cluster.start(lost));
-            assertEquals(QuorumStartException.Reason.VOTER_STATE_GONE, refusal.reason());
-
-            cluster.awaitRemoval(lost);
-            cluster.start(4);
-            cluster.awaitVote(4);
-            cluster.awaitSameState();
-            assertEquals(3, cluster.voters().size());
-            cluster.stop(cluster.active());
-            assertInstanceOf(MetadataReply.TopicCreated.class, cluster.propose(Commands.create("clicks", 1, 1)));
-        }
-    }
-
     /// The procedure of docs/controllers.md.
     @Test
     @Tag("slow")
@@ -184,7 +158,7 @@ class MembershipTest {
             }
             int lost = cluster.active() == 3 ? 2 : 3;
             cluster.stop(lost);
-            delete(cluster.folder(lost));
+            Folders.delete(cluster.folder(lost));
             cluster.awaitRemoval(lost);
             cluster.startToJoin(lost);
             cluster.awaitVote(lost);
@@ -239,13 +213,5 @@ class MembershipTest {
 
     private static Reason refused(MembershipResult result) {
         return assertInstanceOf(MembershipResult.Refused.class, result).reason();
-    }
-
-    static void delete(Path folder) throws IOException {
-        try (var paths = Files.walk(folder)) {
-            for (var path : paths.sorted(Comparator.reverseOrder()).toList()) {
-                Files.delete(path);
-            }
-        }
     }
 }

@@ -1,6 +1,5 @@
 package io.weirlog.metadata.quorum;
 
-import static io.weirlog.metadata.quorum.MembershipTest.delete;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -19,6 +18,7 @@ import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.command.MetadataReply;
 import io.weirlog.metadata.command.RejectReason;
 import io.weirlog.metadata.image.Endpoint;
+import io.weirlog.testing.Folders;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.net.InetAddress;
@@ -99,13 +99,14 @@ class MetadataQuorumTest {
             for (int i = 0; i < 20; i++) {
                 propose(quorum, Commands.create("topic-" + i, 2, 1));
             }
-            copy(directory, crashed); // What a kill leaves: every answered command is on disk, nothing was closed.
+            Folders.copy(
+                    directory, crashed); // What a kill leaves: every answered command is on disk, nothing was closed.
             try (var survivor = started(config(crashed, CLUSTER, 1))) {
                 assertEquals(quorum.stateHash(), survivor.stateHash());
                 assertEquals(20, survivor.feed().image().topics().size());
             }
         } finally {
-            delete(crashed);
+            Folders.delete(crashed);
         }
     }
 
@@ -166,7 +167,7 @@ class MetadataQuorumTest {
     @Test
     void refusesToVoteAgainWithoutItsLog() throws Exception {
         started(config()).close();
-        delete(directory.resolve("raft"));
+        Folders.delete(directory.resolve("raft"));
         var refusal = refused(config(), Reason.VOTER_STATE_GONE);
         assertTrue(
                 String.valueOf(refusal)
@@ -209,7 +210,7 @@ class MetadataQuorumTest {
             propose(quorum, Commands.register(1));
             churn(quorum, 400);
         }
-        delete(raft("sm"));
+        Folders.delete(raft("sm"));
         refused(config(), Reason.STATE_DAMAGED);
     }
 
@@ -219,7 +220,7 @@ class MetadataQuorumTest {
             propose(quorum, Commands.register(1));
             churn(quorum, 20);
         }
-        delete(raft("sm")); // Or the snapshot would make up for the log.
+        Folders.delete(raft("sm")); // Or the snapshot would make up for the log.
         flipBit(onlyFile("current", "log_.*"), 200);
         refused(config(), Reason.STATE_DAMAGED);
     }
@@ -341,14 +342,6 @@ class MetadataQuorumTest {
             int value = file.read();
             file.seek(position);
             file.write(value ^ 1);
-        }
-    }
-
-    private static void copy(Path from, Path to) throws IOException {
-        try (var paths = Files.walk(from)) {
-            for (var path : (Iterable<Path>) paths::iterator) {
-                Files.copy(path, to.resolve(from.relativize(path).toString()));
-            }
         }
     }
 }

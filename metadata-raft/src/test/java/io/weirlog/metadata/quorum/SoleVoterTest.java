@@ -20,6 +20,7 @@ import io.weirlog.metadata.inspect.MetadataFiles;
 import io.weirlog.metadata.inspect.MetadataFilesException;
 import io.weirlog.metadata.inspect.SoleVoter;
 import io.weirlog.metadata.ratis.RaftLogFile;
+import io.weirlog.testing.Folders;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -74,8 +75,8 @@ class SoleVoterTest {
             for (int id = 1; id <= 3; id++) {
                 cluster.stop(id);
             }
-            MembershipTest.delete(cluster.folder(2));
-            MembershipTest.delete(cluster.folder(3));
+            Folders.delete(cluster.folder(2));
+            Folders.delete(cluster.folder(3));
 
             var all = List.of(new BrokerId(1), new BrokerId(2), new BrokerId(3));
             assertEquals(all, SoleVoter.make(cluster.folder(1), true).former());
