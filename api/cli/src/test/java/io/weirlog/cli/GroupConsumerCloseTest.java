@@ -16,6 +16,7 @@ import io.weirlog.client.StartAt;
 import io.weirlog.client.WeirlogException;
 import io.weirlog.server.fixture.Shared;
 import io.weirlog.server.fixture.TestNode;
+import io.weirlog.v1.DescribeGroupRequest;
 import io.weirlog.v1.ErrorReason;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -140,6 +141,10 @@ class GroupConsumerCloseTest {
             });
         }
         node.write(topic, 0, 20, 25);
+        var group = node.groups()
+                .describeGroup(
+                        DescribeGroupRequest.newBuilder().setGroupId(topic).build());
+        assertEquals(5, group.getOffsets(0).getLagRecords());
         try (var consumer = consumer(options().start(StartAt.latest()))) {
             assertEquals(List.of("20", "21", "22", "23", "24"), read(consumer));
         }

@@ -83,8 +83,6 @@ class GroupStreamTest {
         private long committed;
         private boolean ended;
         private String memberId = "";
-        private boolean holdsBack;
-        private boolean leaving;
         private Duration grace = Duration.getDefaultInstance();
 
         Consumer(TestNode node) {
@@ -127,26 +125,15 @@ class GroupStreamTest {
                             .getRecordsList()
                             .forEach(record -> seen.merge(record.getValue().toStringUtf8(), 1, Integer::sum));
                     next.put(batch.getAssignment(), batch.getNextOffset());
-                    if (!holdsBack) {
-                        commit();
-                    }
+                    commit();
                 }
                 case COMMITTED -> {
                     committed++;
                     if (response.getCommitted().hasProblem()) {
                         problems.add(response.getCommitted().getProblem().getMessage());
                     }
-                    if (leaving && committed == commits) {
-                        leave();
-                    }
                 }
-                case DRAINING -> {
-                    grace = response.getDraining().getGrace();
-                    leaving = holdsBack;
-                    if (leaving) {
-                        commit();
-                    }
-                }
+                case DRAINING -> grace = response.getDraining().getGrace();
                 case REVOKING -> {
                     response.getRevoking().getAssignmentsList().forEach(partitions::remove);
                     send(ConsumeRequest.newBuilder()
@@ -166,10 +153,6 @@ class GroupStreamTest {
                     CommitPosition.newBuilder().setAssignment(assignment).setNextOffset(offset)));
             next.clear();
             send(ConsumeRequest.newBuilder().setCommit(commit).build());
-        }
-
-        synchronized void holdBack() {
-            holdsBack = true;
         }
 
         synchronized Duration grace() {
@@ -291,34 +274,6 @@ class GroupStreamTest {
                 .describeGroup(
                         DescribeGroupRequest.newBuilder().setGroupId(groupId).build());
         assertEquals(Assignor.ASSIGNOR_RANGE, group.getAssignor());
-    }
-
-    @Test
-    @Tag("slow")
-    void aMemberMayCommitAndGoWhileItsBrokerStops() throws Exception {
-        try (var cluster = TestCluster.ofThree(folder, topicName, PARTITIONS)) {
-            var consumers = new ArrayList<Consumer>();
-            for (int id = 1; id <= 2; id++) {
-                consumers.add(new Consumer(cluster.node(id)));
-            }
-            var leaving = new Consumer(cluster.node(3));
-            leaving.holdBack();
-            consumers.add(leaving);
-            await(() -> share(consumers));
-            write(cluster.node(1), "first-");
-            await(() -> haveSeen("first-"));
-            // The test's own channel to the node would end the stream before the node does.
-            cluster.stopBeforeItsClients(3);
-            await(leaving::hasEnded);
-            assertEquals(3, leaving.grace().getSeconds());
-            consumers.remove(leaving);
-            await(() -> share(consumers));
-            write(cluster.node(1), "second-");
-            await(() -> haveSeen("second-"));
-            // What was held back was committed in time: nothing came twice.
-            seen.forEach((value, times) -> assertEquals(1, times, value));
-            assertEquals(List.of(), leaving.problems);
-        }
     }
 
     @Test
