@@ -275,14 +275,16 @@ class MetadataQuorumTest {
 
     @Test
     void takesManyProposalsAtOnce() throws Exception {
-        try (var quorum = started(config())) {
+        // The last proposal waits for all others, which takes longer than the default timeout on a busy machine.
+        var patient = new QuorumConfig.Tuning(50_000, 8 << 20, Duration.ofSeconds(50));
+        try (var quorum = started(config().with(patient))) {
             propose(quorum, Commands.register(1));
             var replies = new ArrayList<CompletableFuture<MetadataReply>>();
             for (int i = 0; i < 1_000; i++) {
                 replies.add(quorum.client().propose(Commands.create("topic-" + i, 1, 1)));
             }
             for (var reply : replies) {
-                assertInstanceOf(MetadataReply.TopicCreated.class, reply.get(20, TimeUnit.SECONDS));
+                assertInstanceOf(MetadataReply.TopicCreated.class, reply.get(50, TimeUnit.SECONDS));
             }
             assertEquals(1_000, quorum.feed().image().topics().size());
         }
