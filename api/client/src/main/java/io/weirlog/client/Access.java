@@ -114,13 +114,10 @@ public final class Access {
 
     private List<UserSummary> users() {
         var users = new ArrayList<UserSummary>();
-        var pageToken = "";
-        do {
-            var request = ListUsersRequest.newBuilder().setPageToken(pageToken).build();
-            var page = calls.call(AccessServiceGrpc.getListUsersMethod(), request, timeout);
+        var request = ListUsersRequest.getDefaultInstance();
+        for (var page : calls.pages(AccessServiceGrpc.getListUsersMethod(), request, timeout)) {
             users.addAll(page.getUsersList());
-            pageToken = page.getNextPageToken();
-        } while (!pageToken.isEmpty());
+        }
         return users;
     }
 
@@ -156,13 +153,10 @@ public final class Access {
     /// Lists all tokens, expired ones included.
     public List<TokenListing> listTokens() {
         var tokens = new ArrayList<TokenListing>();
-        var pageToken = "";
-        do {
-            var request = ListTokensRequest.newBuilder().setPageToken(pageToken).build();
-            var page = calls.call(AccessServiceGrpc.getListTokensMethod(), request, timeout);
+        var request = ListTokensRequest.getDefaultInstance();
+        for (var page : calls.pages(AccessServiceGrpc.getListTokensMethod(), request, timeout)) {
             page.getTokensList().forEach(token -> tokens.add(AccessProtos.listing(token)));
-            pageToken = page.getNextPageToken();
-        } while (!pageToken.isEmpty());
+        }
         return tokens;
     }
 
@@ -195,11 +189,9 @@ public final class Access {
 
     private List<AccessRule> listRules(ListRulesRequest.Builder request) {
         var rules = new ArrayList<AccessRule>();
-        do {
-            var page = calls.call(AccessServiceGrpc.getListRulesMethod(), request.build(), timeout);
+        for (var page : calls.pages(AccessServiceGrpc.getListRulesMethod(), request.build(), timeout)) {
             page.getRulesList().forEach(rule -> rules.add(AccessProtos.rule(rule)));
-            request.setPageToken(page.getNextPageToken());
-        } while (!request.getPageToken().isEmpty());
+        }
         return rules;
     }
 
@@ -280,13 +272,10 @@ public final class Access {
 
     private List<SubjectQuota> storedQuotas() {
         var quotas = new ArrayList<SubjectQuota>();
-        var pageToken = "";
-        do {
-            var request = ListQuotasRequest.newBuilder().setPageToken(pageToken).build();
-            var page = calls.call(AccessServiceGrpc.getListQuotasMethod(), request, timeout);
+        var request = ListQuotasRequest.getDefaultInstance();
+        for (var page : calls.pages(AccessServiceGrpc.getListQuotasMethod(), request, timeout)) {
             quotas.addAll(page.getQuotasList());
-            pageToken = page.getNextPageToken();
-        } while (!pageToken.isEmpty());
+        }
         return quotas;
     }
 
@@ -306,14 +295,12 @@ public final class Access {
     /// Lists the capacity quotas with their usage. A broker of version 0.2.0 has none.
     public List<CapacityQuota> listCapacityQuotas() {
         var quotas = new ArrayList<CapacityQuota>();
-        var request = ListCapacityQuotasRequest.newBuilder();
+        var request = ListCapacityQuotasRequest.getDefaultInstance();
         try {
-            do {
-                var page = calls.call(AccessServiceGrpc.getListCapacityQuotasMethod(), request.build(), timeout);
+            for (var page : calls.pages(AccessServiceGrpc.getListCapacityQuotasMethod(), request, timeout)) {
                 page.getQuotasList()
                         .forEach(quota -> CapacityProtos.quota(quota).ifPresent(quotas::add));
-                request.setPageToken(page.getNextPageToken());
-            } while (!request.getPageToken().isEmpty());
+            }
         } catch (WeirlogException e) {
             if (e.code() != Status.Code.UNIMPLEMENTED) {
                 throw e;

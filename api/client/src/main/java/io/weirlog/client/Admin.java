@@ -98,13 +98,10 @@ public final class Admin {
     /// Lists all topics.
     public List<TopicListing> listTopics() {
         var topics = new ArrayList<TopicListing>();
-        var pageToken = "";
-        do {
-            var request = ListTopicsRequest.newBuilder().setPageToken(pageToken).build();
-            var page = calls.call(AdminServiceGrpc.getListTopicsMethod(), request, timeout);
+        var request = ListTopicsRequest.getDefaultInstance();
+        for (var page : calls.pages(AdminServiceGrpc.getListTopicsMethod(), request, timeout)) {
             page.getTopicsList().forEach(topic -> topics.add(FromProto.listing(topic)));
-            pageToken = page.getNextPageToken();
-        } while (!pageToken.isEmpty());
+        }
         return topics;
     }
 

@@ -11,10 +11,12 @@ import io.weirlog.v1.DescribeClusterResponse;
 import io.weirlog.v1.ElectionOutcome;
 import io.weirlog.v1.Leader;
 import io.weirlog.v1.NamedPartition;
+import io.weirlog.v1.Problem;
 import io.weirlog.v1.Topic;
 import io.weirlog.v1.TopicSummary;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
 
@@ -118,5 +120,13 @@ final class FromProto {
 
     static List<BrokerId> brokerIds(List<Integer> ids) {
         return ids.stream().map(BrokerId::new).toList();
+    }
+
+    /// Returns one error for each coordinator that a listing could not reach. Pass the problems of every page: a
+    /// coordinator that fails for only one page still leaves the list incomplete.
+    static List<WeirlogException> unreachable(List<Problem> problems) {
+        var errors = new LinkedHashMap<String, WeirlogException>();
+        problems.forEach(problem -> errors.putIfAbsent(problem.getMessage(), WeirlogException.of(problem)));
+        return List.copyOf(errors.values());
     }
 }

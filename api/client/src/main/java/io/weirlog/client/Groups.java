@@ -16,12 +16,12 @@ import io.weirlog.v1.ListGroupsRequest;
 import io.weirlog.v1.OffsetCommit;
 import io.weirlog.v1.OffsetReset;
 import io.weirlog.v1.OffsetResetResult;
+import io.weirlog.v1.Problem;
 import io.weirlog.v1.SetOffsetsRequest;
 import io.weirlog.v1.TopicPartitions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -56,18 +56,13 @@ public final class Groups {
     /// Lists all groups whose coordinators are reachable.
     public GroupList list() {
         var groups = new ArrayList<GroupListing>();
-        // Collect errors from every page: a coordinator that fails for only one page still leaves the list incomplete.
-        var missing = new LinkedHashMap<String, WeirlogException>();
-        var pageToken = "";
-        do {
-            var request = ListGroupsRequest.newBuilder().setPageToken(pageToken).build();
-            var page = calls.call(GroupsServiceGrpc.getListGroupsMethod(), request, timeout);
+        var problems = new ArrayList<Problem>();
+        var request = ListGroupsRequest.getDefaultInstance();
+        for (var page : calls.pages(GroupsServiceGrpc.getListGroupsMethod(), request, timeout)) {
             page.getGroupsList().forEach(group -> groups.add(listing(group)));
-            page.getProblemsList()
-                    .forEach(problem -> missing.putIfAbsent(problem.getMessage(), WeirlogException.of(problem)));
-            pageToken = page.getNextPageToken();
-        } while (!pageToken.isEmpty());
-        return new GroupList(groups, List.copyOf(missing.values()));
+            problems.addAll(page.getProblemsList());
+        }
+        return new GroupList(groups, FromProto.unreachable(problems));
     }
 
     /// @throws WeirlogException `UNKNOWN_GROUP`

@@ -6,6 +6,7 @@ import io.weirlog.v1.ControlQueueRequest;
 import io.weirlog.v1.CreateQueueRequest;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.ListQueuesRequest;
+import io.weirlog.v1.Problem;
 import io.weirlog.v1.QueuePosition;
 import io.weirlog.v1.QueueSeek;
 import io.weirlog.v1.QueueServiceGrpc;
@@ -13,8 +14,8 @@ import io.weirlog.v1.QueueSummary;
 import io.weirlog.v1.SeekQueueRequest;
 import io.weirlog.v1.SeekQueueResponse;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -109,17 +110,13 @@ final class QueueAdmin {
 
     /// Passes on the queues of all pages, and returns the errors of unreachable coordinators.
     List<WeirlogException> list(Consumer<QueueSummary> queues) {
-        var missing = new LinkedHashMap<String, WeirlogException>();
-        var pageToken = "";
-        do {
-            var request = ListQueuesRequest.newBuilder().setPageToken(pageToken).build();
-            var page = calls.call(QueueServiceGrpc.getListQueuesMethod(), request, timeout);
+        var problems = new ArrayList<Problem>();
+        var request = ListQueuesRequest.getDefaultInstance();
+        for (var page : calls.pages(QueueServiceGrpc.getListQueuesMethod(), request, timeout)) {
             page.getQueuesList().forEach(queues);
-            page.getProblemsList()
-                    .forEach(problem -> missing.putIfAbsent(problem.getMessage(), WeirlogException.of(problem)));
-            pageToken = page.getNextPageToken();
-        } while (!pageToken.isEmpty());
-        return List.copyOf(missing.values());
+            problems.addAll(page.getProblemsList());
+        }
+        return FromProto.unreachable(problems);
     }
 
     Map<PartitionRef, Long> planSeek(String queue, Optional<String> topic, OptionalInt partition, StartAt to) {

@@ -82,14 +82,12 @@ public final class Roles {
     /// Lists the roles, ordered by name.
     public List<RoleListing> list() {
         var roles = new ArrayList<RoleListing>();
-        var request = ListRolesRequest.newBuilder();
-        do {
-            var page = calls.call(AccessServiceGrpc.getListRolesMethod(), request.build(), timeout);
+        var request = ListRolesRequest.getDefaultInstance();
+        for (var page : calls.pages(AccessServiceGrpc.getListRolesMethod(), request, timeout)) {
             page.getRolesList()
                     .forEach(role ->
                             roles.add(new RoleListing(role.getName(), role.getUserCount(), role.getRuleCount())));
-            request.setPageToken(page.getNextPageToken());
-        } while (!request.getPageToken().isEmpty());
+        }
         return roles;
     }
 
@@ -101,11 +99,9 @@ public final class Roles {
         var request = ListRoleGrantsRequest.newBuilder();
         role.ifPresent(request::setRole);
         user.ifPresent(request::setUser);
-        do {
-            var page = calls.call(AccessServiceGrpc.getListRoleGrantsMethod(), request.build(), timeout);
+        for (var page : calls.pages(AccessServiceGrpc.getListRoleGrantsMethod(), request.build(), timeout)) {
             page.getGrantsList().forEach(grant -> grants.add(new RoleGrant(grant.getRole(), grant.getUser())));
-            request.setPageToken(page.getNextPageToken());
-        } while (!request.getPageToken().isEmpty());
+        }
         return grants;
     }
 }

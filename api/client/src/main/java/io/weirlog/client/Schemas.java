@@ -78,23 +78,18 @@ public final class Schemas {
     public List<String> subjects(String prefix, boolean includeDeleted) {
         var request = ListSubjectsRequest.newBuilder().setSubjectPrefix(prefix).setIncludeDeleted(includeDeleted);
         var subjects = new ArrayList<String>();
-        do {
-            var page = calls.call(SchemaServiceGrpc.getListSubjectsMethod(), request.build(), timeout);
+        for (var page : calls.pages(SchemaServiceGrpc.getListSubjectsMethod(), request.build(), timeout)) {
             subjects.addAll(page.getSubjectsList());
-            request.setPageToken(page.getNextPageToken());
-        } while (!request.getPageToken().isEmpty());
+        }
         return subjects;
     }
 
     /// Returns the versions of all pages.
     public List<SchemaVersion> versions(ListSchemaVersionsRequest selection) {
-        var request = selection.toBuilder();
         var versions = new ArrayList<SchemaVersion>();
-        do {
-            var page = calls.call(SchemaServiceGrpc.getListSchemaVersionsMethod(), request.build(), timeout);
+        for (var page : calls.pages(SchemaServiceGrpc.getListSchemaVersionsMethod(), selection, timeout)) {
             versions.addAll(page.getVersionsList());
-            request.setPageToken(page.getNextPageToken());
-        } while (!request.getPageToken().isEmpty());
+        }
         return versions;
     }
 
@@ -103,11 +98,9 @@ public final class Schemas {
         var request =
                 ListSchemaReferrersRequest.newBuilder().setSubject(subject).setVersion(version);
         var ids = new ArrayList<Integer>();
-        do {
-            var page = calls.call(SchemaServiceGrpc.getListSchemaReferrersMethod(), request.build(), timeout);
+        for (var page : calls.pages(SchemaServiceGrpc.getListSchemaReferrersMethod(), request.build(), timeout)) {
             ids.addAll(page.getIdsList());
-            request.setPageToken(page.getNextPageToken());
-        } while (!request.getPageToken().isEmpty());
+        }
         return ids;
     }
 

@@ -73,12 +73,10 @@ public final class SelfService {
     /// Lists all tokens of this user, expired ones included.
     public List<TokenListing> listTokens() {
         var tokens = new ArrayList<TokenListing>();
-        var request = ListOwnTokensRequest.newBuilder();
-        do {
-            var page = calls.call(AccessServiceGrpc.getListOwnTokensMethod(), request.build(), timeout);
+        var request = ListOwnTokensRequest.getDefaultInstance();
+        for (var page : calls.pages(AccessServiceGrpc.getListOwnTokensMethod(), request, timeout)) {
             page.getTokensList().forEach(token -> tokens.add(AccessProtos.listing(token)));
-            request.setPageToken(page.getNextPageToken());
-        } while (!request.getPageToken().isEmpty());
+        }
         return tokens;
     }
 }

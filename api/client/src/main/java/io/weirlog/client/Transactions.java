@@ -9,12 +9,11 @@ import io.weirlog.v1.DescribeTransactionRequest;
 import io.weirlog.v1.DescribeTransactionResponse;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.ListTransactionsRequest;
+import io.weirlog.v1.Problem;
 import io.weirlog.v1.TransactionServiceGrpc;
 import io.weirlog.v1.TransactionSummary;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Optional;
 
 /// Looks at transactions, and aborts those that their producers have left open. Every call blocks for at most the
@@ -44,18 +43,12 @@ public final class Transactions {
 
     private TransactionList list(ListTransactionsRequest wanted) {
         var found = new ArrayList<TransactionListing>();
-        // Collect errors from every page: a coordinator that fails for only one page still leaves the list incomplete.
-        var missing = new LinkedHashMap<String, WeirlogException>();
-        var pageToken = "";
-        do {
-            var request = wanted.toBuilder().setPageToken(pageToken).build();
-            var page = calls.call(TransactionServiceGrpc.getListTransactionsMethod(), request, timeout);
+        var problems = new ArrayList<Problem>();
+        for (var page : calls.pages(TransactionServiceGrpc.getListTransactionsMethod(), wanted, timeout)) {
             page.getTransactionsList().forEach(one -> found.add(listing(one)));
-            page.getProblemsList()
-                    .forEach(problem -> missing.putIfAbsent(problem.getMessage(), WeirlogException.of(problem)));
-            pageToken = page.getNextPageToken();
-        } while (!pageToken.isEmpty());
-        return new TransactionList(found, List.copyOf(missing.values()));
+            problems.addAll(page.getProblemsList());
+        }
+        return new TransactionList(found, FromProto.unreachable(problems));
     }
 
     /// @throws WeirlogException `UNKNOWN_TRANSACTIONAL_ID`

@@ -1,5 +1,6 @@
 package io.weirlog.client;
 
+import com.google.protobuf.Message;
 import io.grpc.CallOptions;
 import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
@@ -15,6 +16,8 @@ import io.weirlog.v1.DescribeClusterRequest;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.Problem;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
@@ -214,6 +217,23 @@ final class UnaryCalls {
             connections.failed(address, channel, failure.problem());
             throw failure;
         }
+    }
+
+    /// Returns all pages of a listing. Its messages must have the fields `page_token` and `next_page_token`.
+    ///
+    /// @param timeout applies to each page
+    @SuppressWarnings("unchecked") // A message's builder builds a message of the same class.
+    <Q extends Message, R extends Message> List<R> pages(MethodDescriptor<Q, R> method, Q first, Duration timeout) {
+        var tokenField = first.getDescriptorForType().findFieldByName("page_token");
+        var pages = new ArrayList<R>();
+        var token = first.getField(tokenField);
+        do {
+            var page = call(
+                    method, (Q) first.toBuilder().setField(tokenField, token).build(), timeout);
+            pages.add(page);
+            token = page.getField(page.getDescriptorForType().findFieldByName("next_page_token"));
+        } while (!token.equals(""));
+        return pages;
     }
 
     /// Calls the given broker, or any broker if none is given.
