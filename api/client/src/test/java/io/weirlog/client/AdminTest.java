@@ -17,22 +17,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 @Execution(ExecutionMode.CONCURRENT)
-class AdminTest {
-    private final InMemoryBroker broker = InMemoryBroker.start();
-    private final WeirlogClient client = WeirlogClient.connect(broker.address());
+class AdminTest extends BrokerAndClient {
     private final Admin admin = client.admin();
-
-    @AfterEach
-    void close() {
-        client.close();
-        broker.close();
-    }
 
     @Test
     void createsAndDescribesATopic() {

@@ -1,5 +1,7 @@
 package io.weirlog.client;
 
+import static io.weirlog.client.Listeners.IGNORED;
+import static io.weirlog.client.Listeners.NOBODY;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotSame;
@@ -10,8 +12,6 @@ import com.google.protobuf.ByteString;
 import io.weirlog.record.Compression;
 import io.weirlog.record.RecordBatch;
 import io.weirlog.record.RecordReader;
-import io.weirlog.v1.AppendResult;
-import io.weirlog.v1.Problem;
 import io.weirlog.v1.ProduceAppend;
 import io.weirlog.v1.ProduceInitial;
 import io.weirlog.v1.ProduceInitialized;
@@ -27,28 +27,6 @@ import org.junit.jupiter.api.Test;
 class BatchArraysTest {
     private static final DataPlane DATA_PLANE = new DataPlane(BufferSource.HEAP);
     private static final PartitionRef PARTITION = new PartitionRef("t", 0);
-    private static final ProduceStream.Listener NOBODY = new ProduceStream.Listener() {
-        @Override
-        public void opened(ProduceStream stream, ProduceInitialized initialized) {}
-
-        @Override
-        public void answered(ProduceStream stream, AppendResult result) {}
-
-        @Override
-        public void draining(ProduceStream stream) {}
-
-        @Override
-        public void ended(ProduceStream stream, Problem problem) {}
-    };
-
-    private static final SendCallback IGNORED = new SendCallback() {
-        @Override
-        public void onAcknowledged(Acknowledgement acknowledgement) {}
-
-        @Override
-        public void onFailed(WeirlogException failure) {}
-    };
-
     private final BufferMemory memory = new BufferMemory(1024 * 1024);
     private final BatchArrays arrays = new BatchArrays(memory);
 

@@ -1,5 +1,6 @@
 package io.weirlog.client;
 
+import static io.weirlog.client.ConsumerTest.numbers;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -13,8 +14,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
@@ -22,23 +21,14 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /// Positions that change while a stream is open and has not named its partitions yet.
 @Execution(ExecutionMode.CONCURRENT)
-class ConsumerPositionTest {
+class ConsumerPositionTest extends BrokerAndClient {
     private static final Duration STEP = Duration.ofMillis(20);
     private static final PartitionRef P0 = new PartitionRef("t", 0);
-
-    private final InMemoryBroker broker = InMemoryBroker.start();
-    private final WeirlogClient client = WeirlogClient.connect(broker.address());
 
     @BeforeEach
     void write() {
         broker.createTopic("t", 1);
         write(0, 100);
-    }
-
-    @AfterEach
-    void close() {
-        client.close();
-        broker.close();
     }
 
     private void write(int from, int to) {
@@ -47,10 +37,6 @@ class ConsumerPositionTest {
                 producer.send("t", Integer.toString(i)).join();
             }
         }
-    }
-
-    private static List<String> numbers(int from, int to) {
-        return IntStream.range(from, to).mapToObj(Integer::toString).toList();
     }
 
     /// A consumer that has read everything, and whose next stream is open but knows no numbers yet.

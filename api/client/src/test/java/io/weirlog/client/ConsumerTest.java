@@ -23,7 +23,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
@@ -33,23 +32,14 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /// What the consumer does when nothing goes wrong.
 @Execution(ExecutionMode.CONCURRENT)
-class ConsumerTest {
+class ConsumerTest extends BrokerAndClient {
     private static final Duration STEP = Duration.ofMillis(100);
     private static final PartitionRef P0 = new PartitionRef("t", 0);
     private static final PartitionRef P1 = new PartitionRef("t", 1);
 
-    private final InMemoryBroker broker = InMemoryBroker.start();
-    private final WeirlogClient client = WeirlogClient.connect(broker.address());
-
     @BeforeEach
     void createTopic() {
         broker.createTopic("t", 2);
-    }
-
-    @AfterEach
-    void close() {
-        client.close();
-        broker.close();
     }
 
     /// Writes `from` to `to` (exclusive) as text, in batches of ten.
@@ -74,7 +64,7 @@ class ConsumerTest {
         }
     }
 
-    private static List<String> numbers(int from, int to) {
+    static List<String> numbers(int from, int to) {
         return IntStream.range(from, to).mapToObj(Integer::toString).toList();
     }
 

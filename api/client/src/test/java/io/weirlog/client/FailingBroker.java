@@ -7,11 +7,10 @@ import io.weirlog.v1.Problem;
 import io.weirlog.wire.Problems;
 import java.time.Duration;
 import java.util.Optional;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 
 /// A producer without idempotence, and a broker that refuses, vanishes or is slow.
-abstract class FailingBroker {
+abstract class FailingBroker extends BrokerAndClient {
     static final Duration PATIENCE = Duration.ofSeconds(20);
     /// A test lets this timeout expire, but a busy machine must connect and send within it.
     static final Duration BRIEF = Duration.ofSeconds(2);
@@ -23,19 +22,9 @@ abstract class FailingBroker {
     static final Optional<AppendOutcome> NOT_APPENDED = Optional.of(AppendOutcome.APPEND_OUTCOME_NOT_APPENDED);
     static final Optional<AppendOutcome> UNKNOWN = Optional.of(AppendOutcome.APPEND_OUTCOME_UNKNOWN);
 
-    final InMemoryBroker broker = InMemoryBroker.start();
-    final WeirlogClient client = WeirlogClient.connect(broker.address());
-
     @BeforeEach
     void createTopic() {
         broker.createTopic("t", 1);
-    }
-
-    @AfterEach
-    void close() {
-        broker.release();
-        client.close();
-        broker.close();
     }
 
     static ProducerOptions.Builder eager() {

@@ -7,17 +7,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.grpc.Status;
 import io.weirlog.v1.AppendOutcome;
 import io.weirlog.v1.ErrorReason;
-import io.weirlog.v1.Problem;
 import io.weirlog.wire.Problems;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,30 +21,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /// What a producer does whose records brokers tell apart by number.
 @Isolated("has deadlines of a few hundred milliseconds")
-class IdempotentProducerTest {
-    private static final Problem OVERLOADED =
-            Problems.problem(Status.Code.RESOURCE_EXHAUSTED, ErrorReason.ERROR_REASON_OVERLOADED, "full");
-    private static final Problem MALFORMED =
-            Problems.problem(Status.Code.INVALID_ARGUMENT, ErrorReason.ERROR_REASON_BATCH_MALFORMED, "bad");
-    private static final Optional<AppendOutcome> NOT_APPENDED = Optional.of(AppendOutcome.APPEND_OUTCOME_NOT_APPENDED);
-    private static final Optional<AppendOutcome> UNKNOWN = Optional.of(AppendOutcome.APPEND_OUTCOME_UNKNOWN);
+class IdempotentProducerTest extends FailingBroker {
 
-    private final InMemoryBroker broker = InMemoryBroker.start();
-    private final WeirlogClient client = WeirlogClient.connect(broker.address());
-
-    @BeforeEach
-    void createTopic() {
-        broker.createTopic("t", 1);
-    }
-
-    @AfterEach
-    void close() {
-        broker.release();
-        client.close();
-        broker.close();
-    }
-
-    private static ProducerOptions.Builder eager() {
+    private static ProducerOptions.Builder idempotent() {
         return ProducerOptions.builder().linger(Duration.ZERO);
     }
 
@@ -68,7 +43,7 @@ class IdempotentProducerTest {
     @MethodSource("losses")
     void sendsAgainWhatMayBeInTheLog(Reaction loss) {
         broker.react(loss, loss);
-        try (var producer = client.producer(eager().build())) {
+        try (var producer = client.producer(idempotent().build())) {
             assertEquals(OptionalLong.of(0), offset(producer.send("t", "a")));
             assertEquals(OptionalLong.of(1), offset(producer.send("t", "b")));
         }
@@ -82,7 +57,7 @@ class IdempotentProducerTest {
             broker.react(new Reaction.Hold(new Reaction.Accept()));
         }
         broker.react(new Reaction.Hold(new Reaction.AppendAndBreak()));
-        try (var producer = client.producer(eager().batchBytes(256).build())) {
+        try (var producer = client.producer(idempotent().batchBytes(256).build())) {
             var sent = IntStream.range(0, 100)
                     .mapToObj(i -> producer.send("t", "a value of some length, number " + i))
                     .toList();
@@ -99,7 +74,7 @@ class IdempotentProducerTest {
     @Test
     void whatFollowsARecordThatIsNeverTakenIsNumberedAnew() {
         broker.react(new Reaction.Hold(Reaction.refuse(MALFORMED)), new Reaction.Hold(new Reaction.Accept()));
-        try (var producer = client.producer(eager().build())) {
+        try (var producer = client.producer(idempotent().build())) {
             var first = producer.send("t", "a");
             Await.until("the first is on its way", () -> broker.heldCount() == 1);
             var second = producer.send("t", "b");
@@ -116,7 +91,7 @@ class IdempotentProducerTest {
     @Test
     void aProducerThatWasForgottenGoesOnInItsNextEpoch() {
         broker.createTopic("u", 1);
-        try (var producer = client.producer(eager().build())) {
+        try (var producer = client.producer(idempotent().build())) {
             offset(producer.send("t", "a"));
             offset(producer.send("u", "a"));
             broker.forgetProducers("t", 0);
@@ -131,7 +106,7 @@ class IdempotentProducerTest {
     void aFencedProducerSendsNothingAnyMore() {
         var fenced = Problems.problem(
                 Status.Code.ABORTED, ErrorReason.ERROR_REASON_PRODUCER_FENCED, "another instance has taken over");
-        try (var producer = client.producer(eager().build())) {
+        try (var producer = client.producer(idempotent().build())) {
             offset(producer.send("t", "a"));
             broker.react(Reaction.refuse(fenced));
             for (var i = 0; i < 2; i++) {
@@ -149,7 +124,7 @@ class IdempotentProducerTest {
                 Status.Code.UNAVAILABLE, ErrorReason.ERROR_REASON_METADATA_UNAVAILABLE, "no quorum right now");
         var unsupported = Problems.problem(Status.Code.UNIMPLEMENTED, ErrorReason.ERROR_REASON_UNSUPPORTED, "too old");
         broker.refuseProducers(unavailable, unavailable, unsupported);
-        try (var producer = client.producer(eager().build())) {
+        try (var producer = client.producer(idempotent().build())) {
             var failure = ProducerTest.failure(producer.send("t", "a").orTimeout(20, TimeUnit.SECONDS));
             assertEquals(ErrorReason.ERROR_REASON_UNSUPPORTED, failure.reason());
             assertEquals(NOT_APPENDED, failure.outcome());
@@ -166,7 +141,7 @@ class IdempotentProducerTest {
     @Test
     void whatIsNotAnsweredInTimeIsUnknownAndTheRestGoesOn() {
         broker.react(new Reaction.Hold(new Reaction.AppendAndBreak()));
-        var options = eager().deliveryTimeout(FailingBroker.BRIEF).build();
+        var options = idempotent().deliveryTimeout(BRIEF).build();
         try (var producer = client.producer(options)) {
             var first = producer.send("t", "a");
             Await.until("it is on its way", () -> broker.heldCount() == 1);
@@ -182,7 +157,7 @@ class IdempotentProducerTest {
     @Test
     void whatIsLostForGoodLeavesNoGap() {
         broker.react(new Reaction.Hold(new Reaction.Break()));
-        var options = eager().deliveryTimeout(FailingBroker.BRIEF).build();
+        var options = idempotent().deliveryTimeout(BRIEF).build();
         try (var producer = client.producer(options)) {
             var first = producer.send("t", "a");
             Await.until("it is on its way", () -> broker.heldCount() == 1);
@@ -205,7 +180,7 @@ class IdempotentProducerTest {
     @Test
     void waitsNoLongerForALeaderThatHangsOnceThereIsAnotherOne() {
         try (var second = InMemoryBroker.start();
-                var producer = client.producer(eager().build())) {
+                var producer = client.producer(idempotent().build())) {
             second.createTopic("t", 1);
             broker.react(new Reaction.Hold(new Reaction.Break()));
             var held = producer.send("t", "a");

@@ -17,16 +17,13 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /// What users may plug into a producer: partitioners and interceptors, good ones and bad ones.
-class ProducerHooksTest {
+class ProducerHooksTest extends BrokerAndClient {
     private static final Duration ENDLESS = Duration.ofMinutes(10);
 
-    private final InMemoryBroker broker = InMemoryBroker.start();
-    private final WeirlogClient client = WeirlogClient.connect(broker.address());
     private final List<String> told = new CopyOnWriteArrayList<>();
 
     @BeforeEach
@@ -34,12 +31,6 @@ class ProducerHooksTest {
         broker.createTopic("one", 1);
         broker.createTopic("two", 2);
         broker.createTopic("many", 5);
-    }
-
-    @AfterEach
-    void close() {
-        client.close();
-        broker.close();
     }
 
     private Producer producer(Partitioner partitioner) {

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.grpc.Status;
 import io.weirlog.v1.ErrorReason;
+import io.weirlog.v1.Problem;
 import io.weirlog.wire.Problems;
 import java.time.Duration;
 import java.util.List;
@@ -21,11 +22,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 class ProducerLeadersTest extends FailingBroker {
     @Test
     void refreshesWhenTheLeaderHasMoved() {
-        var notLeader = Problems.problem(
-                Status.Code.FAILED_PRECONDITION,
-                ErrorReason.ERROR_REASON_NOT_LEADER,
-                "moved",
-                Map.of("leader_id", "1", "leader_epoch", "4", "leader_address", broker.address()));
+        var notLeader = movedTo(broker, 1, 4);
         try (var producer = client.producer(eager().build())) {
             producer.send("t", "a").join();
             var describes = broker.describesSeen();
@@ -42,11 +39,7 @@ class ProducerLeadersTest extends FailingBroker {
                 var producer = client.producer(eager().build())) {
             second.createTopic("t", 1);
             producer.send("t", "a").join();
-            broker.react(Reaction.refuse(Problems.problem(
-                    Status.Code.FAILED_PRECONDITION,
-                    ErrorReason.ERROR_REASON_NOT_LEADER,
-                    "moved",
-                    Map.of("leader_id", "2", "leader_epoch", "4", "leader_address", second.address()))));
+            broker.react(Reaction.refuse(movedTo(second, 2, 4)));
             producer.send("t", "b").join();
             assertEquals(List.of("b"), second.values("t", 0));
         }
@@ -98,11 +91,7 @@ class ProducerLeadersTest extends FailingBroker {
     void whatIsSaidLateOfADeletedTopicDoesNotCountForItsNamesake() {
         try (var second = InMemoryBroker.start();
                 var producer = client.producer(eager().build())) {
-            broker.react(new Reaction.Hold(Reaction.refuse(Problems.problem(
-                    Status.Code.FAILED_PRECONDITION,
-                    ErrorReason.ERROR_REASON_NOT_LEADER,
-                    "moved",
-                    Map.of("leader_id", "2", "leader_epoch", "9", "leader_address", second.address())))));
+            broker.react(new Reaction.Hold(Reaction.refuse(movedTo(second, 2, 9))));
             var late = producer.send("t", "for the old one");
             Await.until("it is on its way", () -> broker.heldCount() == 1);
             replaceTopic(second);
@@ -309,5 +298,10 @@ class ProducerLeadersTest extends FailingBroker {
                             .handle((acknowledgement, failure) -> failure == null)
                             .join());
         }
+    }
+
+    private static Problem movedTo(InMemoryBroker leader, int id, int epoch) {
+        var details = Map.of("leader_id", "" + id, "leader_epoch", "" + epoch, "leader_address", leader.address());
+        return Problems.problem(Status.Code.FAILED_PRECONDITION, ErrorReason.ERROR_REASON_NOT_LEADER, "moved", details);
     }
 }

@@ -1,5 +1,6 @@
 package io.weirlog.client;
 
+import static io.weirlog.client.Listeners.IGNORED;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -29,14 +30,6 @@ class ProducerMemoryTest {
     private static final int BYTES_MAX = BUFFER_BYTES / 2 * 3;
     private static final int BATCH_BYTES = 70_000;
     private static final int PARTITIONS = 1_000;
-
-    private static final SendCallback IGNORED = new SendCallback() {
-        @Override
-        public void onAcknowledged(Acknowledgement acknowledgement) {}
-
-        @Override
-        public void onFailed(WeirlogException failure) {}
-    };
 
     private final TopicMetadata topic = new TopicMetadata("t", new TopicId(new UUID(1, 1)), PARTITIONS, Map.of());
     private final RecordAccumulator accumulator = new RecordAccumulator(ProducerOptions.builder()

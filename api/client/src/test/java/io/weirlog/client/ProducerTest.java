@@ -27,7 +27,6 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -35,23 +34,14 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// What the producer does when nothing goes wrong.
-class ProducerTest {
+class ProducerTest extends BrokerAndClient {
     private static final Duration PATIENCE = Duration.ofSeconds(20);
     private static final Duration ENDLESS = Duration.ofMinutes(10);
-
-    private final InMemoryBroker broker = InMemoryBroker.start();
-    private final WeirlogClient client = WeirlogClient.connect(broker.address());
 
     @BeforeEach
     void createTopics() {
         broker.createTopic("one", 1);
         broker.createTopic("many", 5);
-    }
-
-    @AfterEach
-    void close() {
-        client.close();
-        broker.close();
     }
 
     private static List<String> numbered(int count) {

@@ -1,5 +1,6 @@
 package io.weirlog.client;
 
+import static io.weirlog.client.Listeners.IGNORED;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
@@ -92,13 +93,7 @@ class RecordAccumulatorTest {
 
     /// Adds a record that counts as 1 KiB.
     private void add(TopicMetadata topic) {
-        accumulator.add(topic, OptionalInt.empty(), ProducerRecord.of("t", "v"), 1024, new SendCallback() {
-            @Override
-            public void onAcknowledged(Acknowledgement ack) {}
-
-            @Override
-            public void onFailed(WeirlogException failure) {}
-        });
+        accumulator.add(topic, OptionalInt.empty(), ProducerRecord.of("t", "v"), 1024, IGNORED);
     }
 
     /// Adds a record, takes its batch as the sender does, and returns its partition.

@@ -1,5 +1,7 @@
 package io.weirlog.client;
 
+import static io.weirlog.client.Listeners.IGNORED;
+import static io.weirlog.client.Listeners.NOBODY;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -7,8 +9,6 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Duration;
 import io.weirlog.common.TopicId;
 import io.weirlog.record.Compression;
-import io.weirlog.v1.AppendResult;
-import io.weirlog.v1.Problem;
 import io.weirlog.v1.ProduceAppend;
 import io.weirlog.v1.ProduceInitial;
 import io.weirlog.v1.ProduceInitialized;
@@ -24,28 +24,6 @@ import org.junit.jupiter.api.Test;
 
 /// A stream whose broker holds the client to a quota.
 class ThrottledStreamTest {
-    private static final ProduceStream.Listener NOBODY = new ProduceStream.Listener() {
-        @Override
-        public void opened(ProduceStream stream, ProduceInitialized initialized) {}
-
-        @Override
-        public void answered(ProduceStream stream, AppendResult result) {}
-
-        @Override
-        public void draining(ProduceStream stream) {}
-
-        @Override
-        public void ended(ProduceStream stream, Problem problem) {}
-    };
-
-    private static final SendCallback IGNORED = new SendCallback() {
-        @Override
-        public void onAcknowledged(Acknowledgement acknowledgement) {}
-
-        @Override
-        public void onFailed(WeirlogException failure) {}
-    };
-
     private final KeepingChannel broker = new KeepingChannel();
     private final ProduceStream stream = new ProduceStream(Address.parse("127.0.0.1:1"), broker, NOBODY, Runnable::run);
 

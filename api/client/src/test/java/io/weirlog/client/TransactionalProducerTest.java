@@ -18,32 +18,15 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /// What a transactional producer asks the coordinator, and tells its user, whatever the two answer.
 @Timeout(60)
-class TransactionalProducerTest {
-    private static final Optional<AppendOutcome> NOT_APPENDED = Optional.of(AppendOutcome.APPEND_OUTCOME_NOT_APPENDED);
+class TransactionalProducerTest extends FailingBroker {
 
-    private final InMemoryBroker broker = InMemoryBroker.start();
     private final TestTransactions coordinator = broker.transactions();
-    private final WeirlogClient client = WeirlogClient.connect(broker.address());
     private final TransactionalProducer producer = client.transactions("billing");
-
-    @BeforeEach
-    void createTopic() {
-        broker.createTopic("t", 1);
-    }
-
-    @AfterEach
-    void close() {
-        broker.release();
-        client.close();
-        broker.close();
-    }
 
     private static TransactionalProducer withTimeout(WeirlogClient client, Duration timeout) {
         return client.transactions(
