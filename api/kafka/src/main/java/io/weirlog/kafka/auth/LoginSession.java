@@ -93,10 +93,6 @@ public final class LoginSession {
         onLogin = action;
     }
 
-    public boolean tls() {
-        return tls;
-    }
-
     public ClientIdentity client() {
         return client;
     }

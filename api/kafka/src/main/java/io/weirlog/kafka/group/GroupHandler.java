@@ -2,15 +2,21 @@ package io.weirlog.kafka.group;
 
 import com.google.protobuf.Message;
 import io.grpc.Status;
+import io.weirlog.common.TopicPartition;
 import io.weirlog.coordinator.assignment.MemberId;
 import io.weirlog.coordinator.group.ClassicRequest;
 import io.weirlog.coordinator.group.GroupConfig;
+import io.weirlog.coordinator.group.GroupReply;
+import io.weirlog.coordinator.group.GroupRequest;
 import io.weirlog.coordinator.group.InstanceId;
 import io.weirlog.kafka.api.BrokerHandler;
 import io.weirlog.kafka.api.Reply;
 import io.weirlog.kafka.api.RequestContext;
 import io.weirlog.server.listener.ServedBroker;
+import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
@@ -57,6 +63,22 @@ public abstract class GroupHandler<Q extends ApiMessage, R extends ApiMessage> e
         return generation < 0 && member.value().isEmpty() && instance == null
                 ? Optional.empty()
                 : Optional.of(member(member, generation, instance));
+    }
+
+    /// @param leaderEpoch negative if the client does not know it
+    protected static GroupRequest.OffsetCommit offset(
+            TopicPartition id, long offset, int leaderEpoch, @Nullable String metadata) {
+        var epoch = leaderEpoch < 0 ? OptionalInt.empty() : OptionalInt.of(leaderEpoch);
+        return new GroupRequest.OffsetCommit(id, offset, epoch, Objects.requireNonNullElse(metadata, ""));
+    }
+
+    /// Returns the outcome of each offset of a commit, in the order of the request.
+    protected static List<Errors> partitionErrors(GroupReply reply) {
+        var results = ((GroupReply.PartitionResults) reply).results();
+        return results.stream()
+                .map(result ->
+                        result.map(refused -> GroupErrors.of(refused.reason())).orElse(Errors.NONE))
+                .toList();
     }
 
     /// Passes the result of a change to `audit`. The audit log records changes as their equivalent gRPC calls, which

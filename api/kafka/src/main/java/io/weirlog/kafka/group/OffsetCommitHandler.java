@@ -9,7 +9,6 @@ import io.weirlog.coordinator.group.GroupRequest;
 import io.weirlog.kafka.api.ClusterView;
 import io.weirlog.kafka.api.Reply;
 import io.weirlog.kafka.api.RequestContext;
-import io.weirlog.kafka.api.RequestedTopic;
 import io.weirlog.kafka.share.ConsumerGroups;
 import io.weirlog.metadata.access.Operation;
 import io.weirlog.metadata.access.ResourceType;
@@ -18,14 +17,11 @@ import io.weirlog.v1.CommitOffsetsRequest;
 import io.weirlog.v1.OffsetCommit;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.UnknownMemberIdException;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
-import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestPartition;
 import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestTopic;
 import org.apache.kafka.common.message.OffsetCommitResponseData;
 import org.apache.kafka.common.message.OffsetCommitResponseData.OffsetCommitResponsePartition;
@@ -125,7 +121,12 @@ public final class OffsetCommitHandler extends GroupHandler<OffsetCommitRequestD
             for (var wanted : topic.partitions()) {
                 var response = new OffsetCommitResponsePartition().setPartitionIndex(wanted.partitionIndex());
                 entry.partitions().add(response);
-                var offset = offset(named, wanted);
+                var offset = named.partition(wanted.partitionIndex())
+                        .map(id -> offset(
+                                id,
+                                wanted.committedOffset(),
+                                wanted.committedLeaderEpoch(),
+                                wanted.committedMetadata()));
                 if (offset.isPresent()) {
                     offsets.add(offset.get());
                     responses.add(response);
@@ -138,24 +139,10 @@ public final class OffsetCommitHandler extends GroupHandler<OffsetCommitRequestD
             return Reply.now(answer);
         }
         return commit(request, context, offsets).thenApply(reply -> {
-            var results = ((GroupReply.PartitionResults) reply).results().iterator();
-            for (var response : responses) {
-                results.next()
-                        .ifPresent(refused -> response.setErrorCode(
-                                GroupErrors.of(refused.reason()).code()));
-            }
+            var errors = partitionErrors(reply).iterator();
+            responses.forEach(response -> response.setErrorCode(errors.next().code()));
             return Reply.of(answer);
         });
-    }
-
-    private Optional<GroupRequest.OffsetCommit> offset(RequestedTopic topic, OffsetCommitRequestPartition wanted) {
-        var epoch = wanted.committedLeaderEpoch();
-        return topic.partition(wanted.partitionIndex())
-                .map(id -> new GroupRequest.OffsetCommit(
-                        id,
-                        wanted.committedOffset(),
-                        epoch < 0 ? OptionalInt.empty() : OptionalInt.of(epoch),
-                        Objects.requireNonNullElse(wanted.committedMetadata(), "")));
     }
 
     /// The request does not say which kind of group it is for. If the member has not sent a heartbeat of KIP-848 to

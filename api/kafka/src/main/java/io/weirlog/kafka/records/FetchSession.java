@@ -90,10 +90,6 @@ final class FetchSession implements FetchScope {
         this.refreshedNanos = nowNanos;
     }
 
-    int id() {
-        return id;
-    }
-
     synchronized int nextEpoch() {
         return nextEpoch;
     }

@@ -8,7 +8,6 @@ import io.weirlog.coordinator.group.GroupReply;
 import io.weirlog.coordinator.group.GroupRequest;
 import io.weirlog.kafka.api.Reply;
 import io.weirlog.kafka.api.RequestContext;
-import io.weirlog.kafka.api.RequestedTopic;
 import io.weirlog.kafka.group.GroupCalls;
 import io.weirlog.kafka.group.GroupErrors;
 import io.weirlog.kafka.group.GroupHandler;
@@ -20,14 +19,11 @@ import io.weirlog.server.partition.OpenTransactions.Confirmation;
 import io.weirlog.v1.CommitOffsetsRequest;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.UnknownMemberIdException;
 import org.apache.kafka.common.message.TxnOffsetCommitRequestData;
-import org.apache.kafka.common.message.TxnOffsetCommitRequestData.TxnOffsetCommitRequestPartition;
 import org.apache.kafka.common.message.TxnOffsetCommitRequestData.TxnOffsetCommitRequestTopic;
 import org.apache.kafka.common.message.TxnOffsetCommitResponseData;
 import org.apache.kafka.common.message.TxnOffsetCommitResponseData.TxnOffsetCommitResponsePartition;
@@ -128,7 +124,12 @@ public final class TxnOffsetCommitHandler
             for (var wanted : topic.partitions()) {
                 var response = new TxnOffsetCommitResponsePartition().setPartitionIndex(wanted.partitionIndex());
                 entry.partitions().add(response);
-                var offset = offset(named, wanted);
+                var offset = named.partition(wanted.partitionIndex())
+                        .map(id -> offset(
+                                id,
+                                wanted.committedOffset(),
+                                wanted.committedLeaderEpoch(),
+                                wanted.committedMetadata()));
                 if (offset.isPresent()) {
                     offsets.add(offset.get());
                     responses.add(response);
@@ -165,26 +166,11 @@ public final class TxnOffsetCommitHandler
                     case Confirmation.Unavailable(var why) -> throw Errors.COORDINATOR_LOAD_IN_PROGRESS.exception(why);
                 })
                 .thenApply(reply -> {
-                    var results =
-                            ((GroupReply.PartitionResults) reply).results().iterator();
-                    for (var response : responses) {
-                        results.next()
-                                .ifPresent(refused -> response.setErrorCode(
-                                        GroupErrors.of(refused.reason()).code()));
-                    }
+                    var errors = partitionErrors(reply).iterator();
+                    responses.forEach(
+                            response -> response.setErrorCode(errors.next().code()));
                     return Reply.of(answer);
                 });
-    }
-
-    private static Optional<GroupRequest.OffsetCommit> offset(
-            RequestedTopic topic, TxnOffsetCommitRequestPartition wanted) {
-        var epoch = wanted.committedLeaderEpoch();
-        return topic.partition(wanted.partitionIndex())
-                .map(id -> new GroupRequest.OffsetCommit(
-                        id,
-                        wanted.committedOffset(),
-                        epoch < 0 ? OptionalInt.empty() : OptionalInt.of(epoch),
-                        Objects.requireNonNullElse(wanted.committedMetadata(), "")));
     }
 
     /// The request does not say which kind of group it is for: it is tried as a classic member's first.
