@@ -52,13 +52,6 @@ public class HeldAnswers<A> {
         return released();
     }
 
-    /// Removes and returns all held answers. This coordinator will never learn whether their records were committed.
-    public List<A> giveUp() {
-        var all = held.stream().flatMap(one -> one.answers().stream()).toList();
-        held.clear();
-        return all;
-    }
-
     /// Whether a watermark applies to this machine's records.
     protected boolean counts(LeaderEpoch ofWatermark, LeaderEpoch own) {
         return ofWatermark.equals(own);

@@ -381,4 +381,15 @@ final class GroupOracle {
         }
         require(owned.equals(wanted), "G4: members own %s, not %s", owned, wanted);
     }
+
+    /// Notes the offsets of a commit that its reply acknowledges.
+    void answered(List<GroupRequest.OffsetCommit> commits, GroupReply reply) {
+        if (reply instanceof GroupReply.PartitionResults(var results)) {
+            for (int i = 0; i < results.size(); i++) {
+                if (results.get(i).isEmpty()) {
+                    acknowledged(commits.get(i).nextOffset());
+                }
+            }
+        }
+    }
 }

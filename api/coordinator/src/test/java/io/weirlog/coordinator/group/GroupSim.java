@@ -358,11 +358,6 @@ final class GroupSim {
                 .orElse(brokers.getFirst());
     }
 
-    /// The newest epoch that anybody leads in.
-    int epochs() {
-        return epochs;
-    }
-
     boolean isCalm() {
         return calm;
     }
@@ -413,5 +408,12 @@ final class GroupSim {
 
     Optional<Topics.Topic> topic(TopicId id) {
         return topics.values().stream().filter(topic -> topic.id().equals(id)).findFirst();
+    }
+
+    /// Returns the leader, except in one call of `odds`, which returns any broker.
+    SimGroupBroker likelyLeader(int odds) {
+        return random().nextInt(odds) > 0
+                ? leader()
+                : brokers().get(random().nextInt(brokers().size()));
     }
 }

@@ -188,9 +188,7 @@ final class SimClassicMember implements SimProcess {
         }
 
         private void astray() {
-            broker = sim.random().nextInt(4) > 0
-                    ? sim.leader()
-                    : sim.brokers().get(sim.random().nextInt(sim.brokers().size()));
+            broker = sim.likelyLeader(4);
         }
 
         private void joinSoon() {
@@ -341,15 +339,9 @@ final class SimClassicMember implements SimProcess {
                 var offset = sim.oracle().committing(GroupSim.GROUP, partition, by);
                 commits.add(new GroupRequest.OffsetCommit(partition, offset, OptionalInt.empty(), ""));
             }
-            ask(new ClassicRequest.Commit(GroupSim.GROUP, Optional.of(ref()), commits, Optional.empty()), reply -> {
-                if (reply instanceof GroupReply.PartitionResults(var results)) {
-                    for (int i = 0; i < results.size(); i++) {
-                        if (results.get(i).isEmpty()) {
-                            sim.oracle().acknowledged(commits.get(i).nextOffset());
-                        }
-                    }
-                }
-            });
+            ask(
+                    new ClassicRequest.Commit(GroupSim.GROUP, Optional.of(ref()), commits, Optional.empty()),
+                    reply -> sim.oracle().answered(commits, reply));
         }
     }
 }

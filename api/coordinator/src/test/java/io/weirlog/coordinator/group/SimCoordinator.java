@@ -62,7 +62,6 @@ final class SimCoordinator {
     void resign() {
         over = true;
         if (!sim.switches().has(GroupBug.FOREIGN_RECORDS_COUNT)) {
-            held.giveUp();
             calls.values().forEach(GroupSim.Call::fail);
             calls.clear();
         }

@@ -295,15 +295,6 @@ final class SimKafkaConsumer {
                 ? new GroupRequest.Classic(
                         new ClassicRequest.Commit(GroupSim.GROUP, Optional.of(classicRef()), offsets, Optional.empty()))
                 : new GroupRequest.CommitOffsets(GroupSim.GROUP, Optional.of(ref()), offsets, Optional.empty());
-        sim.call(
-                sim.leader(),
-                request,
-                (reply, _) -> {
-                    if (reply instanceof GroupReply.PartitionResults(var results)
-                            && results.getFirst().isEmpty()) {
-                        sim.oracle().acknowledged(offset);
-                    }
-                },
-                () -> {});
+        sim.call(sim.leader(), request, (reply, _) -> sim.oracle().answered(offsets, reply), () -> {});
     }
 }

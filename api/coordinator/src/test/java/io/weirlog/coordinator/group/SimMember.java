@@ -217,9 +217,7 @@ final class SimMember implements SimProcess {
 
         private void astray() {
             beating = false;
-            broker = sim.random().nextInt(4) > 0
-                    ? sim.leader()
-                    : sim.brokers().get(sim.random().nextInt(sim.brokers().size()));
+            broker = sim.likelyLeader(4);
         }
 
         private void refused(GroupReply.Refused refused) {
@@ -334,19 +332,7 @@ final class SimMember implements SimProcess {
                 return;
             }
             var request = new GroupRequest.CommitOffsets(GroupSim.GROUP, Optional.of(ref), commits, Optional.empty());
-            sim.call(
-                    broker,
-                    request,
-                    (reply, _) -> {
-                        if (reply instanceof GroupReply.PartitionResults(var results)) {
-                            for (int i = 0; i < results.size(); i++) {
-                                if (results.get(i).isEmpty()) {
-                                    sim.oracle().acknowledged(commits.get(i).nextOffset());
-                                }
-                            }
-                        }
-                    },
-                    () -> {});
+            sim.call(broker, request, (reply, _) -> sim.oracle().answered(commits, reply), () -> {});
         }
     }
 }

@@ -32,9 +32,7 @@ final class SimTool {
     }
 
     private SimGroupBroker broker() {
-        return sim.random().nextInt(3) > 0
-                ? sim.leader()
-                : sim.brokers().get(sim.random().nextInt(sim.brokers().size()));
+        return sim.likelyLeader(3);
     }
 
     private void ask(GroupRequest request) {
@@ -69,16 +67,7 @@ final class SimTool {
         var commit = new GroupRequest.OffsetCommit(partition, offset, OptionalInt.empty(), "tool");
         var request =
                 new GroupRequest.CommitOffsets(GroupSim.TOOLS, Optional.empty(), List.of(commit), Optional.empty());
-        sim.call(
-                broker(),
-                request,
-                (reply, _) -> {
-                    if (reply instanceof GroupReply.PartitionResults(var results)
-                            && results.getFirst().isEmpty()) {
-                        sim.oracle().acknowledged(offset);
-                    }
-                },
-                () -> {});
+        sim.call(broker(), request, (reply, _) -> sim.oracle().answered(List.of(commit), reply), () -> {});
     }
 
     /// Moves the group relative to where it is, and tries again as long as it is not told what became of it.

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 class ReceiptTest {
     private static final Receipt RECEIPT = new Receipt(
-            "mäil", new Claim.Lease(-2, 3), new TopicPartition(new TopicId(new UUID(4, 5)), 6), new Offset(7));
+            "mäil", new Claim.Lease(-2, 3), new TopicPartition(new TopicId(new UUID(4, 5)), 6), new Offset(7), false);
 
     @Test
     void theBytesNeverChange() {

@@ -29,16 +29,20 @@ final class SimLog {
 
     /// The latest record of each key, at its place, and no tombstones.
     static List<TransactionRecord> compacted(List<TransactionRecord> log) {
+        return latest(log)
+                .filter(record -> !(record instanceof TransactionRecord.IdRemoved
+                        || record instanceof TransactionRecord.WriteForgotten))
+                .toList();
+    }
+
+    private static Stream<TransactionRecord> latest(List<TransactionRecord> log) {
         Map<Object, TransactionRecord> latest = new LinkedHashMap<>();
         for (var record : log) {
             var key = key(record);
             latest.remove(key);
             latest.put(key, record);
         }
-        return latest.values().stream()
-                .filter(record -> !(record instanceof TransactionRecord.IdRemoved
-                        || record instanceof TransactionRecord.WriteForgotten))
-                .toList();
+        return latest.values().stream();
     }
 
     private static Object key(TransactionRecord record) {
@@ -53,12 +57,7 @@ final class SimLog {
     /// The log of a replica that copied up to `copied` before compaction, and the rest after it. The rest keeps its
     /// tombstones: a replica that would miss one copies the whole log again.
     static List<TransactionRecord> mixed(List<TransactionRecord> log, int copied) {
-        Map<Object, TransactionRecord> latest = new LinkedHashMap<>();
-        for (var record : log.subList(copied, log.size())) {
-            latest.remove(key(record));
-            latest.put(key(record), record);
-        }
-        return Stream.concat(log.subList(0, copied).stream(), latest.values().stream())
+        return Stream.concat(log.subList(0, copied).stream(), latest(log.subList(copied, log.size())))
                 .toList();
     }
 }

@@ -16,7 +16,6 @@ import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.UUID;
-import java.util.stream.Stream;
 
 /// One machine with a clock that tests turn, and everything that it has written.
 final class TransactionBench {
@@ -75,44 +74,14 @@ final class TransactionBench {
     /// Another coordinator takes over: it knows what is in the log, or in what compaction has left of it.
     void failOver() {
         var former = machine.records();
-        for (var records : List.of(log, mixed(log.size() / 3), mixed(log.size() / 2), compacted(log))) {
+        var copies = List.of(
+                log, SimLog.mixed(log, log.size() / 3), SimLog.mixed(log, log.size() / 2), SimLog.compacted(log));
+        for (var records : copies) {
             machine = new TransactionMachine(config, config::partitionBytesMax);
             records.forEach(machine::replay);
             assertEquals(former, machine.records());
         }
         begin(1);
-    }
-
-    /// The log of a replica that copied the beginning before compaction, and the rest with its tombstones after it.
-    private List<TransactionRecord> mixed(int copied) {
-        return Stream.concat(log.subList(0, copied).stream(), latest(log.subList(copied, log.size())))
-                .toList();
-    }
-
-    private static Stream<TransactionRecord> latest(List<TransactionRecord> log) {
-        Map<Object, TransactionRecord> latest = new java.util.LinkedHashMap<>();
-        for (var record : log) {
-            var key = key(record);
-            latest.remove(key);
-            latest.put(key, record);
-        }
-        return latest.values().stream();
-    }
-
-    static List<TransactionRecord> compacted(List<TransactionRecord> log) {
-        return latest(log)
-                .filter(record -> !(record instanceof TransactionRecord.IdRemoved
-                        || record instanceof TransactionRecord.WriteForgotten))
-                .toList();
-    }
-
-    private static Object key(TransactionRecord record) {
-        return switch (record) {
-            case TransactionRecord.StateChanged(var id, var _) -> id;
-            case TransactionRecord.IdRemoved(var id) -> id;
-            case TransactionRecord.WriteCommitted(var write) -> write.key().request();
-            case TransactionRecord.WriteForgotten(var request) -> request;
-        };
     }
 
     private void begin(long metadataIndex) {

@@ -26,10 +26,6 @@ public record Receipt(String queue, Claim.Lease lease, TopicPartition partition,
     private static final int FIXED_BYTES = 49;
     private static final int BYTES_MAX = FIXED_BYTES + 3 * QueueLimits.NAME_CHARS_MAX;
 
-    public Receipt(String queue, Claim.Lease lease, TopicPartition partition, Offset offset) {
-        this(queue, lease, partition, offset, false);
-    }
-
     /// Returns the receipt of a later record under the same lease.
     public Receipt plus(int records) {
         return new Receipt(queue, lease, partition, offset.plus(records), suspect);
