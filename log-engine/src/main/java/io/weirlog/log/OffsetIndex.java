@@ -3,9 +3,6 @@ package io.weirlog.log;
 import io.weirlog.common.Bisection;
 import io.weirlog.common.Invariant;
 import java.io.IOException;
-import java.lang.foreign.ValueLayout;
-import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 
 /// A sparse index from offsets to batch positions in a segment, in the public layout of `.index`:
 ///
@@ -17,46 +14,19 @@ import java.nio.ByteOrder;
 ///      │                               │ i32         │
 ///      └───────────────────────────────┴─────────────┴───
 /// ```
-///
-/// One thread appends, any thread looks up: an entry is there once [#entries] counts it.
-final class OffsetIndex {
+final class OffsetIndex extends SparseIndex {
     static final int ENTRY_BYTES = 8;
-    private static final ValueLayout.OfInt INT = ValueLayout.JAVA_INT_UNALIGNED.withOrder(ByteOrder.BIG_ENDIAN);
-
-    private final IndexMemory memory;
-    private final long baseOffset;
-    private volatile int entries;
 
     /// A copy of the last entry as it was appended or loaded, because the mapped memory may have changed since.
     private long lastRelativeOffset = -1;
     private int lastPosition = -1;
 
     OffsetIndex(IndexMemory memory, long baseOffset, int entries) {
-        this.memory = memory;
-        this.baseOffset = baseOffset;
-        this.entries = entries;
+        super(memory, ENTRY_BYTES, baseOffset, entries);
         if (entries > 0) {
             lastRelativeOffset = relativeOffset(entries - 1);
             lastPosition = position(entries - 1);
         }
-    }
-
-    boolean isCached() {
-        return memory.isCached((long) entries * ENTRY_BYTES);
-    }
-
-    int entries() {
-        return entries;
-    }
-
-    /// Copies all entries but the first `count`.
-    ByteBuffer entriesAfter(int count) {
-        return memory.copy((long) count * ENTRY_BYTES, (long) entries * ENTRY_BYTES);
-    }
-
-    /// Allocates the memory for the next entry, so that appending it cannot fail.
-    void makeRoom() throws IOException {
-        memory.upTo((entries + 1L) * ENTRY_BYTES);
     }
 
     boolean isFull() {

@@ -4,7 +4,6 @@ import io.weirlog.common.Bisection;
 import io.weirlog.common.Invariant;
 import java.io.IOException;
 import java.lang.foreign.ValueLayout;
-import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
 /// A sparse index from a segment's largest timestamp so far to its offset, in the public layout of `.timeindex`
@@ -17,48 +16,21 @@ import java.nio.ByteOrder;
 ///      │                               │ minus the segment's base, i32 │
 ///      └───────────────────────────────┴───────────────────────────────┴───
 /// ```
-///
-/// One thread appends, any thread looks up: an entry is there once [#entries] counts it.
-final class TimeIndex {
+final class TimeIndex extends SparseIndex {
     static final int ENTRY_BYTES = 12;
-    private static final ValueLayout.OfInt INT = ValueLayout.JAVA_INT_UNALIGNED.withOrder(ByteOrder.BIG_ENDIAN);
     private static final ValueLayout.OfLong LONG = ValueLayout.JAVA_LONG_UNALIGNED.withOrder(ByteOrder.BIG_ENDIAN);
-
-    private final IndexMemory memory;
-    private final long baseOffset;
-    private volatile int entries;
 
     /// A copy of the last entry as it was appended or loaded, because the mapped memory may have changed since.
     private long lastTimestampMillis = -1;
     private long lastOffset;
 
     TimeIndex(IndexMemory memory, long baseOffset, int entries) {
-        this.memory = memory;
-        this.baseOffset = baseOffset;
-        this.entries = entries;
+        super(memory, ENTRY_BYTES, baseOffset, entries);
         this.lastOffset = baseOffset;
         if (entries > 0) {
             lastTimestampMillis = timestamp(entries - 1);
             lastOffset = offset(entries - 1);
         }
-    }
-
-    boolean isCached() {
-        return memory.isCached((long) entries * ENTRY_BYTES);
-    }
-
-    int entries() {
-        return entries;
-    }
-
-    /// Copies all entries but the first `count`.
-    ByteBuffer entriesAfter(int count) {
-        return memory.copy((long) count * ENTRY_BYTES, (long) entries * ENTRY_BYTES);
-    }
-
-    /// Allocates the memory for the next entry, so that appending it cannot fail.
-    void makeRoom() throws IOException {
-        memory.upTo((entries + 1L) * ENTRY_BYTES);
     }
 
     /// The last place is kept free for the entry that closes the segment.

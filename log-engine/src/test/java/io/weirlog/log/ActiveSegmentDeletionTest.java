@@ -9,11 +9,8 @@ import io.weirlog.log.fault.CrashException;
 import io.weirlog.log.fault.FaultyStorage;
 import io.weirlog.log.fault.LossMode;
 import io.weirlog.record.BatchFormat;
-import io.weirlog.record.Compression;
-import io.weirlog.record.RecordBatchBuilder;
 import io.weirlog.record.TransactionMarker;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
@@ -28,19 +25,11 @@ class ActiveSegmentDeletionTest {
     private static final long PRODUCER = 7;
     private static final Offset END = new Offset(3);
 
-    private static ByteBuffer transactional() {
-        var builder = new RecordBatchBuilder(Compression.NONE, 128);
-        builder.producer(PRODUCER, (short) 0, 0);
-        builder.transactional();
-        builder.append(TestLogs.NOW, null, new byte[1], List.of());
-        return builder.build();
-    }
-
     /// A transaction is open since offset 0.
     private static PartitionLog written(FaultyStorage disk) throws IOException {
         var log = CrashRun.open(disk, CONFIG);
         log.beginEpoch(TestLogs.EPOCH);
-        log.append(List.of(transactional()), TestLogs.EPOCH, TestLogs.NOW);
+        log.append(List.of(TestLogs.transactional(PRODUCER, 0, null)), TestLogs.EPOCH, TestLogs.NOW);
         log.append(List.of(TestLogs.batch(2, 33_000)), TestLogs.EPOCH, TestLogs.NOW);
         log.sync();
         return log;
@@ -71,7 +60,7 @@ class ActiveSegmentDeletionTest {
                 }
                 assertInstanceOf(
                         SequenceCheckResult.Duplicate.class,
-                        reopened.admission().look(transactional()),
+                        reopened.admission().look(TestLogs.transactional(PRODUCER, 0, null)),
                         where);
                 assertTrue(reopened.admission().hasOpenTransaction(PRODUCER), where);
                 reopened.beginEpoch(TestLogs.EPOCH);
@@ -90,7 +79,7 @@ class ActiveSegmentDeletionTest {
         var log = CrashRun.open(disk, CONFIG);
         disk.flipBit(
                 LogFileNames.segmentFile(CrashRun.DIRECTORY, 0, LogFileNames.LOG),
-                (transactional().remaining() + (long) BatchFormat.MAGIC_AT) * Byte.SIZE);
+                (TestLogs.transactional(PRODUCER, 0, null).remaining() + (long) BatchFormat.MAGIC_AT) * Byte.SIZE);
 
         log.deleteRecordsBefore(END);
 

@@ -202,7 +202,7 @@ final class BatchMutator {
         return joined;
     }
 
-    private static byte[] bytes(ByteBuffer buffer) {
+    static byte[] bytes(ByteBuffer buffer) {
         var bytes = new byte[buffer.remaining()];
         buffer.get(buffer.position(), bytes);
         return bytes;

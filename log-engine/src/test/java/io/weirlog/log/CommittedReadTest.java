@@ -1,19 +1,15 @@
 package io.weirlog.log;
 
+import static io.weirlog.testing.Proxies.forward;
+import static io.weirlog.testing.Proxies.proxy;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import io.weirlog.common.Offset;
 import io.weirlog.log.storage.FileStorage;
+import io.weirlog.log.storage.IoAction;
 import io.weirlog.log.storage.Storage;
-import io.weirlog.record.Compression;
-import io.weirlog.record.RecordBatchBuilder;
 import io.weirlog.record.TransactionMarker;
-import java.io.IOException;
-import java.lang.reflect.InvocationTargetException;
-import java.lang.reflect.Method;
-import java.lang.reflect.Proxy;
-import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -28,47 +24,26 @@ class CommittedReadTest {
     private Path directory;
 
     /// Run once, when somebody looks for the transaction index of the first segment.
-    private Step duringLookup = () -> {};
-
-    @FunctionalInterface
-    private interface Step {
-        void run() throws IOException;
-    }
-
-    private Object call(Object target, Method method, Object[] arguments) throws Throwable {
-        if (method.getName().equals("exists") && arguments[0].toString().endsWith("00000000000000000000.txnindex")) {
-            var step = duringLookup;
-            duringLookup = () -> {};
-            step.run();
-        }
-        try {
-            return method.invoke(target, arguments);
-        } catch (InvocationTargetException e) {
-            throw e.getCause();
-        }
-    }
+    private IoAction duringLookup = () -> {};
 
     private Storage watched() {
         var disk = new FileStorage();
-        return (Storage) Proxy.newProxyInstance(
-                Storage.class.getClassLoader(),
-                new Class<?>[] {Storage.class},
-                (proxy, method, arguments) -> call(disk, method, arguments));
-    }
-
-    private static ByteBuffer transactional(int epoch) {
-        var builder = new RecordBatchBuilder(Compression.NONE, 128);
-        builder.producer(PRODUCER, (short) epoch, 0);
-        builder.transactional();
-        builder.append(TestLogs.NOW, new byte[1], new byte[1], List.of());
-        return builder.build();
+        return proxy(Storage.class, (_, method, arguments) -> {
+            if (method.getName().equals("exists")
+                    && arguments[0].toString().endsWith("00000000000000000000.txnindex")) {
+                var step = duringLookup;
+                duringLookup = () -> {};
+                step.run();
+            }
+            return forward(method, disk, arguments);
+        });
     }
 
     /// P3: the marker's segment goes between the look at the records and the look for what was aborted.
     @Test
     void recordsWhoseMarkerIsDeletedMeanwhileDoNotLookCommitted() throws Exception {
         try (var log = TestLogs.openLeader(directory, LogConfig.defaults())) {
-            log.append(List.of(transactional(0)), TestLogs.EPOCH, TestLogs.NOW);
+            log.append(List.of(TestLogs.transactional(PRODUCER, 0, new byte[1])), TestLogs.EPOCH, TestLogs.NOW);
             log.roll();
             var marker = new TransactionMarker(PRODUCER, (short) 1, TransactionMarker.Outcome.ABORT, 1);
             assertEquals(Optional.empty(), Markers.append(log, marker, TestLogs.EPOCH, TestLogs.NOW));

@@ -11,6 +11,7 @@ import io.weirlog.record.Compression;
 import io.weirlog.record.Record;
 import io.weirlog.record.RecordBatchBuilder;
 import io.weirlog.record.RecordHeader;
+import io.weirlog.testing.Folders;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -61,7 +62,7 @@ class CompactionModelTest {
             } catch (Exception | AssertionError e) {
                 throw new AssertionError("seed " + seed + " after " + run.trace, e);
             }
-            TestLogs.deleteDirectory(place);
+            Folders.delete(place);
         }
         assertTrue(cleanings > seeds, "cleanings: " + cleanings);
     }

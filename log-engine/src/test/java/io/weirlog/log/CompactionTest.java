@@ -11,7 +11,6 @@ import io.weirlog.common.Offset;
 import io.weirlog.log.storage.FileStorage;
 import io.weirlog.record.Compression;
 import io.weirlog.record.Record;
-import io.weirlog.record.RecordBatch;
 import io.weirlog.record.RecordBatchBuilder;
 import io.weirlog.record.RecordHeader;
 import java.io.IOException;
@@ -74,21 +73,6 @@ class CompactionTest {
         return bytes == null ? "" : new String(bytes, UTF_8);
     }
 
-    private static List<RecordBatch> batches(PartitionLog log) throws Exception {
-        var batches = new ArrayList<RecordBatch>();
-        for (var at = log.logStartOffset(); at.isBefore(log.logEndOffset()); ) {
-            try (var slice = TestLogs.slice(log, at, 1 << 20, log.logEndOffset())) {
-                for (var rest = TestLogs.bytes(slice); rest.hasRemaining(); ) {
-                    var batch = RecordBatch.parse(rest);
-                    batches.add(batch);
-                    rest.position(rest.position() + batch.sizeBytes());
-                }
-                at = slice.nextOffset();
-            }
-        }
-        return batches;
-    }
-
     @Test
     void theLatestRecordOfEachKeyStaysAtItsOffset() throws Exception {
         try (var log = TestLogs.openLeader(directory, CONFIG)) {
@@ -125,9 +109,9 @@ class CompactionTest {
                 log.append(List.of(batch(compression, "a=1", "b=1", "c=1", "d=1")), TestLogs.EPOCH, TestLogs.NOW);
                 log.append(List.of(batch(compression, "a=2", "c=2")), TestLogs.EPOCH, TestLogs.NOW);
                 log.roll();
-                var before = batches(log);
+                var before = TestLogs.batches(log);
                 clean(log, TestLogs.NOW);
-                var after = batches(log);
+                var after = TestLogs.batches(log);
                 assertEquals(before.get(1).slice(), after.get(1).slice());
                 var rewritten = after.getFirst();
                 assertEquals(0, rewritten.baseOffset());
@@ -181,7 +165,7 @@ class CompactionTest {
             log.roll();
             clean(log, TestLogs.NOW);
             assertEquals(List.of("1:b=1", "2:a=", "3:c=1"), contents(log));
-            var tombstone = batches(log).get(1);
+            var tombstone = TestLogs.batches(log).get(1);
             assertTrue(tombstone.hasDeleteHorizon());
             assertEquals(TestLogs.NOW + DAY, tombstone.baseTimestamp());
             assertEquals(TestLogs.NOW, TestLogs.readAll(log).get(1).timestampMillis());
@@ -208,7 +192,7 @@ class CompactionTest {
             log.roll();
             clean(log, TestLogs.NOW + DAY);
             assertEquals(1, contents(log).size());
-            var last = batches(log).get(1);
+            var last = TestLogs.batches(log).get(1);
             assertEquals(0, last.recordCount());
             assertEquals(2, last.nextOffset());
         }
@@ -331,7 +315,7 @@ class CompactionTest {
             log.deleteRecordsBefore(new Offset(2));
             clean(log, TestLogs.NOW);
             assertEquals(List.of("2:c=1", "4:d=2"), contents(log));
-            assertEquals(1, batches(log).getFirst().recordCount());
+            assertEquals(1, TestLogs.batches(log).getFirst().recordCount());
             assertEquals(new Offset(2), log.logStartOffset());
         }
         try (var log = TestLogs.openLeader(directory, CONFIG)) {

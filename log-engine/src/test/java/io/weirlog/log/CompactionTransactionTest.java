@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import io.weirlog.common.Offset;
 import io.weirlog.record.Compression;
-import io.weirlog.record.RecordBatch;
 import io.weirlog.record.RecordBatchBuilder;
 import io.weirlog.record.TransactionMarker;
 import io.weirlog.record.TransactionMarker.Outcome;
@@ -54,16 +53,9 @@ class CompactionTransactionTest {
     /// First to last offset and number of records of each batch; those of markers in brackets.
     private static List<String> batches(PartitionLog log) throws Exception {
         var shown = new ArrayList<String>();
-        for (var at = log.logStartOffset(); at.isBefore(log.logEndOffset()); ) {
-            try (var slice = TestLogs.slice(log, at, 1 << 20, log.logEndOffset())) {
-                for (var rest = TestLogs.bytes(slice); rest.hasRemaining(); ) {
-                    var batch = RecordBatch.parse(rest);
-                    var text = batch.baseOffset() + "-" + batch.lastOffset() + ":" + batch.recordCount();
-                    shown.add(batch.isControl() ? "[" + text + "]" : text);
-                    rest.position(rest.position() + batch.sizeBytes());
-                }
-                at = slice.nextOffset();
-            }
+        for (var batch : TestLogs.batches(log)) {
+            var text = batch.baseOffset() + "-" + batch.lastOffset() + ":" + batch.recordCount();
+            shown.add(batch.isControl() ? "[" + text + "]" : text);
         }
         return shown;
     }

@@ -31,9 +31,7 @@ class DamagedUpkeepTest {
 
     private static void append(PartitionLog log, int batches) throws IOException {
         log.beginEpoch(TestLogs.EPOCH);
-        for (var i = 0; i < batches; i++) {
-            log.append(List.of(TestLogs.batch(1, 100)), TestLogs.EPOCH, TestLogs.NOW);
-        }
+        TestLogs.append(log, batches, 100);
     }
 
     private static FaultyStorage closedLog(boolean rolled) throws IOException {

@@ -18,8 +18,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.weirlog.common.Offset;
 import io.weirlog.log.fault.FaultyStorage;
 import io.weirlog.record.BatchFormat;
-import io.weirlog.record.Compression;
-import io.weirlog.record.RecordBatchBuilder;
 import io.weirlog.record.TransactionMarker;
 import java.io.IOException;
 import java.util.List;
@@ -36,11 +34,7 @@ class DeletedDamageTest {
     static PartitionLog withTransaction(FaultyStorage disk, TransactionMarker.Outcome outcome) throws IOException {
         var log = CrashRun.open(disk, CONFIG);
         log.beginEpoch(TestLogs.EPOCH);
-        var builder = new RecordBatchBuilder(Compression.NONE, 128);
-        builder.producer(7, (short) 0, 0);
-        builder.transactional();
-        builder.append(TestLogs.NOW, null, new byte[1], List.of());
-        log.append(List.of(builder.build()), TestLogs.EPOCH, TestLogs.NOW);
+        log.append(List.of(TestLogs.transactional(7, 0, null)), TestLogs.EPOCH, TestLogs.NOW);
         log.roll();
         var marker = new TransactionMarker(7, (short) 1, outcome, 1);
         assertEquals(Optional.empty(), Markers.append(log, marker, TestLogs.EPOCH, TestLogs.NOW));

@@ -1,15 +1,15 @@
 package io.weirlog.log;
 
+import static io.weirlog.testing.Proxies.forward;
+import static io.weirlog.testing.Proxies.proxy;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.common.Offset;
 import io.weirlog.log.storage.FileStorage;
+import io.weirlog.log.storage.IoAction;
 import io.weirlog.log.storage.Storage;
 import java.io.IOException;
-import java.lang.reflect.InvocationTargetException;
-import java.lang.reflect.Method;
-import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -29,32 +29,18 @@ class DeletionDuringSyncTest {
     private Path directory;
 
     /// Run once, while the first file is being synced.
-    private Step duringSync = () -> {};
-
-    @FunctionalInterface
-    private interface Step {
-        void run() throws IOException;
-    }
-
-    private Object call(Object target, Method method, Object[] arguments) throws Throwable {
-        if (method.getName().equals("syncData")) {
-            var step = duringSync;
-            duringSync = () -> {};
-            step.run();
-        }
-        try {
-            var result = method.invoke(target, arguments);
-            return result instanceof Storage.WritableFile file ? watched(Storage.WritableFile.class, file) : result;
-        } catch (InvocationTargetException e) {
-            throw e.getCause();
-        }
-    }
+    private IoAction duringSync = () -> {};
 
     private <T> T watched(Class<T> type, T target) {
-        return type.cast(Proxy.newProxyInstance(
-                type.getClassLoader(),
-                new Class<?>[] {type},
-                (proxy, method, arguments) -> call(target, method, arguments)));
+        return proxy(type, (_, method, arguments) -> {
+            if (method.getName().equals("syncData")) {
+                var step = duringSync;
+                duringSync = () -> {};
+                step.run();
+            }
+            var result = forward(method, target, arguments);
+            return result instanceof Storage.WritableFile file ? watched(Storage.WritableFile.class, file) : result;
+        });
     }
 
     private PartitionLog open() throws IOException {
@@ -62,9 +48,7 @@ class DeletionDuringSyncTest {
     }
 
     private static void append(PartitionLog log, int batches) throws IOException {
-        for (var i = 0; i < batches; i++) {
-            log.append(List.of(TestLogs.batch(1, 600)), TestLogs.EPOCH, TestLogs.NOW);
-        }
+        TestLogs.append(log, batches, 600);
     }
 
     private void assertGoesOn(PartitionLog log) throws Exception {

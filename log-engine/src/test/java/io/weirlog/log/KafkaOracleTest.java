@@ -1,5 +1,6 @@
 package io.weirlog.log;
 
+import static io.weirlog.log.KafkaLogs.bytes;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -231,15 +232,6 @@ class KafkaOracleTest {
         return Arrays.stream(new RecordHeaders(headers).toArray())
                 .map(header -> new RecordHeader(header.key(), header.value()))
                 .toList();
-    }
-
-    private static byte @Nullable [] bytes(@Nullable ByteBuffer buffer) {
-        if (buffer == null) {
-            return null;
-        }
-        var bytes = new byte[buffer.remaining()];
-        buffer.get(buffer.position(), bytes);
-        return bytes;
     }
 
     private static List<Record> randomRecords(Random random) {

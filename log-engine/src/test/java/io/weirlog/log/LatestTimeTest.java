@@ -1,5 +1,7 @@
 package io.weirlog.log;
 
+import static io.weirlog.testing.Proxies.forward;
+import static io.weirlog.testing.Proxies.proxy;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -9,14 +11,10 @@ import io.weirlog.log.storage.Storage;
 import io.weirlog.record.Compression;
 import io.weirlog.record.RecordBatchBuilder;
 import java.io.IOException;
-import java.lang.reflect.InvocationTargetException;
-import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -34,21 +32,17 @@ class LatestTimeTest {
     private int readsBefore;
 
     private Storage storage() {
-        return proxy(Storage.class, new UnsyncedStorage());
+        return watched(Storage.class, new UnsyncedStorage());
     }
 
-    private <T> T proxy(Class<T> type, T target) {
-        return type.cast(Proxy.newProxyInstance(
-                type.getClassLoader(), new Class<?>[] {type}, (_, method, arguments) -> {
-                    if (type.equals(Storage.ReadableFile.class)
-                            && method.getName().equals("read")) {
-                        beforeRead();
-                    }
-                    var result = invoke(method, target, arguments);
-                    return result instanceof Storage.ReadableFile file
-                            ? proxy(Storage.ReadableFile.class, file)
-                            : result;
-                }));
+    private <T> T watched(Class<T> type, T target) {
+        return proxy(type, (_, method, arguments) -> {
+            if (type.equals(Storage.ReadableFile.class) && method.getName().equals("read")) {
+                beforeRead();
+            }
+            var result = forward(method, target, arguments);
+            return result instanceof Storage.ReadableFile file ? watched(Storage.ReadableFile.class, file) : result;
+        });
     }
 
     private void beforeRead() throws Exception {
@@ -56,15 +50,6 @@ class LatestTimeTest {
         if (task.isPresent() && readsBefore-- == 0) {
             meanwhile = Optional.empty();
             task.get().call();
-        }
-    }
-
-    private static @Nullable Object invoke(
-            java.lang.reflect.Method method, Object target, Object @Nullable [] arguments) throws Throwable {
-        try {
-            return method.invoke(target, arguments);
-        } catch (InvocationTargetException e) {
-            throw Objects.requireNonNull(e.getCause());
         }
     }
 

@@ -63,9 +63,7 @@ class LostIndexOnFullDiskTest {
     private static void closeWithDamagedTimeIndex(FaultyStorage disk) throws Exception {
         try (var log = PartitionLog.open(disk, DIRECTORY, TestLogs.IDENTITY, LogConfig.defaults())) {
             log.beginEpoch(TestLogs.EPOCH);
-            for (var i = 0; i < 100; i++) {
-                log.append(List.of(TestLogs.batch(1, 5000)), TestLogs.EPOCH, TestLogs.NOW);
-            }
+            TestLogs.append(log, 100, 5000);
             log.roll();
         }
         disk.flipBit(LogFileNames.segmentFile(DIRECTORY, 0, LogFileNames.TIME_INDEX), 7 * Byte.SIZE);

@@ -11,8 +11,6 @@ import io.weirlog.log.fault.FaultyStorage;
 import io.weirlog.log.fault.LossMode;
 import io.weirlog.log.fault.Operation;
 import io.weirlog.log.storage.SystemLimitException;
-import io.weirlog.record.Compression;
-import io.weirlog.record.RecordBatchBuilder;
 import io.weirlog.record.TransactionMarker;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -37,11 +35,7 @@ class LostTransactionIndexTest {
     private Path directory;
 
     private static void write(PartitionLog log, long producer) throws IOException {
-        var builder = new RecordBatchBuilder(Compression.NONE, 128);
-        builder.producer(producer, (short) 0, 0);
-        builder.transactional();
-        builder.append(TestLogs.NOW, new byte[1], new byte[1], List.of());
-        log.append(List.of(builder.build()), TestLogs.EPOCH, TestLogs.NOW);
+        log.append(List.of(TestLogs.transactional(producer, 0, new byte[1])), TestLogs.EPOCH, TestLogs.NOW);
     }
 
     private static void abort(PartitionLog log, long producer) throws IOException {

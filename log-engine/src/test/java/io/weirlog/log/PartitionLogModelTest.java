@@ -11,6 +11,7 @@ import io.weirlog.record.Compression;
 import io.weirlog.record.Record;
 import io.weirlog.record.RecordBatch;
 import io.weirlog.record.RecordReader;
+import io.weirlog.testing.Folders;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -61,7 +62,7 @@ class PartitionLogModelTest {
         if (seed % REAL_DISK_EVERY == 0) {
             var place = directory.resolve("seed-" + seed);
             new Run(seed, new UnsyncedStorage(), place).run();
-            TestLogs.deleteDirectory(place);
+            Folders.delete(place);
         } else {
             new Run(seed, CrashRun.newDisk(seed), CrashRun.DIRECTORY).run();
         }

@@ -412,7 +412,7 @@ class ProducerTableTest {
         assertEquals(new Fenced((short) 6, (short) 5), read.check(batch(11, 5, 0, 1, end)));
 
         // Kafka's own reader takes it.
-        Files.write(directory.resolve("00000000000000000011.snapshot"), bytesOf(bytes));
+        Files.write(directory.resolve("00000000000000000011.snapshot"), BatchMutator.bytes(bytes));
         var dump = KafkaOracleTest.dump(directory, ".snapshot");
         for (var line : List.of(
                 "producerId: 7 producerEpoch: 2 coordinatorEpoch: -1 currentTxnFirstOffset: OptionalLong.empty",
@@ -423,17 +423,11 @@ class ProducerTableTest {
         assertTrue(dump.contains("lastSequence: 47 lastOffset: 7 offsetDelta: 2"), dump);
     }
 
-    private static byte[] bytesOf(ByteBuffer buffer) {
-        var bytes = new byte[buffer.remaining()];
-        buffer.get(buffer.position(), bytes);
-        return bytes;
-    }
-
     @Test
     void aDamagedSnapshotIsNotBelieved() {
         assertEquals(ACCEPTED, send(7, 2, 0, 5));
         assertEquals(ACCEPTED, send(8, 2, 0, 5));
-        var good = bytesOf(ProducerSnapshot.encode(table.entries()));
+        var good = BatchMutator.bytes(ProducerSnapshot.encode(table.entries()));
         for (var bit = 0; bit < good.length * 8; bit++) {
             var bytes = good.clone();
             bytes[bit / 8] ^= (byte) (1 << (bit % 8));

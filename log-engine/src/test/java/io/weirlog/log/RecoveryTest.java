@@ -14,6 +14,7 @@ import io.weirlog.common.TopicPartition;
 import io.weirlog.log.storage.FileStorage;
 import io.weirlog.log.storage.SmallFiles;
 import io.weirlog.record.Record;
+import io.weirlog.testing.Folders;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -99,7 +100,7 @@ class RecoveryTest {
                     log.append(List.of(TestLogs.batch(1, 5)), new LeaderEpoch(1), 0);
                     assertEquals(kept.size() + 1, TestLogs.readAll(log).size());
                 }
-                TestLogs.deleteDirectory(place);
+                Folders.delete(place);
             }
         }
     }
@@ -136,7 +137,7 @@ class RecoveryTest {
             assertTrue(failure.position() <= at, message);
             assertEquals(new Offset((BATCHES - 1) * 3), failure.syncedEnd());
             assertEquals(damaged.length, Files.size(place.resolve(last)), message);
-            TestLogs.deleteDirectory(place);
+            Folders.delete(place);
         }
     }
 

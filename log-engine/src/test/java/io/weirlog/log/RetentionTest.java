@@ -10,6 +10,7 @@ import io.weirlog.common.Offset;
 import io.weirlog.log.storage.FileStorage;
 import io.weirlog.record.Compression;
 import io.weirlog.record.Record;
+import io.weirlog.testing.Folders;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
@@ -71,7 +72,7 @@ class RetentionTest {
                         new EpochEnd(new LeaderEpoch(3), new Offset(24)), log.endOffsetForEpoch(new LeaderEpoch(3)));
                 assertEquals(0, deleted(place));
             }
-            TestLogs.deleteDirectory(place);
+            Folders.delete(place);
         }
     }
 

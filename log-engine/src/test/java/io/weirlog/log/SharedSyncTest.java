@@ -43,9 +43,7 @@ class SharedSyncTest {
     }
 
     private static void append(PartitionLog log, int batches) throws IOException {
-        for (var i = 0; i < batches; i++) {
-            log.append(List.of(TestLogs.batch(1, 400)), TestLogs.EPOCH, TestLogs.NOW);
-        }
+        TestLogs.append(log, batches, 400);
     }
 
     private SharedSync shared() throws IOException {

@@ -15,13 +15,9 @@ import io.weirlog.record.RecordBatch;
 import io.weirlog.record.RecordBatchBuilder;
 import io.weirlog.record.RecordReader;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
-import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.SimpleFileVisitor;
-import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -66,6 +62,37 @@ final class TestLogs {
             builder.append(timestampMillis + i, ("key" + i).getBytes(UTF_8), value, List.of());
         }
         return builder.build();
+    }
+
+    /// Returns the first batch of a producer's transaction, with one record of a byte.
+    static ByteBuffer transactional(long producer, int epoch, byte @Nullable [] key) {
+        var builder = new RecordBatchBuilder(Compression.NONE, 128);
+        builder.producer(producer, (short) epoch, 0);
+        builder.transactional();
+        builder.append(NOW, key, new byte[1], List.of());
+        return builder.build();
+    }
+
+    /// Appends batches of one record each, one by one.
+    static void append(PartitionLog log, int batches, int valueBytes) throws IOException {
+        for (var i = 0; i < batches; i++) {
+            log.append(List.of(batch(1, valueBytes)), EPOCH, NOW);
+        }
+    }
+
+    static List<RecordBatch> batches(PartitionLog log) throws Exception {
+        var batches = new ArrayList<RecordBatch>();
+        for (var at = log.logStartOffset(); at.isBefore(log.logEndOffset()); ) {
+            try (var slice = slice(log, at, 1 << 20, log.logEndOffset())) {
+                for (var rest = bytes(slice); rest.hasRemaining(); ) {
+                    var batch = RecordBatch.parse(rest);
+                    batches.add(batch);
+                    rest.position(rest.position() + batch.sizeBytes());
+                }
+                at = slice.nextOffset();
+            }
+        }
+        return batches;
     }
 
     /// All records from an offset on, read slice by slice, each at most `maxBytes`.
@@ -132,26 +159,6 @@ final class TestLogs {
         var buffer = ByteBuffer.allocate(4096);
         while (!scrub.isDone()) {
             assertEquals(Optional.empty(), scrub.step(buffer).finding());
-        }
-    }
-
-    static void deleteDirectory(Path directory) {
-        try {
-            Files.walkFileTree(directory, new SimpleFileVisitor<>() {
-                @Override
-                public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) throws IOException {
-                    Files.delete(file);
-                    return FileVisitResult.CONTINUE;
-                }
-
-                @Override
-                public FileVisitResult postVisitDirectory(Path visited, @Nullable IOException e) throws IOException {
-                    Files.delete(visited);
-                    return FileVisitResult.CONTINUE;
-                }
-            });
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
         }
     }
 }

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.Offset;
 import io.weirlog.record.Record;
+import io.weirlog.testing.Folders;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -80,7 +81,7 @@ class TruncationTest {
                 log.append(List.of(TestLogs.batch(1, 5)), new LeaderEpoch(50), 0);
                 assertEquals(kept + 1, log.logEndOffset().value());
             }
-            TestLogs.deleteDirectory(place);
+            Folders.delete(place);
         }
         assertTrue(states > 8, "only " + states + " places to die at");
     }
@@ -133,7 +134,7 @@ class TruncationTest {
                 log.append(List.of(TestLogs.batch(2, 5)), new LeaderEpoch(3), 0);
                 assertEquals(new Offset(start + 2), log.logEndOffset());
             }
-            TestLogs.deleteDirectory(place);
+            Folders.delete(place);
         }
     }
 

@@ -2,6 +2,7 @@ package io.weirlog.testing;
 
 import java.time.Duration;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
@@ -57,6 +58,18 @@ public final class Await {
                 throw new AssertionError("interrupted while waiting: " + what.get(), new TimeoutException());
             }
             LockSupport.parkNanos(LOOK_AGAIN.toNanos());
+        }
+    }
+
+    /// Waits for a latch in a callback that cannot throw checked exceptions. An interrupt ends the wait.
+    public static void awaitQuietly(CountDownLatch latch) {
+        try {
+            if (!latch.await(SILENCE_MAX.toSeconds(), TimeUnit.SECONDS)) {
+                throw new AssertionError(
+                        "a latch stayed closed for " + SILENCE_MAX.toSeconds() + " s", new TimeoutException());
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
         }
     }
 }

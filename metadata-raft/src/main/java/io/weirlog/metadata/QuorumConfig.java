@@ -89,13 +89,6 @@ public record QuorumConfig(
         return isAlone(nodeId, voters);
     }
 
-    /// Returns the configuration of a single-node quorum that listens on any free port of localhost.
-    public static QuorumConfig single(Path directory, UUID clusterId, BrokerId nodeId) {
-        var anyPort = new Endpoint("localhost", 0);
-        return new QuorumConfig(
-                directory, clusterId, nodeId, List.of(new Voter(nodeId, anyPort)), anyPort, Tuning.DEFAULT);
-    }
-
     public QuorumConfig with(Tuning changed) {
         return new QuorumConfig(directory, clusterId, nodeId, voters, bind, changed, tls);
     }

@@ -1,16 +1,14 @@
 package io.weirlog.metadata;
 
+import static io.weirlog.metadata.RegistrationBuilder.registration;
+
 import io.weirlog.common.BrokerEpoch;
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.TopicId;
 import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.command.RequestId;
 import io.weirlog.metadata.image.Endpoint;
-import io.weirlog.metadata.image.FeatureRange;
-import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -29,19 +27,10 @@ public final class Commands {
     }
 
     public static MetadataCommand.RegisterBroker register(int broker, UUID incarnation, boolean fenced) {
-        return new MetadataCommand.RegisterBroker(
-                request(),
-                new BrokerId(broker),
-                incarnation,
-                Optional.empty(),
-                Map.of("client", new Endpoint("broker-" + broker, 7171)),
-                fenced,
-                Optional.empty(),
-                List.of(),
-                FeatureRange.SUPPORTED,
-                Optional.empty(),
-                Map.of(),
-                OptionalLong.empty());
+        return registration(broker, incarnation)
+                .endpoints(Map.of("client", new Endpoint("broker-" + broker, 7171)))
+                .fenced(fenced)
+                .build();
     }
 
     public static MetadataCommand.FenceBroker fence(int broker, BrokerEpoch epoch) {

@@ -20,7 +20,6 @@ import io.weirlog.replication.execution.Execution;
 import io.weirlog.replication.execution.ReplicationClock;
 import io.weirlog.replication.partition.KnownWatermarks;
 import io.weirlog.replication.partition.PartitionHost;
-import io.weirlog.replication.partition.PartitionView;
 import io.weirlog.replication.sync.GroupedSyncs;
 import io.weirlog.replication.sync.SyncScheduler;
 import java.io.IOException;
@@ -87,11 +86,7 @@ public final class ReplicaDisks {
     private static Map<TopicPartition, Optional<Path>> foldersOf(Collection<PartitionHost> hosts) {
         var folders = new HashMap<TopicPartition, Optional<Path>>();
         for (var host : hosts) {
-            Optional<PartitionLog> log = switch (host.view()) {
-                case PartitionView.Leading leading -> Optional.of(leading.log());
-                case PartitionView.Following following -> Optional.of(following.log());
-                case PartitionView.Opening _, PartitionView.Failed _, PartitionView.Closed _ -> Optional.empty();
-            };
+            var log = host.view().openLog();
             folders.put(host.assignment().id(), log.map(PartitionLog::directory).map(StorageFailures::folderOf));
         }
         return folders;

@@ -10,9 +10,7 @@ import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.Offset;
 import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
-import io.weirlog.log.CleanerConfig;
 import io.weirlog.log.LogConfig;
-import io.weirlog.log.storage.FileStorage;
 import io.weirlog.record.BatchFormat;
 import io.weirlog.record.Compression;
 import io.weirlog.record.RecordBatchBuilder;
@@ -20,16 +18,11 @@ import io.weirlog.replication.core.FollowerMessage;
 import io.weirlog.replication.core.LeaderMessage;
 import io.weirlog.replication.core.PartitionMetadata;
 import io.weirlog.replication.core.StreamSession;
-import io.weirlog.replication.directory.AbsentDirectories;
-import io.weirlog.replication.directory.DataDirectory;
-import io.weirlog.replication.directory.DiskSpace;
-import io.weirlog.replication.execution.ReplicationClock;
 import io.weirlog.replication.link.FromLeader;
 import io.weirlog.replication.link.Outbound;
 import io.weirlog.replication.link.ReplicaTransport;
 import io.weirlog.replication.link.ToLeader;
 import io.weirlog.replication.partition.BadInput;
-import io.weirlog.replication.partition.IsrController;
 import io.weirlog.replication.partition.PartitionAssignment;
 import io.weirlog.replication.partition.PartitionView;
 import io.weirlog.replication.sync.SyncConfig;
@@ -41,7 +34,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -101,22 +93,13 @@ class BadLeaderTest {
 
     @BeforeEach
     void start() throws Exception {
-        var config = new ReplicaManagerConfig(
-                List.of(DataDirectory.of(folder)),
-                AbsentDirectories.NONE,
-                1,
-                1024,
-                SyncConfig.DEFAULTS,
-                1,
-                Duration.ofMinutes(1),
-                Duration.ofSeconds(5),
-                Duration.ofSeconds(30),
-                Duration.ofSeconds(1),
-                CleanerConfig.DEFAULTS,
-                OptionalLong.empty(),
-                DiskSpace.UNKNOWN);
-        partitions = new ReplicaManager(
-                SELF, new FileStorage(), config, ReplicationClock.SYSTEM, this::connect, IsrController.NONE);
+        var setup = new BrokerSetup(List.of(folder));
+        setup.self = SELF;
+        setup.sync = new SyncConfig(2, true);
+        setup.watermarkCheckpointInterval = Duration.ofSeconds(5);
+        setup.replicaLagMax = Duration.ofSeconds(30);
+        setup.transport = this::connect;
+        partitions = setup.open();
         follow();
     }
 

@@ -1,6 +1,7 @@
 package io.weirlog.replication;
 
 import static io.weirlog.testing.Await.await;
+import static io.weirlog.testing.Proxies.proxy;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -17,28 +18,18 @@ import io.weirlog.log.fault.LossMode;
 import io.weirlog.log.fault.Operation;
 import io.weirlog.log.storage.Storage;
 import io.weirlog.record.CheckedBatches;
-import io.weirlog.record.Compression;
-import io.weirlog.record.RecordBatchBuilder;
 import io.weirlog.replication.append.Acks;
-import io.weirlog.replication.append.AppendCommand;
 import io.weirlog.replication.append.AppendResult;
 import io.weirlog.replication.directory.AbsentDirectories;
 import io.weirlog.replication.directory.DataDirectories;
 import io.weirlog.replication.directory.DataDirectory;
-import io.weirlog.replication.directory.DiskSpace;
 import io.weirlog.replication.directory.ForwardingStorage;
 import io.weirlog.replication.directory.Placement;
 import io.weirlog.replication.execution.Execution;
-import io.weirlog.replication.execution.ReplicationClock;
 import io.weirlog.replication.execution.ThreadedExecution;
-import io.weirlog.replication.link.ReplicaTransport;
-import io.weirlog.replication.partition.IsrController;
 import io.weirlog.replication.partition.PartitionView;
 import io.weirlog.replication.sync.SyncConfig;
-import io.weirlog.wire.Payload;
 import java.io.IOException;
-import java.lang.reflect.InvocationHandler;
-import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -47,7 +38,6 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
@@ -83,42 +73,25 @@ class DirectoryMoveFaultsTest {
 
     private static ReplicaManager start(Storage disk, int epoch, Execution execution) throws Exception {
         var never = Duration.ofHours(1);
-        var config = new ReplicaManagerConfig(
-                List.of(DataDirectory.of(A), DataDirectory.of(B)),
-                AbsentDirectories.NONE,
-                1,
-                64,
-                new SyncConfig(1, false, 128 << 10),
-                1,
-                never,
-                never,
-                never,
-                Duration.ofSeconds(5),
-                new CleanerConfig(1, 1 << 20, OptionalLong.empty(), never),
-                OptionalLong.empty(),
-                DiskSpace.UNKNOWN);
         var self = LonePartition.SELF;
-        var broker = new ReplicaManager(
-                self, disk, config, ReplicationClock.SYSTEM, ReplicaTransport.NONE, IsrController.NONE, execution);
+        var setup = new BrokerSetup(List.of(A, B));
+        setup.storage = disk;
+        setup.shardInboxAppendsMax = 64;
+        setup.sync = new SyncConfig(1, false, 128 << 10);
+        setup.retentionInterval = never;
+        setup.watermarkCheckpointInterval = never;
+        setup.replicaLagMax = never;
+        setup.closeGrace = Duration.ofSeconds(5);
+        setup.cleaner = new CleanerConfig(1, 1 << 20, OptionalLong.empty(), never);
+        setup.execution = Optional.of(execution);
+        var broker = setup.open();
         broker.assignments().assign(LonePartition.assignment(ID, List.of(self), Optional.of(self), epoch, CONFIG));
         assertTrue(broker.assignments().awaitOpen(List.of(ID), 20_000));
         return broker;
     }
 
     private static boolean append(ReplicaManager broker) throws Exception {
-        var batch = new RecordBatchBuilder(Compression.NONE, 128);
-        batch.append(System.currentTimeMillis(), null, new byte[300], List.of());
-        var result = new CompletableFuture<AppendResult>();
-        broker.append(
-                ID,
-                new AppendCommand(
-                        Payload.of(batch.build()),
-                        1,
-                        Acks.ALL,
-                        Optional.empty(),
-                        System.nanoTime() + TimeUnit.SECONDS.toNanos(20),
-                        result::complete));
-        return LonePartition.get(result) instanceof AppendResult.Appended;
+        return LonePartition.get(Appends.append(broker, ID, 300, Acks.ALL)) instanceof AppendResult.Appended;
     }
 
     private static void assertRecovers(Crash crash) throws Exception {
@@ -325,9 +298,5 @@ class DirectoryMoveFaultsTest {
             assertTrue(pauses.stream().limit(6).skip(3).allMatch(millis -> millis > 0));
             await(() -> broker.moves().request(ID, B) == DirectoryMoves.Outcome.DONE && append(broker));
         }
-    }
-
-    private static <T> T proxy(Class<T> type, InvocationHandler handler) {
-        return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
     }
 }

@@ -10,33 +10,22 @@ import io.weirlog.common.BrokerId;
 import io.weirlog.common.Offset;
 import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
-import io.weirlog.log.CleanerConfig;
 import io.weirlog.log.LogConfig;
 import io.weirlog.log.RepairAnswer;
 import io.weirlog.log.storage.FileStorage;
 import io.weirlog.log.storage.Storage;
-import io.weirlog.record.Compression;
-import io.weirlog.record.RecordBatchBuilder;
 import io.weirlog.replication.append.Acks;
-import io.weirlog.replication.append.AppendCommand;
 import io.weirlog.replication.append.AppendRefusal;
 import io.weirlog.replication.append.AppendResult;
-import io.weirlog.replication.directory.AbsentDirectories;
-import io.weirlog.replication.directory.DataDirectory;
 import io.weirlog.replication.directory.DiskSpace;
-import io.weirlog.replication.execution.ReplicationClock;
 import io.weirlog.replication.link.FollowerStreams;
 import io.weirlog.replication.partition.PartitionView;
-import io.weirlog.replication.sync.SyncConfig;
-import io.weirlog.wire.Payload;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -110,28 +99,15 @@ class FailingDirectoriesTest {
                         && request.range().from().isAfter(Offset.ZERO)
                 ? new RepairAnswer.Declined()
                 : broker(replica).repairs().readForRepair(FIRST, request);
-        var broker = new ReplicaManager(
-                id,
-                storage,
-                new ReplicaManagerConfig(
-                        List.of(DataDirectory.of(disk(id, "a")), DataDirectory.of(disk(id, "b"))),
-                        AbsentDirectories.NONE,
-                        1,
-                        1024,
-                        new SyncConfig(1, true),
-                        1,
-                        Duration.ofMinutes(1),
-                        Duration.ofMillis(50),
-                        Duration.ofMinutes(1),
-                        Duration.ofSeconds(1),
-                        CleanerConfig.DEFAULTS,
-                        OptionalLong.empty(),
-                        id.equals(ONE) ? room : DiskSpace.UNKNOWN),
-                ReplicationClock.SYSTEM,
-                transport,
-                changes -> CompletableFuture.completedFuture(changes.stream()
-                        .flatMap(change -> controller(change.partition()).alter(List.of(change)).join().stream())
-                        .toList()));
+        var setup = new BrokerSetup(List.of(disk(id, "a"), disk(id, "b")));
+        setup.self = id;
+        setup.storage = storage;
+        setup.room = id.equals(ONE) ? room : DiskSpace.UNKNOWN;
+        setup.transport = transport;
+        setup.controller = changes -> CompletableFuture.completedFuture(changes.stream()
+                .flatMap(change -> controller(change.partition()).alter(List.of(change)).join().stream())
+                .toList());
+        var broker = setup.open();
         brokers.put(id, broker);
         reachable.put(id, broker.followers());
     }
@@ -161,18 +137,8 @@ class FailingDirectoriesTest {
 
     /// @param answered on the owner's thread
     private void append(BrokerId leader, TopicPartition id, Consumer<AppendResult> answered) {
-        var builder = new RecordBatchBuilder(Compression.NONE, 128);
-        builder.append(System.currentTimeMillis(), null, new byte[100], List.of());
-        broker(leader)
-                .append(
-                        id,
-                        new AppendCommand(
-                                Payload.of(builder.build()),
-                                1,
-                                Acks.ALL,
-                                Optional.empty(),
-                                System.nanoTime() + TimeUnit.SECONDS.toNanos(20),
-                                answered));
+        long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
+        broker(leader).append(id, Appends.command(100, Acks.ALL, deadlineNanos, answered));
     }
 
     private long appended(BrokerId leader, TopicPartition id) throws Exception {

@@ -1,22 +1,20 @@
 package io.weirlog.replication;
 
+import static io.weirlog.testing.Proxies.forward;
+import static io.weirlog.testing.Proxies.proxy;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.log.storage.FileStorage;
 import io.weirlog.log.storage.Storage;
 import io.weirlog.log.storage.SystemLimitException;
 import java.io.IOException;
-import java.lang.reflect.InvocationTargetException;
-import java.lang.reflect.Proxy;
 import java.nio.file.Path;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.jspecify.annotations.Nullable;
 
 /// The real file system, of which directories can be told to fail: every write and sync, and every opening, of what is
 /// below them.
@@ -48,49 +46,45 @@ public final class FailingStorage {
     private final AtomicInteger failingMaps = new AtomicInteger();
 
     public Storage storage() {
-        return (Storage) Proxy.newProxyInstance(
-                Storage.class.getClassLoader(), new Class<?>[] {Storage.class}, (proxy, method, arguments) -> {
-                    if (arguments == null) {
-                        return method.invoke(real);
-                    }
-                    var path = (Path) arguments[0];
-                    if (!method.getName().equals("exists")) {
-                        awaitAnswer(path);
-                        check(path);
-                    }
-                    if (mayNotOpen() && OPENING.contains(method.getName())) {
-                        refused.incrementAndGet();
-                        throw new SystemLimitException(path + ": too many open files (ulimit -n)", new IOException());
-                    }
-                    if (method.getName().equals("fileSystemSync")) {
-                        return Optional.of(new CountingSync());
-                    }
-                    var result = invoke(method, real, arguments);
-                    return switch (result) {
-                        case Storage.WritableFile file -> watched(path, file);
-                        case Storage.ReadableFile file -> path.toString().endsWith(".log") ? counted(path, file) : file;
-                        case null, default -> result;
-                    };
-                });
+        return proxy(Storage.class, (_, method, arguments) -> {
+            if (arguments == null) {
+                return method.invoke(real);
+            }
+            var path = (Path) arguments[0];
+            if (!method.getName().equals("exists")) {
+                awaitAnswer(path);
+                check(path);
+            }
+            if (mayNotOpen() && OPENING.contains(method.getName())) {
+                refused.incrementAndGet();
+                throw new SystemLimitException(path + ": too many open files (ulimit -n)", new IOException());
+            }
+            if (method.getName().equals("fileSystemSync")) {
+                return Optional.of(new CountingSync());
+            }
+            var result = forward(method, real, arguments);
+            return switch (result) {
+                case Storage.WritableFile file -> watched(path, file);
+                case Storage.ReadableFile file -> path.toString().endsWith(".log") ? counted(path, file) : file;
+                case null, default -> result;
+            };
+        });
     }
 
     private Storage.ReadableFile counted(Path path, Storage.ReadableFile file) {
-        return (Storage.ReadableFile) Proxy.newProxyInstance(
-                Storage.class.getClassLoader(),
-                new Class<?>[] {Storage.ReadableFile.class},
-                (proxy, method, arguments) -> {
-                    if (method.getName().equals("read")) {
-                        reads.incrementAndGet();
-                        if (unreadableOnce.remove(path)) {
-                            refused.incrementAndGet();
-                            throw new IOException("Input/output error");
-                        }
-                    }
-                    if (method.getName().equals("map") && failingMaps.getAndDecrement() > 0) {
-                        throw new InternalError("a mapped page cannot be read");
-                    }
-                    return invoke(method, file, arguments);
-                });
+        return proxy(Storage.ReadableFile.class, (_, method, arguments) -> {
+            if (method.getName().equals("read")) {
+                reads.incrementAndGet();
+                if (unreadableOnce.remove(path)) {
+                    refused.incrementAndGet();
+                    throw new IOException("Input/output error");
+                }
+            }
+            if (method.getName().equals("map") && failingMaps.getAndDecrement() > 0) {
+                throw new InternalError("a mapped page cannot be read");
+            }
+            return forward(method, file, arguments);
+        });
     }
 
     void failNextRead(Path segment) {
@@ -130,31 +124,19 @@ public final class FailingStorage {
     }
 
     private Storage.WritableFile watched(Path path, Storage.WritableFile file) {
-        return (Storage.WritableFile) Proxy.newProxyInstance(
-                Storage.class.getClassLoader(),
-                new Class<?>[] {Storage.WritableFile.class},
-                (proxy, method, arguments) -> {
-                    if (method.getName().equals("syncData")) {
-                        awaitDisk(path);
-                    }
-                    if (method.getName().equals("write") || method.getName().equals("syncData")) {
-                        awaitAnswer(path);
-                        check(path);
-                    }
-                    if (method.getName().equals("write") && full.stream().anyMatch(path::startsWith)) {
-                        throw new IOException("No space left on device");
-                    }
-                    return invoke(method, file, arguments);
-                });
-    }
-
-    private static @Nullable Object invoke(
-            java.lang.reflect.Method method, Object target, Object @Nullable [] arguments) throws Throwable {
-        try {
-            return method.invoke(target, arguments);
-        } catch (InvocationTargetException e) {
-            throw Objects.requireNonNull(e.getCause());
-        }
+        return proxy(Storage.WritableFile.class, (_, method, arguments) -> {
+            if (method.getName().equals("syncData")) {
+                awaitDisk(path);
+            }
+            if (method.getName().equals("write") || method.getName().equals("syncData")) {
+                awaitAnswer(path);
+                check(path);
+            }
+            if (method.getName().equals("write") && full.stream().anyMatch(path::startsWith)) {
+                throw new IOException("No space left on device");
+            }
+            return forward(method, file, arguments);
+        });
     }
 
     private void awaitDisk(Path path) throws InterruptedException {

@@ -12,16 +12,12 @@ import io.weirlog.record.RecordBatchBuilder;
 import io.weirlog.replication.core.FollowerMessage;
 import io.weirlog.replication.core.LeaderMessage;
 import io.weirlog.replication.core.StreamSession;
-import io.weirlog.replication.directory.AbsentDirectories;
-import io.weirlog.replication.directory.DataDirectory;
 import io.weirlog.replication.directory.DiskSpace;
 import io.weirlog.replication.link.FromLeader;
 import io.weirlog.replication.link.Outbound;
 import io.weirlog.replication.link.ReplicaTransport;
 import io.weirlog.replication.link.ToLeader;
-import io.weirlog.replication.partition.IsrController;
 import io.weirlog.replication.partition.PartitionView;
-import io.weirlog.replication.sync.SyncConfig;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -55,27 +51,16 @@ final class LoneFollower implements DiskSpace, AutoCloseable {
     }
 
     LoneFollower(List<Path> folders, int shards) throws IOException {
-        var config = new ReplicaManagerConfig(
-                folders.stream().map(DataDirectory::of).toList(),
-                AbsentDirectories.NONE,
-                shards,
-                1024,
-                new SyncConfig(1, true),
-                1,
-                Duration.ofMillis(20),
-                Duration.ofMinutes(1),
-                Duration.ofMinutes(1),
-                Duration.ofSeconds(1),
-                new CleanerConfig(1, 1 << 20, OptionalLong.empty(), Duration.ofMillis(20)),
-                OptionalLong.empty(),
-                this);
-        partitions = new ReplicaManager(
-                LonePartition.SELF,
-                disk.storage(),
-                config,
-                clock,
-                (_, listener) -> connect(listener),
-                IsrController.NONE);
+        var setup = new BrokerSetup(folders);
+        setup.storage = disk.storage();
+        setup.shards = shards;
+        setup.retentionInterval = Duration.ofMillis(20);
+        setup.watermarkCheckpointInterval = Duration.ofMinutes(1);
+        setup.cleaner = new CleanerConfig(1, 1 << 20, OptionalLong.empty(), Duration.ofMillis(20));
+        setup.room = this;
+        setup.clock = clock;
+        setup.transport = (_, listener) -> connect(listener);
+        partitions = setup.open();
     }
 
     private Outbound<ToLeader> connect(ReplicaTransport.Listener listener) {

@@ -19,12 +19,6 @@ import io.weirlog.replication.append.Acks;
 import io.weirlog.replication.append.AppendCommand;
 import io.weirlog.replication.append.AppendResult;
 import io.weirlog.replication.core.PartitionMetadata;
-import io.weirlog.replication.directory.AbsentDirectories;
-import io.weirlog.replication.directory.DataDirectory;
-import io.weirlog.replication.directory.DiskSpace;
-import io.weirlog.replication.execution.ReplicationClock;
-import io.weirlog.replication.link.ReplicaTransport;
-import io.weirlog.replication.partition.IsrController;
 import io.weirlog.replication.partition.PartitionAssignment;
 import io.weirlog.replication.partition.PartitionView;
 import io.weirlog.replication.sync.SyncConfig;
@@ -61,26 +55,16 @@ public final class LonePartition implements AutoCloseable {
     }
 
     private static ReplicaManager create(Path folder, Storage storage) throws IOException {
-        return new ReplicaManager(
-                SELF,
-                storage,
-                new ReplicaManagerConfig(
-                        List.of(DataDirectory.of(folder)),
-                        AbsentDirectories.NONE,
-                        2,
-                        1024,
-                        new SyncConfig(2, true),
-                        2,
-                        Duration.ofMillis(50),
-                        Duration.ofMillis(50),
-                        Duration.ofSeconds(30),
-                        Duration.ofSeconds(10),
-                        new CleanerConfig(1, 1 << 20, OptionalLong.empty(), Duration.ofMillis(20)),
-                        OptionalLong.empty(),
-                        DiskSpace.UNKNOWN),
-                ReplicationClock.SYSTEM,
-                ReplicaTransport.NONE,
-                IsrController.NONE);
+        var setup = new BrokerSetup(List.of(folder));
+        setup.storage = storage;
+        setup.shards = 2;
+        setup.sync = new SyncConfig(2, true);
+        setup.recoveryThreads = 2;
+        setup.retentionInterval = Duration.ofMillis(50);
+        setup.replicaLagMax = Duration.ofSeconds(30);
+        setup.closeGrace = Duration.ofSeconds(10);
+        setup.cleaner = new CleanerConfig(1, 1 << 20, OptionalLong.empty(), Duration.ofMillis(20));
+        return setup.open();
     }
 
     public ReplicaManager partitions() {

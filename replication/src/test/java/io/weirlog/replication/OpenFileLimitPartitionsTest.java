@@ -6,38 +6,21 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.weirlog.common.BrokerEpoch;
 import io.weirlog.common.BrokerId;
-import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.Offset;
 import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
-import io.weirlog.log.CleanerConfig;
 import io.weirlog.log.LogConfig;
-import io.weirlog.record.Compression;
-import io.weirlog.record.RecordBatchBuilder;
 import io.weirlog.replication.append.Acks;
-import io.weirlog.replication.append.AppendCommand;
 import io.weirlog.replication.append.AppendRefusal;
 import io.weirlog.replication.append.AppendResult;
-import io.weirlog.replication.core.PartitionMetadata;
-import io.weirlog.replication.directory.AbsentDirectories;
-import io.weirlog.replication.directory.DataDirectory;
-import io.weirlog.replication.directory.DiskSpace;
-import io.weirlog.replication.execution.ReplicationClock;
 import io.weirlog.replication.execution.ThreadedExecution;
-import io.weirlog.replication.link.ReplicaTransport;
-import io.weirlog.replication.partition.IsrController;
-import io.weirlog.replication.partition.PartitionAssignment;
 import io.weirlog.replication.partition.PartitionView;
-import io.weirlog.replication.sync.SyncConfig;
-import io.weirlog.wire.Payload;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -63,28 +46,12 @@ class OpenFileLimitPartitionsTest {
 
     @BeforeEach
     void start() throws Exception {
-        partitions = new ReplicaManager(
-                SELF,
-                disk.storage(),
-                new ReplicaManagerConfig(
-                        List.of(DataDirectory.of(folder)),
-                        AbsentDirectories.NONE,
-                        1,
-                        1024,
-                        new SyncConfig(1, true),
-                        1,
-                        Duration.ofMinutes(1),
-                        Duration.ofMillis(50),
-                        Duration.ofMillis(50),
-                        Duration.ofSeconds(1),
-                        CleanerConfig.DEFAULTS,
-                        OptionalLong.empty(),
-                        DiskSpace.UNKNOWN),
-                ReplicationClock.SYSTEM,
-                ReplicaTransport.NONE,
-                IsrController.NONE,
-                // Files are missing by the names of threads: each does its own work only.
-                ThreadedExecution.SEPARATE);
+        var setup = new BrokerSetup(List.of(folder));
+        setup.storage = disk.storage();
+        setup.replicaLagMax = Duration.ofMillis(50);
+        // Files are missing by the names of threads: each does its own work only.
+        setup.execution = Optional.of(ThreadedExecution.SEPARATE);
+        partitions = setup.open();
         assign(ID, 4);
         assertTrue(partitions.assignments().awaitOpen(List.of(ID), 20_000));
     }
@@ -97,26 +64,11 @@ class OpenFileLimitPartitionsTest {
     }
 
     private void assign(TopicPartition id, int epoch) {
-        var standing = new PartitionMetadata.Standing(new BrokerEpoch(1), true);
-        var metadata = new PartitionMetadata(
-                new LeaderEpoch(epoch), epoch, List.of(SELF), List.of(SELF), 1, Map.of(SELF, standing));
-        partitions.assignments().assign(new PartitionAssignment(id, "orders", Optional.of(SELF), metadata, CONFIG));
+        partitions.assignments().assign(LonePartition.assignment(id, List.of(SELF), Optional.of(SELF), epoch, CONFIG));
     }
 
     private CompletableFuture<AppendResult> append(TopicPartition id) {
-        var builder = new RecordBatchBuilder(Compression.NONE, 128);
-        builder.append(System.currentTimeMillis(), null, new byte[100], List.of());
-        var result = new CompletableFuture<AppendResult>();
-        partitions.append(
-                id,
-                new AppendCommand(
-                        Payload.of(builder.build()),
-                        1,
-                        Acks.ALL,
-                        Optional.empty(),
-                        System.nanoTime() + TimeUnit.SECONDS.toNanos(20),
-                        result::complete));
-        return result;
+        return Appends.append(partitions, id, 100, Acks.ALL);
     }
 
     private long appended(TopicPartition id) throws Exception {

@@ -4,6 +4,7 @@ import static io.weirlog.replication.LonePartition.ID;
 import static io.weirlog.replication.LonePartition.SELF;
 import static io.weirlog.replication.LonePartition.assignment;
 import static io.weirlog.testing.Await.await;
+import static io.weirlog.testing.Await.awaitQuietly;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -187,14 +188,6 @@ class ReplicaManagerTest {
                 AppendRefusal.ShuttingDown.class,
                 assertInstanceOf(AppendResult.NotAppended.class, next.get(20, TimeUnit.SECONDS))
                         .refusal());
-    }
-
-    private static void awaitQuietly(CountDownLatch latch) {
-        try {
-            assertTrue(latch.await(20, TimeUnit.SECONDS));
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
     }
 
     private void assign(TopicPartition id, int epoch, LogConfig config) {

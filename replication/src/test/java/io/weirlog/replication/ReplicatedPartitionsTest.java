@@ -240,12 +240,9 @@ class ReplicatedPartitionsTest extends ThreeBrokers {
     }
 
     private long logStart(BrokerId broker) {
-        return switch (broker(broker).view(ID).orElseThrow()) {
-            case PartitionView.Leading leading -> leading.log().logStartOffset().value();
-            case PartitionView.Following following ->
-                following.log().logStartOffset().value();
-            case PartitionView.Opening _, PartitionView.Failed _, PartitionView.Closed _ -> -1;
-        };
+        return broker(broker).view(ID).orElseThrow() instanceof PartitionView.Open open
+                ? open.log().logStartOffset().value()
+                : -1;
     }
 
     /// It is not alone in the in-sync set, and nobody has acknowledged anything yet in its new life.

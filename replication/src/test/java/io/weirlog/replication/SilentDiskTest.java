@@ -12,24 +12,13 @@ import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.Offset;
 import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
-import io.weirlog.log.CleanerConfig;
 import io.weirlog.log.LogConfig;
-import io.weirlog.record.Compression;
-import io.weirlog.record.RecordBatchBuilder;
 import io.weirlog.replication.append.Acks;
-import io.weirlog.replication.append.AppendCommand;
 import io.weirlog.replication.append.AppendRefusal;
 import io.weirlog.replication.append.AppendResult;
-import io.weirlog.replication.directory.AbsentDirectories;
-import io.weirlog.replication.directory.DataDirectory;
-import io.weirlog.replication.directory.DiskSpace;
 import io.weirlog.replication.directory.HighWatermarkCheckpoint;
-import io.weirlog.replication.execution.ReplicationClock;
-import io.weirlog.replication.link.ReplicaTransport;
-import io.weirlog.replication.partition.IsrController;
 import io.weirlog.replication.partition.PartitionView;
 import io.weirlog.replication.sync.SyncConfig;
-import io.weirlog.wire.Payload;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -59,26 +48,12 @@ class SilentDiskTest {
 
     @BeforeEach
     void open() throws Exception {
-        partitions = new ReplicaManager(
-                SELF,
-                disks.storage(),
-                new ReplicaManagerConfig(
-                        List.of(DataDirectory.of(folder.resolve("a")), DataDirectory.of(folder.resolve("b"))),
-                        AbsentDirectories.NONE,
-                        1,
-                        1024,
-                        new SyncConfig(1, false),
-                        1,
-                        Duration.ofMillis(50),
-                        Duration.ofMillis(50),
-                        Duration.ofMinutes(1),
-                        Duration.ofMillis(100),
-                        CleanerConfig.DEFAULTS,
-                        OptionalLong.empty(),
-                        DiskSpace.UNKNOWN),
-                ReplicationClock.SYSTEM,
-                ReplicaTransport.NONE,
-                IsrController.NONE);
+        var setup = new BrokerSetup(List.of(folder.resolve("a"), folder.resolve("b")));
+        setup.storage = disks.storage();
+        setup.sync = new SyncConfig(1, false);
+        setup.retentionInterval = Duration.ofMillis(50);
+        setup.closeGrace = Duration.ofMillis(100);
+        partitions = setup.open();
         assign(SILENT, SELF, 1);
         assign(SOUND, SELF, 1);
         awaitRole(SILENT);
@@ -109,19 +84,7 @@ class SilentDiskTest {
     }
 
     private CompletableFuture<AppendResult> append(TopicPartition id) {
-        var builder = new RecordBatchBuilder(Compression.NONE, 128);
-        builder.append(System.currentTimeMillis(), null, new byte[100], List.of());
-        var result = new CompletableFuture<AppendResult>();
-        partitions.append(
-                id,
-                new AppendCommand(
-                        Payload.of(builder.build()),
-                        1,
-                        Acks.ALL,
-                        Optional.empty(),
-                        System.nanoTime() + TimeUnit.SECONDS.toNanos(20),
-                        result::complete));
-        return result;
+        return Appends.append(partitions, id, 100, Acks.ALL);
     }
 
     private void assertAppends() throws Exception {

@@ -13,34 +13,19 @@ import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.Offset;
 import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
-import io.weirlog.log.CleanerConfig;
 import io.weirlog.log.LogConfig;
 import io.weirlog.log.PartitionIdentity;
 import io.weirlog.log.PartitionLog;
 import io.weirlog.log.storage.FileStorage;
-import io.weirlog.record.Compression;
-import io.weirlog.record.RecordBatchBuilder;
 import io.weirlog.replication.append.Acks;
-import io.weirlog.replication.append.AppendCommand;
 import io.weirlog.replication.append.AppendResult;
-import io.weirlog.replication.directory.AbsentDirectories;
-import io.weirlog.replication.directory.DataDirectory;
-import io.weirlog.replication.directory.DiskSpace;
 import io.weirlog.replication.directory.HighWatermarkCheckpoint;
-import io.weirlog.replication.execution.ReplicationClock;
-import io.weirlog.replication.link.ReplicaTransport;
-import io.weirlog.replication.partition.IsrController;
 import io.weirlog.replication.partition.PartitionView;
 import io.weirlog.replication.sync.SyncConfig;
-import io.weirlog.wire.Payload;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -55,26 +40,10 @@ class SlowDiskTest {
 
     @BeforeEach
     void open() throws Exception {
-        partitions = new ReplicaManager(
-                SELF,
-                disk.storage(),
-                new ReplicaManagerConfig(
-                        List.of(DataDirectory.of(folder)),
-                        AbsentDirectories.NONE,
-                        1,
-                        1024,
-                        new SyncConfig(1, false),
-                        1,
-                        Duration.ofMinutes(1),
-                        Duration.ofMillis(50),
-                        Duration.ofMinutes(1),
-                        Duration.ofSeconds(1),
-                        CleanerConfig.DEFAULTS,
-                        OptionalLong.empty(),
-                        DiskSpace.UNKNOWN),
-                ReplicationClock.SYSTEM,
-                ReplicaTransport.NONE,
-                IsrController.NONE);
+        var setup = new BrokerSetup(List.of(folder));
+        setup.storage = disk.storage();
+        setup.sync = new SyncConfig(1, false);
+        partitions = setup.open();
         var config = LogConfig.builder()
                 .durability(Durability.PAGE_CACHE)
                 .flushMillis(100)
@@ -88,20 +57,7 @@ class SlowDiskTest {
     }
 
     private AppendResult append(TopicPartition id) throws Exception {
-        var builder = new RecordBatchBuilder(Compression.NONE, 128);
-        builder.append(System.currentTimeMillis(), null, new byte[100], List.of());
-        var result = new CompletableFuture<AppendResult>();
-        var deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
-        partitions.append(
-                id,
-                new AppendCommand(
-                        Payload.of(builder.build()),
-                        1,
-                        Acks.LEADER,
-                        Optional.empty(),
-                        deadlineNanos,
-                        result::complete));
-        return LonePartition.get(result);
+        return LonePartition.get(Appends.append(partitions, id, 100, Acks.LEADER));
     }
 
     /// `flush.ms` is looked at with each tick, as are the streams to and from other brokers.

@@ -58,6 +58,20 @@ final class TestController implements IsrController {
         return new PartitionAssignment(id, "orders", leader, metadata, Set.of(), elections, config, head);
     }
 
+    /// Returns the metadata of the next partition epoch.
+    private PartitionMetadata changed(
+            LeaderEpoch epoch, List<BrokerId> inSync, Map<BrokerId, PartitionMetadata.Standing> brokers) {
+        var before = current.metadata();
+        return new PartitionMetadata(
+                epoch, before.partitionEpoch() + 1, before.replicas(), inSync, before.inSyncMin(), brokers);
+    }
+
+    /// Publishes a change of the elections or the archive's head.
+    private void republish() {
+        current = assignment(current.leader(), current.metadata());
+        publish();
+    }
+
     synchronized PartitionAssignment current() {
         return current;
     }
@@ -74,14 +88,7 @@ final class TestController implements IsrController {
                 .filter(replica -> !gone.equals(Optional.of(replica)))
                 .toList();
         current = assignment(
-                Optional.of(leader),
-                new PartitionMetadata(
-                        before.leaderEpoch().next(),
-                        before.partitionEpoch() + 1,
-                        before.replicas(),
-                        inSync,
-                        before.inSyncMin(),
-                        standings(before.replicas(), gone)));
+                Optional.of(leader), changed(before.leaderEpoch().next(), inSync, standings(before.replicas(), gone)));
         publish();
     }
 
@@ -90,36 +97,26 @@ final class TestController implements IsrController {
     synchronized void restartWith(List<BrokerId> inSync) {
         var before = current.metadata();
         current = assignment(
-                inSync.stream().findFirst(),
-                new PartitionMetadata(
-                        before.leaderEpoch().next(),
-                        before.partitionEpoch() + 1,
-                        before.replicas(),
-                        inSync,
-                        before.inSyncMin(),
-                        before.brokers()));
+                inSync.stream().findFirst(), changed(before.leaderEpoch().next(), inSync, before.brokers()));
         publish();
     }
 
     /// Sets `unclean.leader.election.enable=true`.
     synchronized void allowUncleanElections() {
         elections = new PartitionAssignment.Elections(Set.of(), true, Optional.empty());
-        current = assignment(current.leader(), current.metadata());
-        publish();
+        republish();
     }
 
     /// Records that no election has been unclean, as feature level 3 does for a new partition.
     synchronized void recordCleanElections() {
         elections = new PartitionAssignment.Elections(Set.of(), false, Optional.of(new LeaderEpoch(0)));
-        current = assignment(current.leader(), current.metadata());
-        publish();
+        republish();
     }
 
     /// Records how a recovery regards the replicas' logs.
     synchronized void review(Set<BrokerId> foreign, Set<BrokerId> discarded) {
         elections = new PartitionAssignment.Elections(Set.of(), false, Optional.empty(), foreign, discarded);
-        current = assignment(current.leader(), current.metadata());
-        publish();
+        republish();
     }
 
     /// Commits a head.
@@ -128,14 +125,12 @@ final class TestController implements IsrController {
                 .filter(_ -> start < end);
         head = Optional.of(new ArchiveHead(
                 new Offset(start), new Offset(end), Optional.of(new LeaderEpoch(lastEpoch)), 1, contents));
-        current = assignment(current.leader(), current.metadata());
-        publish();
+        republish();
     }
 
     synchronized void dropArchive() {
         head = Optional.empty();
-        current = assignment(current.leader(), current.metadata());
-        publish();
+        republish();
     }
 
     /// The broker may join again.
@@ -143,13 +138,7 @@ final class TestController implements IsrController {
         var before = current.metadata();
         current = assignment(
                 current.leader(),
-                new PartitionMetadata(
-                        before.leaderEpoch(),
-                        before.partitionEpoch() + 1,
-                        before.replicas(),
-                        before.inSync(),
-                        before.inSyncMin(),
-                        standings(before.replicas(), Optional.empty())));
+                changed(before.leaderEpoch(), before.inSync(), standings(before.replicas(), Optional.empty())));
         publish();
     }
 
@@ -176,14 +165,7 @@ final class TestController implements IsrController {
         boolean stays = current.leader().filter(inSync::contains).isPresent();
         var epoch = stays ? before.leaderEpoch() : before.leaderEpoch().next();
         current = assignment(
-                stays ? current.leader() : inSync.stream().findFirst(),
-                new PartitionMetadata(
-                        epoch,
-                        before.partitionEpoch() + 1,
-                        before.replicas(),
-                        inSync,
-                        before.inSyncMin(),
-                        before.brokers()));
+                stays ? current.leader() : inSync.stream().findFirst(), changed(epoch, inSync, before.brokers()));
         return new Result.Altered(epoch, before.partitionEpoch() + 1);
     }
 }

@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
-import io.weirlog.log.CleanerConfig;
 import io.weirlog.log.LogConfig;
 import io.weirlog.log.RepairAnswer;
 import io.weirlog.record.Compression;
@@ -16,14 +15,11 @@ import io.weirlog.record.RecordBatchBuilder;
 import io.weirlog.replication.append.Acks;
 import io.weirlog.replication.append.AppendCommand;
 import io.weirlog.replication.append.AppendResult;
-import io.weirlog.replication.directory.AbsentDirectories;
-import io.weirlog.replication.directory.DataDirectory;
 import io.weirlog.replication.directory.DiskSpace;
 import io.weirlog.replication.execution.ReplicationClock;
 import io.weirlog.replication.link.FollowerStreams;
 import io.weirlog.replication.partition.IsrController;
 import io.weirlog.replication.partition.PartitionView;
-import io.weirlog.replication.sync.SyncConfig;
 import io.weirlog.wire.Payload;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -35,7 +31,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -100,28 +95,16 @@ abstract class ThreeBrokers {
         transport.repairs = (replica, request) -> reachable.containsKey(replica)
                 ? broker(replica).repairs().readForRepair(ID, request)
                 : new RepairAnswer.Unavailable();
-        var broker = new ReplicaManager(
-                id,
-                disk.storage(),
-                new ReplicaManagerConfig(
-                        List.of(
-                                DataDirectory.of(folder.resolve(id.toString())),
-                                DataDirectory.of(folder.resolve(id + "-second"))),
-                        AbsentDirectories.NONE,
-                        1,
-                        1024,
-                        new SyncConfig(1, true),
-                        1,
-                        retentionInterval,
-                        Duration.ofMillis(50),
-                        lagMax,
-                        Duration.ofSeconds(1),
-                        CleanerConfig.DEFAULTS,
-                        OptionalLong.empty(),
-                        new Room(id)),
-                clock(id),
-                transport,
-                controllerOf(id));
+        var setup = new BrokerSetup(List.of(folder.resolve(id.toString()), folder.resolve(id + "-second")));
+        setup.self = id;
+        setup.storage = disk.storage();
+        setup.retentionInterval = retentionInterval;
+        setup.replicaLagMax = lagMax;
+        setup.room = new Room(id);
+        setup.clock = clock(id);
+        setup.transport = transport;
+        setup.controller = controllerOf(id);
+        var broker = setup.open();
         transports.put(id, transport);
         brokers.put(id, broker);
         reachable.put(id, broker.followers());
@@ -219,11 +202,9 @@ abstract class ThreeBrokers {
     }
 
     long highWatermark(BrokerId broker) {
-        return switch (broker(broker).view(ID).orElseThrow()) {
-            case PartitionView.Leading leading -> leading.highWatermark().value();
-            case PartitionView.Following following -> following.highWatermark().value();
-            case PartitionView.Opening _, PartitionView.Failed _, PartitionView.Closed _ -> -1;
-        };
+        return broker(broker).view(ID).orElseThrow() instanceof PartitionView.Open open
+                ? open.highWatermark().value()
+                : -1;
     }
 
     byte[] segment(BrokerId broker) throws IOException {

@@ -1,43 +1,28 @@
 package io.weirlog.replication;
 
 import static io.weirlog.testing.Await.await;
+import static io.weirlog.testing.Await.awaitQuietly;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
-import io.weirlog.common.BrokerEpoch;
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.Durability;
 import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
-import io.weirlog.log.CleanerConfig;
 import io.weirlog.log.LogConfig;
-import io.weirlog.log.storage.FileStorage;
-import io.weirlog.record.Compression;
-import io.weirlog.record.RecordBatchBuilder;
 import io.weirlog.replication.append.Acks;
-import io.weirlog.replication.append.AppendCommand;
-import io.weirlog.replication.core.PartitionMetadata;
-import io.weirlog.replication.directory.AbsentDirectories;
-import io.weirlog.replication.directory.DataDirectory;
-import io.weirlog.replication.directory.DiskSpace;
 import io.weirlog.replication.execution.ReplicationClock;
-import io.weirlog.replication.link.ReplicaTransport;
-import io.weirlog.replication.partition.IsrController;
 import io.weirlog.replication.partition.PartitionAssignment;
 import io.weirlog.replication.partition.PartitionView;
 import io.weirlog.replication.partition.Shard;
-import io.weirlog.replication.sync.SyncConfig;
-import io.weirlog.wire.Payload;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -134,62 +119,25 @@ class TickTest {
     }
 
     private ReplicaManager open() throws Exception {
-        return new ReplicaManager(
-                SELF,
-                new FileStorage(),
-                new ReplicaManagerConfig(
-                        List.of(DataDirectory.of(folder)),
-                        AbsentDirectories.NONE,
-                        1,
-                        1024,
-                        new SyncConfig(1, true),
-                        1,
-                        Duration.ofMinutes(1),
-                        Duration.ofMinutes(1),
-                        Duration.ofMinutes(1),
-                        Duration.ofSeconds(1),
-                        CleanerConfig.DEFAULTS,
-                        OptionalLong.empty(),
-                        DiskSpace.UNKNOWN),
-                clock,
-                ReplicaTransport.NONE,
-                IsrController.NONE);
+        var setup = new BrokerSetup(List.of(folder));
+        setup.watermarkCheckpointInterval = Duration.ofMinutes(1);
+        setup.clock = clock;
+        return setup.open();
     }
 
     private static PartitionAssignment assignment(TopicPartition id, BrokerId leader, int epoch) {
-        var standing = new PartitionMetadata.Standing(new BrokerEpoch(1), true);
-        var replicas = List.of(SELF, OTHER);
-        var metadata = new PartitionMetadata(
-                new LeaderEpoch(epoch), epoch, replicas, replicas, 1, Map.of(SELF, standing, OTHER, standing));
         var config = LogConfig.builder().durability(Durability.PAGE_CACHE).build();
-        return new PartitionAssignment(id, "orders", Optional.of(leader), metadata, config);
+        return LonePartition.assignment(id, List.of(SELF, OTHER), Optional.of(leader), epoch, config);
     }
 
     /// @param then is run by the shard
     private void append(ReplicaManager partitions, Runnable then) {
-        var builder = new RecordBatchBuilder(Compression.NONE, 128);
-        builder.append(System.currentTimeMillis(), null, new byte[10], List.of());
-        partitions.append(
-                BUSY,
-                new AppendCommand(
-                        Payload.of(builder.build()),
-                        1,
-                        Acks.LEADER,
-                        Optional.empty(),
-                        clock.nanoTime() + TimeUnit.MINUTES.toNanos(1),
-                        _ -> then.run()));
+        long deadlineNanos = clock.nanoTime() + TimeUnit.MINUTES.toNanos(1);
+        partitions.append(BUSY, Appends.command(10, Acks.LEADER, deadlineNanos, _ -> then.run()));
     }
 
     private void awaitATick() throws InterruptedException {
         var looks = clock.janitorsLooks.get() + LOOKS_PER_TICK;
         await(() -> clock.janitorsLooks.get() >= looks);
-    }
-
-    private static void awaitQuietly(CountDownLatch latch) {
-        try {
-            assertTrue(latch.await(20, TimeUnit.SECONDS));
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
     }
 }

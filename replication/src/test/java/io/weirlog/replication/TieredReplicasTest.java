@@ -90,12 +90,9 @@ class TieredReplicasTest extends ThreeBrokers {
     }
 
     private long localStart(BrokerId broker) {
-        return switch (view(broker)) {
-            case PartitionView.Leading leading -> leading.log().logStartOffset().value();
-            case PartitionView.Following following ->
-                following.log().logStartOffset().value();
-            case PartitionView.Opening _, PartitionView.Failed _, PartitionView.Closed _ -> -1;
-        };
+        return view(broker) instanceof PartitionView.Open open
+                ? open.log().logStartOffset().value()
+                : -1;
     }
 
     private void awaitLogs(List<BrokerId> replicas, long start, long end) {

@@ -61,7 +61,7 @@ final class ReplicaOracle {
         for (var id : cluster.partitionIds()) {
             var view = life.view(id);
             if (cluster.tier.isPresent()) {
-                view.flatMap(SimReplica::logOf)
+                view.flatMap(PartitionView::openLog)
                         .ifPresent(log -> cluster.tier.orElseThrow().look(life, id, log));
             }
             var wasCut = life.wasCut(id, view);
@@ -183,7 +183,7 @@ final class ReplicaOracle {
                     .life()
                     .filter(SimLife::isAlive)
                     .ifPresent(life -> life.view(id)
-                            .flatMap(SimReplica::logOf)
+                            .flatMap(PartitionView::openLog)
                             .ifPresent(log -> ends.put(replica, commonPrefix(new Copy(life, id), log, truth(id)))));
         }
         var leader = image.leader().orElseThrow();

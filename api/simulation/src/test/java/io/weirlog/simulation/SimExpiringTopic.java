@@ -81,7 +81,7 @@ final class SimExpiringTopic implements Activity {
     public Optional<String> unrest() {
         return leader().filter(_ -> cluster.metadata.lost().isPresent())
                 .flatMap(life -> life.view(ID))
-                .flatMap(SimReplica::logOf)
+                .flatMap(PartitionView::openLog)
                 .filter(log -> log.logStartOffset().isBefore(log.logEndOffset()))
                 .map(_ -> "M6: retention has not resumed after the recovery");
     }

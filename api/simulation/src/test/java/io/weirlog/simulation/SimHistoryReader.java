@@ -67,7 +67,7 @@ final class SimHistoryReader {
             return;
         }
         var isLocal = position
-                >= view.flatMap(SimReplica::logOf)
+                >= view.flatMap(PartitionView::openLog)
                         .orElseThrow()
                         .logStartOffset()
                         .value();

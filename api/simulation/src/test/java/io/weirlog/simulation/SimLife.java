@@ -1,5 +1,7 @@
 package io.weirlog.simulation;
 
+import static io.weirlog.replication.scenario.LogContent.forEachBatch;
+
 import io.weirlog.common.BrokerEpoch;
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.TopicPartition;
@@ -140,7 +142,7 @@ final class SimLife extends SimHost {
     }
 
     boolean serves(TopicPartition id) {
-        return view(id).flatMap(SimReplica::logOf).isPresent();
+        return view(id).flatMap(PartitionView::openLog).isPresent();
     }
 
     /// Whether its copy of a log has lost its end since the last time.
@@ -178,7 +180,7 @@ final class SimLife extends SimHost {
             if (cluster.mayHaveDamage()) {
                 cluster.rot.flips.forEach(node, log, from, upTo, visitor);
             } else {
-                LogContent.forEachBatch(log, from, upTo, visitor);
+                forEachBatch(log, from, upTo, visitor);
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);

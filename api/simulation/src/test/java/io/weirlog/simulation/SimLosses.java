@@ -100,7 +100,7 @@ final class SimLosses implements Activity {
             for (var partition : topic.partitions()) {
                 var id = new TopicPartition(topic.id(), partition.partition());
                 view(node, id)
-                        .flatMap(SimReplica::logOf)
+                        .flatMap(PartitionView::openLog)
                         .ifPresent(log -> node.folders().stream()
                                 .filter(log.directory()::startsWith)
                                 .forEach(folder ->

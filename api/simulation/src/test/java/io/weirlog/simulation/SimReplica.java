@@ -47,14 +47,6 @@ record SimReplica(ClusterSim cluster, SimNode node, TopicPartition id, String na
                 .toList();
     }
 
-    static Optional<PartitionLog> logOf(PartitionView view) {
-        return switch (view) {
-            case PartitionView.Leading leading -> Optional.of(leading.log());
-            case PartitionView.Following following -> Optional.of(following.log());
-            case PartitionView.Opening _, PartitionView.Failed _, PartitionView.Closed _ -> Optional.empty();
-        };
-    }
-
     PartitionImage image() {
         return cluster.latestPartition(id);
     }
@@ -83,7 +75,7 @@ record SimReplica(ClusterSim cluster, SimNode node, TopicPartition id, String na
         return node.life()
                 .filter(life -> life.isServing() && life.epoch().equals(registered.map(broker -> broker.epoch())))
                 .flatMap(life -> life.view(id))
-                .flatMap(SimReplica::logOf);
+                .flatMap(PartitionView::openLog);
     }
 
     Optional<Path> directory() {

@@ -4,6 +4,7 @@ import static io.weirlog.simulation.ClusterOracle.check;
 
 import io.weirlog.common.ArchiveHead;
 import io.weirlog.log.archive.ArchivedObject;
+import io.weirlog.log.archive.Archives;
 import io.weirlog.log.archive.Manifest;
 import io.weirlog.log.archive.ObjectReader;
 import io.weirlog.log.store.ObjectStore;
@@ -31,7 +32,7 @@ record StoredHead(Manifest manifest, List<ArchivedObject> objects, List<String> 
             var manifest = head.manifestKey().isPresent()
                     ? source.read(head.manifestKey().get())
                     : Manifest.EMPTY;
-            var objects = manifest.objectsFrom(head.start(), source);
+            var objects = Archives.objectsFrom(manifest, head.start(), source);
             objects.stream().filter(object -> !object.isGap()).forEach(object -> keys.add(object.key()));
             return new StoredHead(manifest, objects, keys);
         } catch (IOException e) {

@@ -5,7 +5,6 @@ import io.weirlog.common.Offset;
 import io.weirlog.log.OffsetRange;
 import io.weirlog.log.store.ObjectStore;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -90,12 +89,6 @@ public final class ArchiveCheck {
         for (int i = 0; i < blocks.size(); i += requestBlocks) {
             reader.copy(blocks.subList(i, Math.min(blocks.size(), i + requestBlocks)), _ -> {});
         }
-    }
-
-    public static List<Loss> losses(ObjectStore store, ArchiveHead head, Depth depth) throws IOException {
-        var losses = new ArrayList<Loss>();
-        new ArchiveCheck(store, depth, losses::add).run(head);
-        return losses;
     }
 
     /// Checks a whole head. The objects behind a lost manifest or page stay unchecked.

@@ -8,7 +8,6 @@ import io.weirlog.log.EpochEnd;
 import io.weirlog.log.OffsetRange;
 import io.weirlog.log.store.ObjectStore;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -132,14 +131,7 @@ public record Manifest(List<Page> pages, List<Entry> entries, List<EpochStart> e
         return find(offset, Long.MIN_VALUE, source);
     }
 
-    /// Returns all objects that end after `from`, in order.
-    public List<ArchivedObject> objectsFrom(Offset from, Source source) throws IOException {
-        var objects = new ArrayList<ArchivedObject>();
-        forEachObject(from, source, objects::add);
-        return objects;
-    }
-
-    /// Visits the objects of [#objectsFrom], with one page in memory at a time.
+    /// Visits all objects that end after `from`, in order, with one page in memory at a time.
     public void forEachObject(Offset from, Source source, Consumer<ArchivedObject> visitor) throws IOException {
         for (var page : from(from).pages) {
             matching(page.entries(source), from, Long.MIN_VALUE).forEach(visitor);

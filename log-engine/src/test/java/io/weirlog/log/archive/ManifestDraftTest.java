@@ -34,9 +34,9 @@ class ManifestDraftTest {
 
     private List<ArchivedObject> written(ManifestDraft draft) throws IOException {
         var head = draft.write(archive::newKey);
-        assertEquals(List.of(), ArchiveCheck.losses(store, head, ArchiveCheck.Depth.CONTENT));
+        assertEquals(List.of(), Archives.losses(store, head, ArchiveCheck.Depth.CONTENT));
         assertEquals(archive.manifest.epochs(), source.read(head).epochs());
-        var objects = source.read(head).objectsFrom(head.start(), source);
+        var objects = Archives.objectsFrom(source.read(head), head.start(), source);
         assertEquals(objects.stream().mapToLong(ArchivedObject::sizeBytes).sum(), head.sizeBytes());
         return objects;
     }

@@ -23,7 +23,7 @@ class ManifestPrefixTest {
 
             assertEquals(archive.manifest.epochAt(end.plus(-1)), prefix.epochAt(end));
             int from = 0;
-            for (var object : prefix.objectsFrom(Offset.ZERO, source)) {
+            for (var object : Archives.objectsFrom(prefix, Offset.ZERO, source)) {
                 int to = Math.toIntExact(object.end().value());
                 assertArrayEquals(stored.get(archive.put(from, to, "v").key()), stored.get(object.key()));
                 from = to;

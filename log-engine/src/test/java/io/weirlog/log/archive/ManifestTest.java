@@ -69,7 +69,7 @@ class ManifestTest {
             var trimmed = manifest.from(from);
             var epoch = new LeaderEpoch(at / 10 * 2);
 
-            assertEquals(rest, trimmed.objectsFrom(from, source));
+            assertEquals(rest, Archives.objectsFrom(trimmed, from, source));
             assertEquals(
                     rest.stream()
                             .filter(one -> one.latestTimestampMillis() >= time)

@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class StoredObjectsCheckTest {
     private static List<String> lostKeys(StoredArchive archive, ArchiveHead head, ArchiveCheck.Depth depth)
             throws IOException {
-        return ArchiveCheck.losses(archive.store, head, depth).stream()
+        return Archives.losses(archive.store, head, depth).stream()
                 .map(Loss::key)
                 .toList();
     }

@@ -1,5 +1,6 @@
 package io.weirlog.metadata.codec;
 
+import static io.weirlog.metadata.RegistrationBuilder.registration;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -65,19 +66,13 @@ class CodecTest {
 
     private static final String REQUEST_HEX = "0a1000000000000000010000000000000002";
 
-    private static final MetadataCommand REGISTER = new MetadataCommand.RegisterBroker(
-            REQUEST,
-            new BrokerId(300),
-            INCARNATION,
-            Optional.of("r1"),
-            Map.of("client", new Endpoint("h", 7171), "a", new Endpoint("g", 1)),
-            true,
-            Optional.empty(),
-            List.of(),
-            FeatureRange.FIRST,
-            Optional.empty(),
-            Map.of(),
-            OptionalLong.empty());
+    private static final MetadataCommand REGISTER = registration(300, INCARNATION)
+            .requestId(REQUEST)
+            .rack(Optional.of("r1"))
+            .endpoints(Map.of("client", new Endpoint("h", 7171), "a", new Endpoint("g", 1)))
+            .fenced(true)
+            .features(FeatureRange.FIRST)
+            .build();
     private static final MetadataCommand CREATE = new MetadataCommand.CreateTopic(
             REQUEST, "t", TOPIC, 3, 1, Map.of("retention.ms", "1", "durability", "fsync"));
 
@@ -97,19 +92,12 @@ class CodecTest {
                 new MetadataCommand.DeleteTopic(REQUEST, TOPIC),
                 "0a10000000000000000100000000000000022212121000000000000000030000000000000004");
         golden.put(
-                new MetadataCommand.RegisterBroker(
-                        REQUEST,
-                        new BrokerId(300),
-                        INCARNATION,
-                        Optional.empty(),
-                        Map.of("a", new Endpoint("g", 1)),
-                        false,
-                        Optional.of(new BrokerEpoch(9)),
-                        List.of(),
-                        FeatureRange.FIRST,
-                        Optional.empty(),
-                        Map.of(),
-                        OptionalLong.empty()),
+                registration(300, INCARNATION)
+                        .requestId(REQUEST)
+                        .endpoints(Map.of("a", new Endpoint("g", 1)))
+                        .cleanlyStopped(Optional.of(new BrokerEpoch(9)))
+                        .features(FeatureRange.FIRST)
+                        .build(),
                 "0a1000000000000000010000000000000002"
                         + "122108ac0212100000000000000005000000000000000622080a016112016718013009");
         golden.put(
@@ -293,35 +281,23 @@ class CodecTest {
     private static void putNodeCommands(Map<MetadataCommand, String> golden) {
         var endpoints = Map.of("a", new Endpoint("g", 1));
         golden.put(
-                new MetadataCommand.RegisterBroker(
-                        REQUEST,
-                        new BrokerId(300),
-                        INCARNATION,
-                        Optional.empty(),
-                        endpoints,
-                        false,
-                        Optional.of(new BrokerEpoch(9)),
-                        List.of(TOPIC.value()),
-                        new FeatureRange(1, 2),
-                        Optional.empty(),
-                        Map.of(),
-                        OptionalLong.empty()),
+                registration(300, INCARNATION)
+                        .requestId(REQUEST)
+                        .endpoints(endpoints)
+                        .cleanlyStopped(Optional.of(new BrokerEpoch(9)))
+                        .directories(List.of(TOPIC.value()))
+                        .features(new FeatureRange(1, 2))
+                        .build(),
                 REQUEST_HEX + "123908ac02121000000000000000050000000000000006" + "22080a016112016718013009"
                         + "3a1000000000000000030000000000000004" + "420408011002");
         golden.put(
-                new MetadataCommand.RegisterBroker(
-                        REQUEST,
-                        new BrokerId(300),
-                        INCARNATION,
-                        Optional.empty(),
-                        endpoints,
-                        false,
-                        Optional.empty(),
-                        List.of(),
-                        FeatureRange.FIRST,
-                        Optional.empty(),
-                        Map.of(INCARNATION, 7L),
-                        OptionalLong.of(9)),
+                registration(300, INCARNATION)
+                        .requestId(REQUEST)
+                        .endpoints(endpoints)
+                        .features(FeatureRange.FIRST)
+                        .generations(Map.of(INCARNATION, 7L))
+                        .metadataIndex(OptionalLong.of(9))
+                        .build(),
                 REQUEST_HEX + "123708ac02121000000000000000050000000000000006" + "22080a01611201671801"
                         + "52140a10000000000000000500000000000000061007" + "5809");
         golden.put(
@@ -400,32 +376,17 @@ class CodecTest {
     @Test
     void snapshotsHoldReassignmentsControllersAndTheFeatureLevel() throws Exception {
         var log = List.of(
-                new MetadataCommand.RegisterBroker(
-                        request(1),
-                        new BrokerId(1),
-                        INCARNATION,
-                        Optional.empty(),
-                        Map.of("a", new Endpoint("g", 1)),
-                        false,
-                        Optional.empty(),
-                        List.of(INCARNATION, TOPIC.value()),
-                        new FeatureRange(1, 2),
-                        Optional.empty(),
-                        Map.of(),
-                        OptionalLong.empty()),
-                new MetadataCommand.RegisterBroker(
-                        request(2),
-                        new BrokerId(2),
-                        INCARNATION,
-                        Optional.empty(),
-                        Map.of("a", new Endpoint("g", 1)),
-                        false,
-                        Optional.empty(),
-                        List.of(),
-                        new FeatureRange(1, 2),
-                        Optional.empty(),
-                        Map.of(),
-                        OptionalLong.empty()),
+                registration(1, INCARNATION)
+                        .requestId(request(1))
+                        .endpoints(Map.of("a", new Endpoint("g", 1)))
+                        .directories(List.of(INCARNATION, TOPIC.value()))
+                        .features(new FeatureRange(1, 2))
+                        .build(),
+                registration(2, INCARNATION)
+                        .requestId(request(2))
+                        .endpoints(Map.of("a", new Endpoint("g", 1)))
+                        .features(new FeatureRange(1, 2))
+                        .build(),
                 new MetadataCommand.CreateTopic(
                         request(3), new NewTopic("t", TOPIC, 1, 1, List.of(List.of(new BrokerId(1))), Map.of())),
                 new MetadataCommand.AlterReassignments(

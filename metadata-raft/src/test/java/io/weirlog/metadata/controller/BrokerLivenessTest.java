@@ -1,5 +1,6 @@
 package io.weirlog.metadata.controller;
 
+import static io.weirlog.metadata.RegistrationBuilder.registration;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -17,13 +18,10 @@ import io.weirlog.metadata.core.MetadataMachine;
 import io.weirlog.metadata.core.MetadataState;
 import io.weirlog.metadata.image.BrokerImage;
 import io.weirlog.metadata.image.Endpoint;
-import io.weirlog.metadata.image.FeatureRange;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Random;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
@@ -44,19 +42,11 @@ class BrokerLivenessTest {
     }
 
     private void register(int id, UUID incarnation) {
-        apply(new MetadataCommand.RegisterBroker(
-                request(),
-                new BrokerId(id),
-                incarnation,
-                Optional.empty(),
-                Map.of("client", new Endpoint("host" + id, 7171)),
-                true,
-                Optional.empty(),
-                List.of(),
-                FeatureRange.SUPPORTED,
-                Optional.empty(),
-                Map.of(),
-                OptionalLong.empty()));
+        apply(registration(id, incarnation)
+                .requestId(request())
+                .endpoints(Map.of("client", new Endpoint("host" + id, 7171)))
+                .fenced(true)
+                .build());
     }
 
     private RequestId request() {

@@ -1,5 +1,6 @@
 package io.weirlog.metadata.controller;
 
+import static io.weirlog.metadata.RegistrationBuilder.registration;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -24,7 +25,6 @@ import io.weirlog.metadata.image.FeatureRange;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Random;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
@@ -54,19 +54,11 @@ class LeaderBalancerTest {
 
     private void registerAll() {
         for (int broker = 0; broker < BROKERS; broker++) {
-            apply(new MetadataCommand.RegisterBroker(
-                    request(),
-                    new BrokerId(broker),
-                    new UUID(2, broker),
-                    Optional.empty(),
-                    Map.of("client", new Endpoint("broker-" + broker, 7171)),
-                    false,
-                    Optional.empty(),
-                    List.of(),
-                    FeatureRange.FIRST,
-                    Optional.empty(),
-                    Map.of(),
-                    OptionalLong.empty()));
+            apply(registration(broker, new UUID(2, broker))
+                    .requestId(request())
+                    .endpoints(Map.of("client", new Endpoint("broker-" + broker, 7171)))
+                    .features(FeatureRange.FIRST)
+                    .build());
         }
     }
 

@@ -38,7 +38,7 @@ class AccessChangesTest {
 
     @BeforeEach
     void raiseTheLevel() {
-        cluster.accepted(new MetadataCommand.FinalizeFeatureLevel(Commands.request(), 2));
+        cluster.raiseLevel(2);
     }
 
     private static ScramCredential credential(int iterations, int keyBytes) {
@@ -72,11 +72,6 @@ class AccessChangesTest {
         return cluster.accepted(new MetadataCommand.AlterAccess(Commands.request(), request));
     }
 
-    private void refuse(RejectReason reason, AccessRequest request) {
-        var refusal = cluster.rejection(new MetadataCommand.AlterAccess(Commands.request(), request));
-        assertEquals(reason, refusal.reason(), refusal::message);
-    }
-
     @Test
     void olderVotersAreNotAskedForIt() {
         var old = new Cluster();
@@ -87,20 +82,25 @@ class AccessChangesTest {
 
     @Test
     void aUserIsMadeOnceAndChangedAfterwards() {
-        refuse(RejectReason.USER_NOT_FOUND, user("ann", AccessRequest.Expected.SOMETHING, CREDENTIAL));
+        cluster.refuseAccess(RejectReason.USER_NOT_FOUND, user("ann", AccessRequest.Expected.SOMETHING, CREDENTIAL));
         accept(user("ann", AccessRequest.Expected.NOTHING, CREDENTIAL));
-        refuse(RejectReason.USER_ALREADY_EXISTS, user("ann", AccessRequest.Expected.NOTHING, CREDENTIAL));
+        cluster.refuseAccess(RejectReason.USER_ALREADY_EXISTS, user("ann", AccessRequest.Expected.NOTHING, CREDENTIAL));
         accept(user("ann", AccessRequest.Expected.SOMETHING, credential(8_192, 32)));
         assertEquals(1, cluster.state().access().users().size());
     }
 
     @Test
     void whatCannotBeCheckedIsNoCredential() {
-        refuse(RejectReason.INVALID_CREDENTIALS, user("ann", AccessRequest.Expected.ANYTHING, credential(4_095, 32)));
-        refuse(RejectReason.INVALID_CREDENTIALS, user("ann", AccessRequest.Expected.ANYTHING, credential(100_001, 32)));
-        refuse(RejectReason.INVALID_CREDENTIALS, user("ann", AccessRequest.Expected.ANYTHING, credential(4_096, 64)));
+        cluster.refuseAccess(
+                RejectReason.INVALID_CREDENTIALS, user("ann", AccessRequest.Expected.ANYTHING, credential(4_095, 32)));
+        cluster.refuseAccess(
+                RejectReason.INVALID_CREDENTIALS,
+                user("ann", AccessRequest.Expected.ANYTHING, credential(100_001, 32)));
+        cluster.refuseAccess(
+                RejectReason.INVALID_CREDENTIALS, user("ann", AccessRequest.Expected.ANYTHING, credential(4_096, 64)));
         for (var name : List.of("", "*", "a\nb", "half \ud83d", "x".repeat(1_001))) {
-            refuse(RejectReason.INVALID_PRINCIPAL, user(name, AccessRequest.Expected.ANYTHING, CREDENTIAL));
+            cluster.refuseAccess(
+                    RejectReason.INVALID_PRINCIPAL, user(name, AccessRequest.Expected.ANYTHING, CREDENTIAL));
         }
         accept(user("CN=Änn, Q.,O=a=b", AccessRequest.Expected.ANYTHING, CREDENTIAL));
     }
@@ -110,12 +110,12 @@ class AccessChangesTest {
         accept(user("ann", AccessRequest.Expected.NOTHING, CREDENTIAL));
         accept(new AccessRequest.CreateToken(token(1, "ann")));
         accept(new AccessRequest.CreateToken(token(2, "bob")));
-        refuse(RejectReason.INVALID_CREDENTIALS, new AccessRequest.CreateToken(token(2, "ann")));
+        cluster.refuseAccess(RejectReason.INVALID_CREDENTIALS, new AccessRequest.CreateToken(token(2, "ann")));
         accept(new AccessRequest.DeleteUser("ann"));
         assertEquals(
                 List.of(token(2, "bob")), List.copyOf(cluster.state().access().tokens()));
-        refuse(RejectReason.USER_NOT_FOUND, new AccessRequest.DeleteUser("ann"));
-        refuse(
+        cluster.refuseAccess(RejectReason.USER_NOT_FOUND, new AccessRequest.DeleteUser("ann"));
+        cluster.refuseAccess(
                 RejectReason.TOKEN_NOT_FOUND,
                 new AccessRequest.RevokeToken(token(1, "ann").id()));
     }
@@ -147,18 +147,18 @@ class AccessChangesTest {
     @Test
     void anAllowRuleThatCannotMatchWaitsForItsFeatureLevel() {
         var useless = add(rule(ResourceType.GROUP, "billing", false, "ann", Operation.WRITE));
-        cluster.accepted(new MetadataCommand.FinalizeFeatureLevel(Commands.request(), 4));
-        refuse(RejectReason.INVALID_RULE, useless);
-        cluster.accepted(new MetadataCommand.FinalizeFeatureLevel(Commands.request(), 5));
+        cluster.raiseLevel(4);
+        cluster.refuseAccess(RejectReason.INVALID_RULE, useless);
+        cluster.raiseLevel(5);
         accept(useless);
         // The empty prefix would match every topic.
-        refuse(RejectReason.INVALID_RULE, add(rule(ResourceType.TOPIC, "", true, "ann", Operation.READ)));
+        cluster.refuseAccess(RejectReason.INVALID_RULE, add(rule(ResourceType.TOPIC, "", true, "ann", Operation.READ)));
     }
 
     @Test
     void rulesChangeTogetherOrNotAtAll() {
         var good = rule(ResourceType.TOPIC, "orders", false, "ann", Operation.READ);
-        refuse(
+        cluster.refuseAccess(
                 RejectReason.INVALID_RULE,
                 add(good, rule(ResourceType.TOPIC, "no/topic", false, "ann", Operation.READ)));
         assertEquals(0, cluster.state().access().ruleCount());
@@ -176,8 +176,8 @@ class AccessChangesTest {
         for (int from = 0; from < MetadataLimits.RULES_MAX; from += MetadataLimits.RULES_PER_COMMAND_MAX) {
             accept(add(rules(from, MetadataLimits.RULES_PER_COMMAND_MAX)));
         }
-        refuse(RejectReason.LIMIT_EXCEEDED, add(rules(MetadataLimits.RULES_MAX, 1)));
-        refuse(RejectReason.COMMAND_TOO_LARGE, add(rules(0, MetadataLimits.RULES_PER_COMMAND_MAX + 1)));
+        cluster.refuseAccess(RejectReason.LIMIT_EXCEEDED, add(rules(MetadataLimits.RULES_MAX, 1)));
+        cluster.refuseAccess(RejectReason.COMMAND_TOO_LARGE, add(rules(0, MetadataLimits.RULES_PER_COMMAND_MAX + 1)));
     }
 
     private static AccessRule[] rules(int from, int count) {
@@ -212,12 +212,12 @@ class AccessChangesTest {
                 ann, Map.of(), EnumSet.complementOf(EnumSet.of(QuotaKey.REQUEST_PERCENTAGE))));
         assertEquals(0, cluster.state().access().quotas().size());
         for (double limit : new double[] {0, -1, Double.NaN, Double.POSITIVE_INFINITY}) {
-            refuse(
+            cluster.refuseAccess(
                     RejectReason.INVALID_QUOTA,
                     new AccessRequest.AlterQuota(ann, Map.of(QuotaKey.REQUESTS_PER_SECOND, limit), Set.of()));
         }
         var nobody = new QuotaEntity(Optional.empty(), Optional.empty());
-        refuse(
+        cluster.refuseAccess(
                 RejectReason.INVALID_QUOTA,
                 new AccessRequest.AlterQuota(nobody, Map.of(QuotaKey.REQUESTS_PER_SECOND, 1.0), Set.of()));
     }

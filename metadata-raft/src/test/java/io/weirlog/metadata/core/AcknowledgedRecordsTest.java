@@ -1,5 +1,6 @@
 package io.weirlog.metadata.core;
 
+import static io.weirlog.metadata.RegistrationBuilder.registration;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -12,8 +13,6 @@ import io.weirlog.metadata.command.IsrChange;
 import io.weirlog.metadata.command.IsrResult;
 import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.command.MetadataReply;
-import io.weirlog.metadata.image.Endpoint;
-import io.weirlog.metadata.image.FeatureRange;
 import io.weirlog.metadata.image.PartitionImage;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -21,7 +20,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
@@ -109,7 +107,7 @@ class AcknowledgedRecordsTest {
 
         void run() {
             int factor = 2 + random.nextInt(3);
-            cluster.accepted(new MetadataCommand.FinalizeFeatureLevel(Commands.request(), 2));
+            cluster.raiseLevel(2);
             for (int id = 1; id <= factor; id++) {
                 var replica = new Replica(id);
                 replicas.put(id, replica);
@@ -229,19 +227,13 @@ class AcknowledgedRecordsTest {
         }
 
         private void register(Replica replica) {
-            cluster.accepted(new MetadataCommand.RegisterBroker(
-                    Commands.request(),
-                    new BrokerId(replica.id),
-                    new UUID(7, cluster.state().index()),
-                    Optional.empty(),
-                    Map.of("client", new Endpoint("host", 7171)),
-                    true,
-                    replica.cleanlyStopped,
-                    List.of(new UUID(replica.id, replica.disks), new UUID(replica.id, replica.disks + 1)),
-                    FeatureRange.SUPPORTED,
-                    Optional.of(new UUID(9, replica.boots)),
-                    Map.of(),
-                    OptionalLong.empty()));
+            cluster.accepted(registration(
+                            replica.id, new UUID(7, cluster.state().index()))
+                    .fenced(true)
+                    .cleanlyStopped(replica.cleanlyStopped)
+                    .directories(List.of(new UUID(replica.id, replica.disks), new UUID(replica.id, replica.disks + 1)))
+                    .bootId(Optional.of(new UUID(9, replica.boots)))
+                    .build());
             replica.cleanlyStopped = Optional.empty();
         }
 

@@ -38,7 +38,7 @@ class ArchiveRulesTest {
     private final TopicPartition id;
 
     ArchiveRulesTest() {
-        cluster.accepted(new MetadataCommand.FinalizeFeatureLevel(Commands.request(), 3));
+        cluster.raiseLevel(3);
         cluster.register(1, 2);
         assertTrue(cluster.rejection(Commands.create("t", 1, 2, ON)).message().contains("has no archive"));
         cluster.accepted(command(new ArchiveRequest.Claim("own")));
@@ -92,7 +92,7 @@ class ArchiveRulesTest {
     }
 
     private MetadataCommand switchOffAtLevelFour() {
-        cluster.accepted(new MetadataCommand.FinalizeFeatureLevel(Commands.request(), 4));
+        cluster.raiseLevel(4);
         cluster.accepted(alter(Map.of(ENABLE, "false", "remote.log.delete.on.disable", "true")));
         return completion();
     }
@@ -268,7 +268,7 @@ class ArchiveRulesTest {
     }
 
     private void beginRestore() {
-        cluster.accepted(new MetadataCommand.FinalizeFeatureLevel(Commands.request(), 4));
+        cluster.raiseLevel(4);
         cluster.accepted(command(new ArchiveRequest.RecordRestore(
                 new RestoreStep.Begun("old", new CheckpointId(1, 7, 0)), Optional.empty())));
     }

@@ -22,7 +22,7 @@ class CancelledDrainTest {
 
     @BeforeEach
     void drain() {
-        cluster.accepted(new MetadataCommand.FinalizeFeatureLevel(Commands.request(), 3));
+        cluster.raiseLevel(3);
         cluster.register(1);
         cluster.create("t", 1, Map.of());
         cluster.drain(1);

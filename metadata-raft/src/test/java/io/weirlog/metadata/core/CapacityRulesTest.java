@@ -35,7 +35,7 @@ class CapacityRulesTest {
 
     @BeforeEach
     void raiseTheLevel() {
-        cluster.accepted(new MetadataCommand.FinalizeFeatureLevel(Commands.request(), 3));
+        cluster.raiseLevel(3);
         cluster.register(1);
     }
 
@@ -75,7 +75,7 @@ class CapacityRulesTest {
     @Test
     void needsFeatureLevelThree() {
         var older = new Cluster();
-        older.accepted(new MetadataCommand.FinalizeFeatureLevel(Commands.request(), 2));
+        older.raiseLevel(2);
         var command = limit(SHOP, CapacityKey.PARTITIONS, 5);
         assertTrue(FeatureGate.refusal(2, command).isPresent());
         assertEquals(

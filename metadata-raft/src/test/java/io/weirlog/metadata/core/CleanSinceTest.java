@@ -3,8 +3,6 @@ package io.weirlog.metadata.core;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.weirlog.common.LeaderEpoch;
-import io.weirlog.metadata.Commands;
-import io.weirlog.metadata.command.MetadataCommand;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -13,7 +11,7 @@ class CleanSinceTest {
     private final Cluster cluster = new Cluster();
 
     private void start(int level, int replicas) {
-        cluster.accepted(new MetadataCommand.FinalizeFeatureLevel(Commands.request(), level));
+        cluster.raiseLevel(level);
         cluster.register(1, 2);
         cluster.create("t", replicas, Map.of("unclean.leader.election.enable", "true"));
     }

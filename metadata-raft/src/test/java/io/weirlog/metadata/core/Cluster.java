@@ -1,5 +1,6 @@
 package io.weirlog.metadata.core;
 
+import static io.weirlog.metadata.RegistrationBuilder.registration;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -12,12 +13,13 @@ import io.weirlog.metadata.Commands;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.balance.EvacuationPlanner;
 import io.weirlog.metadata.balance.Survey;
+import io.weirlog.metadata.command.AccessRequest;
 import io.weirlog.metadata.command.Election;
 import io.weirlog.metadata.command.IsrChange;
 import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.command.MetadataEvent;
 import io.weirlog.metadata.command.MetadataReply;
-import io.weirlog.metadata.image.Endpoint;
+import io.weirlog.metadata.command.RejectReason;
 import io.weirlog.metadata.image.FeatureRange;
 import io.weirlog.metadata.image.PartitionImage;
 import io.weirlog.metadata.image.TopicImage;
@@ -25,7 +27,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.function.Predicate;
 
@@ -95,19 +96,11 @@ final class Cluster {
     }
 
     Applied restartAfterCleanStop(int broker, BrokerEpoch stopped, List<UUID> directories) {
-        return accepted(new MetadataCommand.RegisterBroker(
-                Commands.request(),
-                new BrokerId(broker),
-                new UUID(7, state.index()),
-                Optional.empty(),
-                Map.of("client", new Endpoint("host", 7171)),
-                false,
-                Optional.of(stopped),
-                directories,
-                FeatureRange.FIRST,
-                Optional.empty(),
-                Map.of(),
-                OptionalLong.empty()));
+        return accepted(registration(broker, new UUID(7, state.index()))
+                .cleanlyStopped(Optional.of(stopped))
+                .directories(directories)
+                .features(FeatureRange.FIRST)
+                .build());
     }
 
     /// `leader` asks for this in-sync set of the first partition.
@@ -156,5 +149,20 @@ final class Cluster {
     ReassignmentPlan evacuation(BrokerId broker, Survey survey, Predicate<TopicImage> growing) {
         var targets = EvacuationPlanner.targets(MetadataImage.of(state()), broker, survey, 100);
         return ReassignmentPlan.evacuation(state(), broker, growing, targets);
+    }
+
+    void raiseLevel(int level) {
+        accepted(new MetadataCommand.FinalizeFeatureLevel(Commands.request(), level));
+    }
+
+    void acceptAccess(AccessRequest... requests) {
+        for (var request : requests) {
+            accepted(new MetadataCommand.AlterAccess(Commands.request(), request));
+        }
+    }
+
+    void refuseAccess(RejectReason reason, AccessRequest request) {
+        var refusal = rejection(new MetadataCommand.AlterAccess(Commands.request(), request));
+        assertEquals(reason, refusal.reason(), refusal::message);
     }
 }

@@ -120,7 +120,7 @@ class ConfigRulesTest {
         assertTrue(applied(state, alter(Map.of(inherited, "lz4"), type)).containsKey(mark));
         assertTrue(applied(state, alter(Map.of(type, "zstd"))).containsKey(mark));
 
-        cluster.accepted(new MetadataCommand.FinalizeFeatureLevel(Commands.request(), 4));
+        cluster.raiseLevel(4);
         assertEquals(
                 RejectReason.INVALID_CONFIG,
                 cluster.rejection(alter(Map.of(mark, "true"))).reason());

@@ -1,5 +1,6 @@
 package io.weirlog.metadata.core;
 
+import static io.weirlog.metadata.RegistrationBuilder.registration;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -16,12 +17,9 @@ import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.command.ReplicaMove;
 import io.weirlog.metadata.command.TopicRef;
 import io.weirlog.metadata.image.Cordon;
-import io.weirlog.metadata.image.Endpoint;
-import io.weirlog.metadata.image.FeatureRange;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.UUID;
 import java.util.stream.IntStream;
@@ -37,25 +35,16 @@ class CordonTest {
 
     @BeforeEach
     void start() {
-        cluster.accepted(new MetadataCommand.FinalizeFeatureLevel(Commands.request(), 3));
+        cluster.raiseLevel(3);
         register(cluster, 1, Optional.empty(), A, B);
         cluster.register(2, 3);
     }
 
     private static void register(Cluster in, int broker, Optional<String> rack, UUID... directories) {
-        in.accepted(new MetadataCommand.RegisterBroker(
-                Commands.request(),
-                new BrokerId(broker),
-                UUID.randomUUID(),
-                rack,
-                Map.of("client", new Endpoint("host", 7171)),
-                false,
-                Optional.empty(),
-                List.of(directories),
-                FeatureRange.SUPPORTED,
-                Optional.empty(),
-                Map.of(),
-                OptionalLong.empty()));
+        in.accepted(registration(broker, UUID.randomUUID())
+                .rack(rack)
+                .directories(List.of(directories))
+                .build());
     }
 
     private static MetadataCommand alter(CordonAction action, UUID... directories) {

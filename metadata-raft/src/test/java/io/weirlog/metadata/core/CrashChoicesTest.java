@@ -1,22 +1,19 @@
 package io.weirlog.metadata.core;
 
+import static io.weirlog.metadata.RegistrationBuilder.registration;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.weirlog.common.BrokerEpoch;
 import io.weirlog.common.BrokerId;
 import io.weirlog.metadata.Commands;
 import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.command.NewTopic;
-import io.weirlog.metadata.image.Endpoint;
-import io.weirlog.metadata.image.FeatureRange;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
@@ -119,7 +116,7 @@ class CrashChoicesTest {
 
         History(Choice choice) {
             this.choice = choice;
-            cluster.accepted(new MetadataCommand.FinalizeFeatureLevel(Commands.request(), 2));
+            cluster.raiseLevel(2);
             for (int id = 1; id <= BROKERS; id++) {
                 register(id, Fate.KILLED);
                 cluster.unfence(id);
@@ -179,19 +176,11 @@ class CrashChoicesTest {
                 case LACKS_DISK -> List.of(other);
                 case EMPTY -> List.of(new UUID(3, id));
             };
-            cluster.accepted(new MetadataCommand.RegisterBroker(
-                    Commands.request(),
-                    new BrokerId(id),
-                    new UUID(7, cluster.state().index()),
-                    Optional.empty(),
-                    Map.of("client", new Endpoint("host", 7171)),
-                    true,
-                    Optional.<BrokerEpoch>empty(),
-                    directories,
-                    FeatureRange.SUPPORTED,
-                    Optional.of(new UUID(9, fate == Fate.POWERLESS ? 2 : 1)),
-                    Map.of(),
-                    OptionalLong.empty()));
+            cluster.accepted(registration(id, new UUID(7, cluster.state().index()))
+                    .fenced(true)
+                    .directories(directories)
+                    .bootId(Optional.of(new UUID(9, fate == Fate.POWERLESS ? 2 : 1)))
+                    .build());
         }
 
         Optional<Integer> leader() {

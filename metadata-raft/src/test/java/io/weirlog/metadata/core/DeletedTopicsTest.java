@@ -21,7 +21,7 @@ class DeletedTopicsTest {
         cluster.register(1);
         cluster.create("t", 1, Map.of());
         cluster.accepted(Commands.delete("t"));
-        cluster.accepted(new MetadataCommand.FinalizeFeatureLevel(Commands.request(), 3));
+        cluster.raiseLevel(3);
         var second = cluster.create("t", 1, Map.of());
         cluster.accepted(Commands.delete("t"));
         var restored = SnapshotCodec.decode(SnapshotCodec.encode(cluster.state()));

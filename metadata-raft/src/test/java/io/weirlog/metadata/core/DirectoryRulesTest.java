@@ -1,5 +1,6 @@
 package io.weirlog.metadata.core;
 
+import static io.weirlog.metadata.RegistrationBuilder.registration;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.weirlog.common.BrokerId;
@@ -10,13 +11,10 @@ import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.command.RejectReason;
 import io.weirlog.metadata.command.ReplicaMove;
 import io.weirlog.metadata.command.TopicRef;
-import io.weirlog.metadata.image.Endpoint;
-import io.weirlog.metadata.image.FeatureRange;
 import io.weirlog.metadata.image.PartitionImage;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -31,7 +29,7 @@ class DirectoryRulesTest {
     private final Cluster cluster = new Cluster();
 
     private void prepare(String durability) {
-        cluster.accepted(new MetadataCommand.FinalizeFeatureLevel(Commands.request(), 4));
+        cluster.raiseLevel(4);
         start(Map.of(A, 0L, B, 0L), false);
         cluster.register(2);
         cluster.accepted(Commands.create("t", 3, 2, Map.of("min.insync.replicas", "1", "durability", durability)));
@@ -49,19 +47,11 @@ class DirectoryRulesTest {
     }
 
     private void start(Map<UUID, Long> generations, boolean clean) {
-        cluster.accepted(new MetadataCommand.RegisterBroker(
-                Commands.request(),
-                ONE,
-                new UUID(7, cluster.state().index()),
-                Optional.empty(),
-                Map.of("client", new Endpoint("host", 7171)),
-                false,
-                clean ? Optional.of(cluster.epoch(1)) : Optional.empty(),
-                List.copyOf(generations.keySet()),
-                FeatureRange.SUPPORTED,
-                Optional.empty(),
-                generations,
-                OptionalLong.empty()));
+        cluster.accepted(registration(1, new UUID(7, cluster.state().index()))
+                .cleanlyStopped(clean ? Optional.of(cluster.epoch(1)) : Optional.empty())
+                .directories(List.copyOf(generations.keySet()))
+                .generations(generations)
+                .build());
     }
 
     private Map<TopicPartition, UUID> recorded() {

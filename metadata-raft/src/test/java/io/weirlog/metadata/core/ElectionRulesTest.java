@@ -11,7 +11,6 @@ import io.weirlog.metadata.command.Election;
 import io.weirlog.metadata.command.ElectionKind;
 import io.weirlog.metadata.command.ElectionReason;
 import io.weirlog.metadata.command.ElectionResult;
-import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.command.MetadataCommand.AllocateProducerIds;
 import io.weirlog.metadata.command.MetadataCommand.ElectLeaders;
 import io.weirlog.metadata.command.MetadataReply;
@@ -74,7 +73,7 @@ class ElectionRulesTest {
     /// The fullest log may be that of a replica that comes late in the order of preference.
     @Test
     void anUncleanElectionTakesWhoWasNamed() {
-        cluster.accepted(new MetadataCommand.FinalizeFeatureLevel(Commands.request(), 2));
+        cluster.raiseLevel(2);
         var partition = new TopicPartition(cluster.create("t", 3, Map.of()), 0);
         cluster.alterIsr(1, 1);
         cluster.fence(1);

@@ -4,11 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.weirlog.common.BrokerId;
 import io.weirlog.metadata.Commands;
+import io.weirlog.metadata.RegistrationBuilder;
 import io.weirlog.metadata.codec.SnapshotCodec;
 import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.command.RejectReason;
-import io.weirlog.metadata.image.Endpoint;
-import io.weirlog.metadata.image.FeatureRange;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -26,7 +25,7 @@ class GenerationRulesTest {
 
     /// Broker 1 has recorded generation 7, and then all brokers have crashed together.
     private void crash(int replicas) {
-        cluster.accepted(new MetadataCommand.FinalizeFeatureLevel(Commands.request(), 3));
+        cluster.raiseLevel(3);
         start(List.of(DISK), Map.of(DISK, 0L));
         for (var broker = 2; broker <= replicas; broker++) {
             cluster.register(broker);
@@ -46,19 +45,11 @@ class GenerationRulesTest {
 
     /// That of a new process, which has seen all metadata so far.
     private MetadataCommand registration(List<UUID> directories, Map<UUID, Long> generations) {
-        return new MetadataCommand.RegisterBroker(
-                Commands.request(),
-                ONE,
-                new UUID(7, ++starts),
-                Optional.empty(),
-                Map.of("client", new Endpoint("host", 7171)),
-                false,
-                Optional.empty(),
-                directories,
-                FeatureRange.SUPPORTED,
-                Optional.empty(),
-                generations,
-                OptionalLong.of(cluster.state().index()));
+        return RegistrationBuilder.registration(1, new UUID(7, ++starts))
+                .directories(directories)
+                .generations(generations)
+                .metadataIndex(OptionalLong.of(cluster.state().index()))
+                .build();
     }
 
     private MetadataCommand record(UUID directory, long generation) {
@@ -114,7 +105,7 @@ class GenerationRulesTest {
 
     @Test
     void aLateRegistrationCountsBelowTheFeatureLevel() {
-        cluster.accepted(new MetadataCommand.FinalizeFeatureLevel(Commands.request(), 2));
+        cluster.raiseLevel(2);
         var late = registration(List.of(DISK), Map.of());
         start(List.of(DISK), Map.of());
         cluster.accepted(late);

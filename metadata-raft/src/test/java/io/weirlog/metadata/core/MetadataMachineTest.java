@@ -12,6 +12,7 @@ import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.TopicId;
 import io.weirlog.metadata.Commands;
 import io.weirlog.metadata.MetadataImage;
+import io.weirlog.metadata.RegistrationBuilder;
 import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.command.MetadataCommand.CreateTopic;
 import io.weirlog.metadata.command.MetadataCommand.DeleteTopic;
@@ -25,7 +26,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
@@ -329,19 +329,11 @@ class MetadataMachineTest {
     }
 
     private static RegisterBroker registration(Optional<String> rack, Map<String, Endpoint> endpoints) {
-        return new RegisterBroker(
-                Commands.request(),
-                ONE,
-                new UUID(0, 1),
-                rack,
-                endpoints,
-                false,
-                Optional.empty(),
-                List.of(),
-                FeatureRange.FIRST,
-                Optional.empty(),
-                Map.of(),
-                OptionalLong.empty());
+        return RegistrationBuilder.registration(1, new UUID(0, 1))
+                .rack(rack)
+                .endpoints(endpoints)
+                .features(FeatureRange.FIRST)
+                .build();
     }
 
     private void brokers(int... ids) {

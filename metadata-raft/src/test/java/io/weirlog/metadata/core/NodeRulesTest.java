@@ -1,5 +1,6 @@
 package io.weirlog.metadata.core;
 
+import static io.weirlog.metadata.RegistrationBuilder.registration;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.weirlog.common.BrokerId;
@@ -13,7 +14,6 @@ import io.weirlog.metadata.image.FeatureRange;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
@@ -104,19 +104,11 @@ class NodeRulesTest {
 
     @Test
     void aBrokerTellsItsFoldersApart() {
-        var twice = new MetadataCommand.RegisterBroker(
-                Commands.request(),
-                new BrokerId(1),
-                LIFE,
-                Optional.empty(),
-                ENDPOINTS,
-                false,
-                Optional.empty(),
-                List.of(LIFE, LIFE),
-                FeatureRange.FIRST,
-                Optional.empty(),
-                Map.of(),
-                OptionalLong.empty());
+        var twice = registration(1, LIFE)
+                .endpoints(ENDPOINTS)
+                .directories(List.of(LIFE, LIFE))
+                .features(FeatureRange.FIRST)
+                .build();
         assertEquals(
                 "broker 1: at most 64 log directories, each with an id of its own, are allowed",
                 cluster.rejection(twice).message());
@@ -137,18 +129,10 @@ class NodeRulesTest {
     }
 
     private static MetadataCommand broker(int id, FeatureRange features) {
-        return new MetadataCommand.RegisterBroker(
-                Commands.request(),
-                new BrokerId(id),
-                new UUID(8, id),
-                Optional.empty(),
-                ENDPOINTS,
-                false,
-                Optional.empty(),
-                List.of(new UUID(9, id)),
-                features,
-                Optional.empty(),
-                Map.of(),
-                OptionalLong.empty());
+        return registration(id, new UUID(8, id))
+                .endpoints(ENDPOINTS)
+                .directories(List.of(new UUID(9, id)))
+                .features(features)
+                .build();
     }
 }

@@ -26,7 +26,7 @@ class PlannedMovesTest {
 
     private static List<BrokerId> targetAfterTwoMoves(int level) throws Exception {
         var cluster = new Cluster();
-        cluster.accepted(new MetadataCommand.FinalizeFeatureLevel(Commands.request(), level));
+        cluster.raiseLevel(level);
         cluster.register(1, 2, 3);
         var id = new TopicPartition(cluster.create("t", 1, Map.of()), 0);
         var before = cluster.partition();

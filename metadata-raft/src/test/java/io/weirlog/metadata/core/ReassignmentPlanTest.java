@@ -1,5 +1,6 @@
 package io.weirlog.metadata.core;
 
+import static io.weirlog.metadata.RegistrationBuilder.registration;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -13,7 +14,6 @@ import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.command.NewTopic;
 import io.weirlog.metadata.command.RejectReason;
 import io.weirlog.metadata.command.ReplicaMove;
-import io.weirlog.metadata.image.Endpoint;
 import io.weirlog.metadata.image.FeatureRange;
 import io.weirlog.metadata.image.TopicImage;
 import java.util.Arrays;
@@ -239,19 +239,10 @@ class ReassignmentPlanTest {
     }
 
     private void register(int broker, String rack) {
-        cluster.accepted(new MetadataCommand.RegisterBroker(
-                Commands.request(),
-                new BrokerId(broker),
-                new UUID(7, broker),
-                Optional.of(rack),
-                Map.of("client", new Endpoint("host", 7171)),
-                false,
-                Optional.empty(),
-                List.of(),
-                FeatureRange.FIRST,
-                Optional.empty(),
-                Map.of(),
-                OptionalLong.empty()));
+        cluster.accepted(registration(broker, new UUID(7, broker))
+                .rack(Optional.of(rack))
+                .features(FeatureRange.FIRST)
+                .build());
     }
 
     private void create(String name, List<List<Integer>> replicas) {

@@ -22,7 +22,7 @@ abstract class RecoveryScenario {
     final Cluster cluster = new Cluster();
 
     RecoveryScenario() {
-        cluster.accepted(new MetadataCommand.FinalizeFeatureLevel(Commands.request(), 4));
+        cluster.raiseLevel(4);
         cluster.register(1, 2, 3);
         cluster.create("t", 2, Map.of("unclean.leader.election.enable", "true"));
     }

@@ -81,13 +81,9 @@ class RequestLogTest {
         return CommandCodec.decode(ByteBuffer.wrap(CommandCodec.encode(command)));
     }
 
-    private void raiseTo(int level) {
-        cluster.accepted(new MetadataCommand.FinalizeFeatureLevel(Commands.request(), level));
-    }
-
     @Test
     void eachUserHasIdsOfTheirOwn() throws Exception {
-        raiseTo(3);
+        cluster.raiseLevel(3);
         cluster.register(1);
         cluster.create("a", 1, Map.of());
         cluster.create("b", 1, Map.of());
@@ -112,14 +108,14 @@ class RequestLogTest {
     /// Voters of 0.2.0 do not read the owner, and must decide the same.
     @Test
     void idsAreSharedBelowTheThirdLevelAndARetryAfterTheUpgradeIsRecognised() throws Exception {
-        raiseTo(2);
+        cluster.raiseLevel(2);
         cluster.register(1);
         cluster.create("a", 1, Map.of());
         var first = cluster.accepted(deleteBy(1, "a")).reply();
         assertEquals(
                 RejectReason.REQUEST_ID_REUSED,
                 cluster.rejection(deleteBy(2, "b")).reason());
-        raiseTo(3);
+        cluster.raiseLevel(3);
         assertEquals(first, cluster.accepted(deleteBy(1, "a")).reply());
     }
 
@@ -159,6 +155,6 @@ class RequestLogTest {
     }
 
     private void finalizeLevel() {
-        cluster.accepted(new MetadataCommand.FinalizeFeatureLevel(Commands.request(), 2));
+        cluster.raiseLevel(2);
     }
 }

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.weirlog.metadata.Commands;
 import io.weirlog.metadata.access.AccessDecision;
 import io.weirlog.metadata.access.AccessImage;
 import io.weirlog.metadata.access.AccessRule;
@@ -16,7 +15,6 @@ import io.weirlog.metadata.access.ResourceType;
 import io.weirlog.metadata.access.RoleGrant;
 import io.weirlog.metadata.codec.SnapshotCodec;
 import io.weirlog.metadata.command.AccessRequest;
-import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.command.RejectReason;
 import java.net.InetAddress;
 import java.util.List;
@@ -34,21 +32,6 @@ class RoleChangesTest {
         return cluster.state().access();
     }
 
-    private void accept(AccessRequest... requests) {
-        for (var request : requests) {
-            cluster.accepted(new MetadataCommand.AlterAccess(Commands.request(), request));
-        }
-    }
-
-    private void refuse(RejectReason reason, AccessRequest request) {
-        var refusal = cluster.rejection(new MetadataCommand.AlterAccess(Commands.request(), request));
-        assertEquals(reason, refusal.reason(), refusal::message);
-    }
-
-    private void raiseLevel(int level) {
-        cluster.accepted(new MetadataCommand.FinalizeFeatureLevel(Commands.request(), level));
-    }
-
     private static AccessRequest add(AccessRule rule) {
         return new AccessRequest.AlterRules(List.of(), List.of(rule));
     }
@@ -58,8 +41,8 @@ class RoleChangesTest {
     }
 
     private void annReadsThroughARole() {
-        raiseLevel(3);
-        accept(new AccessRequest.CreateRole("shop"), add(READ), grant("shop", "ann"));
+        cluster.raiseLevel(3);
+        cluster.acceptAccess(new AccessRequest.CreateRole("shop"), add(READ), grant("shop", "ann"));
         assertTrue(reads("ann"));
     }
 
@@ -77,7 +60,7 @@ class RoleChangesTest {
 
     @Test
     void olderVotersNeverSeeARole() {
-        raiseLevel(2);
+        cluster.raiseLevel(2);
         for (var request : List.of(
                 new AccessRequest.CreateRole("shop"),
                 new AccessRequest.DeleteRole("shop"),
@@ -85,23 +68,23 @@ class RoleChangesTest {
                 new AccessRequest.RevokeRole(new RoleGrant("shop", "ann")),
                 add(READ),
                 new AccessRequest.AlterRules(List.of(READ), List.of()))) {
-            refuse(RejectReason.UNSUPPORTED_FEATURE_LEVEL, request);
+            cluster.refuseAccess(RejectReason.UNSUPPORTED_FEATURE_LEVEL, request);
         }
     }
 
     @Test
     void aRoleMustExistAndHaveALegalName() {
-        raiseLevel(3);
-        refuse(RejectReason.ROLE_NOT_FOUND, add(READ));
-        refuse(RejectReason.ROLE_NOT_FOUND, grant("shop", "ann"));
-        refuse(RejectReason.ROLE_NOT_FOUND, new AccessRequest.RevokeRole(new RoleGrant("shop", "ann")));
-        refuse(RejectReason.ROLE_NOT_FOUND, new AccessRequest.DeleteRole("shop"));
+        cluster.raiseLevel(3);
+        cluster.refuseAccess(RejectReason.ROLE_NOT_FOUND, add(READ));
+        cluster.refuseAccess(RejectReason.ROLE_NOT_FOUND, grant("shop", "ann"));
+        cluster.refuseAccess(RejectReason.ROLE_NOT_FOUND, new AccessRequest.RevokeRole(new RoleGrant("shop", "ann")));
+        cluster.refuseAccess(RejectReason.ROLE_NOT_FOUND, new AccessRequest.DeleteRole("shop"));
         for (var name : List.of("", "*", "a\nb", "x".repeat(MetadataLimits.ROLE_CHARS_MAX + 1))) {
-            refuse(RejectReason.INVALID_ROLE, new AccessRequest.CreateRole(name));
+            cluster.refuseAccess(RejectReason.INVALID_ROLE, new AccessRequest.CreateRole(name));
         }
-        accept(new AccessRequest.CreateRole("shop"));
-        refuse(RejectReason.ROLE_ALREADY_EXISTS, new AccessRequest.CreateRole("shop"));
-        refuse(RejectReason.INVALID_PRINCIPAL, grant("shop", "*"));
+        cluster.acceptAccess(new AccessRequest.CreateRole("shop"));
+        cluster.refuseAccess(RejectReason.ROLE_ALREADY_EXISTS, new AccessRequest.CreateRole("shop"));
+        cluster.refuseAccess(RejectReason.INVALID_PRINCIPAL, grant("shop", "*"));
     }
 
     @Test
@@ -110,7 +93,7 @@ class RoleChangesTest {
         for (var user : List.of("shop", "Role:shop", "role shop", "")) {
             assertFalse(reads(user), user);
         }
-        accept(add(new AccessRule(READ.resource(), "bob", HostPattern.ANY, Operation.READ, true)));
+        cluster.acceptAccess(add(new AccessRule(READ.resource(), "bob", HostPattern.ANY, Operation.READ, true)));
         assertFalse(reads("eve", "bob", "*"), "a claim names no user");
         assertTrue(reads("eve", "unknown", "shop"));
     }
@@ -119,9 +102,9 @@ class RoleChangesTest {
     void aDenialThroughARoleWins() {
         annReadsThroughARole();
         var denial = new AccessRule(READ.resource(), "", HostPattern.ANY, Operation.ALL, false).forRole("barred");
-        accept(new AccessRequest.CreateRole("barred"), add(denial));
+        cluster.acceptAccess(new AccessRequest.CreateRole("barred"), add(denial));
         assertFalse(reads("ann", "barred"));
-        accept(grant("barred", "ann"));
+        cluster.acceptAccess(grant("barred", "ann"));
         assertFalse(reads("ann", "shop"));
     }
 
@@ -130,7 +113,7 @@ class RoleChangesTest {
     void aRevocationMakesNewDecisions() {
         annReadsThroughARole();
         var before = access().decisions();
-        accept(new AccessRequest.RevokeRole(new RoleGrant("shop", "ann")));
+        cluster.acceptAccess(new AccessRequest.RevokeRole(new RoleGrant("shop", "ann")));
         assertNotSame(before, access().decisions());
         assertFalse(reads("ann"));
     }
@@ -138,33 +121,34 @@ class RoleChangesTest {
     @Test
     void aNameThatIsUsedAgainGetsNothingBack() {
         annReadsThroughARole();
-        accept(new AccessRequest.DeleteUser("ann"));
+        cluster.acceptAccess(new AccessRequest.DeleteUser("ann"));
         assertFalse(reads("ann"));
-        accept(grant("shop", "ann"), new AccessRequest.DeleteRole("shop"), new AccessRequest.CreateRole("shop"));
+        cluster.acceptAccess(
+                grant("shop", "ann"), new AccessRequest.DeleteRole("shop"), new AccessRequest.CreateRole("shop"));
         assertEquals(0, access().ruleCount());
         assertFalse(reads("bob", "shop"));
-        accept(add(READ));
+        cluster.acceptAccess(add(READ));
         assertFalse(reads("ann"));
     }
 
     @Test
     void rolesAndGrantsAreBounded() {
-        raiseLevel(3);
+        cluster.raiseLevel(3);
         for (int i = 0; i < MetadataLimits.ROLES_MAX; i++) {
-            accept(new AccessRequest.CreateRole("r" + i));
+            cluster.acceptAccess(new AccessRequest.CreateRole("r" + i));
         }
-        refuse(RejectReason.ACCESS_LIMIT_REACHED, new AccessRequest.CreateRole("more"));
+        cluster.refuseAccess(RejectReason.ACCESS_LIMIT_REACHED, new AccessRequest.CreateRole("more"));
         for (int i = 0; i < MetadataLimits.ROLES_PER_USER_MAX; i++) {
-            accept(grant("r" + i, "ann"));
+            cluster.acceptAccess(grant("r" + i, "ann"));
         }
-        refuse(RejectReason.ACCESS_LIMIT_REACHED, grant("r999", "ann"));
-        accept(grant("r0", "ann"), grant("r999", "bob"));
+        cluster.refuseAccess(RejectReason.ACCESS_LIMIT_REACHED, grant("r999", "ann"));
+        cluster.acceptAccess(grant("r0", "ann"), grant("r999", "bob"));
     }
 
     @Test
     void aSnapshotKeepsRolesWithTheirRulesAndGrants() throws Exception {
         annReadsThroughARole();
-        accept(new AccessRequest.CreateRole("empty"));
+        cluster.acceptAccess(new AccessRequest.CreateRole("empty"));
         var restored =
                 SnapshotCodec.decode(SnapshotCodec.encode(cluster.state())).access();
         assertEquals(List.of("empty", "shop"), List.copyOf(restored.roles().names()));

@@ -26,7 +26,7 @@ class SettingRulesTest {
     private final Cluster cluster = new Cluster();
 
     private void upgrade() {
-        cluster.accepted(new MetadataCommand.FinalizeFeatureLevel(Commands.request(), 3));
+        cluster.raiseLevel(3);
         cluster.register(1);
     }
 

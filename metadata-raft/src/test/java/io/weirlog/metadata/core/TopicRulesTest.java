@@ -140,7 +140,7 @@ class TopicRulesTest {
 
     @Test
     void absentBrokersCompleteTheReplicasOfAWritableTopic() {
-        cluster.accepted(new MetadataCommand.FinalizeFeatureLevel(Commands.request(), 4));
+        cluster.raiseLevel(4);
         List.of(1, 2, 3).forEach(cluster::register);
         cluster.fence(1);
         cluster.accepted(replicated("t", 3, "2"));

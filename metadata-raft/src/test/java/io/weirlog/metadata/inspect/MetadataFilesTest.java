@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.weirlog.common.BrokerId;
 import io.weirlog.metadata.Commands;
 import io.weirlog.metadata.QuorumConfig;
+import io.weirlog.metadata.QuorumConfigs;
 import io.weirlog.metadata.QuorumStartException;
 import io.weirlog.metadata.quorum.MetadataQuorum;
 import io.weirlog.metadata.ratis.RaftLogFile;
@@ -40,7 +41,7 @@ class MetadataFilesTest {
     Path directory;
 
     private QuorumConfig config(long snapshotEntries) {
-        return QuorumConfig.single(directory, CLUSTER, new BrokerId(1))
+        return QuorumConfigs.single(directory, CLUSTER, new BrokerId(1))
                 .with(new QuorumConfig.Tuning(snapshotEntries, 16 << 10, Duration.ofSeconds(10)));
     }
 

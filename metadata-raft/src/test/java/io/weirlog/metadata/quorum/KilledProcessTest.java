@@ -1,5 +1,6 @@
 package io.weirlog.metadata.quorum;
 
+import static io.weirlog.metadata.RegistrationBuilder.registration;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -7,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.TopicId;
 import io.weirlog.metadata.QuorumConfig;
+import io.weirlog.metadata.QuorumConfigs;
 import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.command.MetadataReply;
 import io.weirlog.metadata.command.RequestId;
@@ -22,8 +24,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -99,19 +99,11 @@ class KilledProcessTest {
         var quorum = MetadataQuorum.start(config(Path.of(arguments[0])));
         quorum.awaitReady(Duration.ofSeconds(20));
         quorum.client()
-                .propose(new MetadataCommand.RegisterBroker(
-                        new RequestId(UUID.randomUUID()),
-                        new BrokerId(1),
-                        UUID.randomUUID(),
-                        Optional.empty(),
-                        Map.of("client", new Endpoint("localhost", 7171)),
-                        false,
-                        Optional.empty(),
-                        List.of(),
-                        FeatureRange.FIRST,
-                        Optional.empty(),
-                        Map.of(),
-                        OptionalLong.empty()))
+                .propose(registration(1, UUID.randomUUID())
+                        .requestId(new RequestId(UUID.randomUUID()))
+                        .endpoints(Map.of("client", new Endpoint("localhost", 7171)))
+                        .features(FeatureRange.FIRST)
+                        .build())
                 .get(10, TimeUnit.SECONDS);
         int underWayMax = 8;
         var underWay = new Semaphore(underWayMax);
@@ -131,6 +123,6 @@ class KilledProcessTest {
     }
 
     private static QuorumConfig config(Path directory) {
-        return QuorumConfig.single(directory.resolve("metadata"), CLUSTER, new BrokerId(1));
+        return QuorumConfigs.single(directory.resolve("metadata"), CLUSTER, new BrokerId(1));
     }
 }

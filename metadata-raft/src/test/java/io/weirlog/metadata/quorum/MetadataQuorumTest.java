@@ -10,6 +10,7 @@ import io.weirlog.common.BrokerId;
 import io.weirlog.metadata.Commands;
 import io.weirlog.metadata.MetadataUnavailableException;
 import io.weirlog.metadata.QuorumConfig;
+import io.weirlog.metadata.QuorumConfigs;
 import io.weirlog.metadata.QuorumRole;
 import io.weirlog.metadata.QuorumStartException;
 import io.weirlog.metadata.QuorumStartException.Reason;
@@ -295,7 +296,7 @@ class MetadataQuorumTest {
     }
 
     private static QuorumConfig config(Path directory, UUID cluster, int node) {
-        return QuorumConfig.single(directory, cluster, new BrokerId(node));
+        return QuorumConfigs.single(directory, cluster, new BrokerId(node));
     }
 
     private static MetadataQuorum started(QuorumConfig config) throws QuorumStartException {

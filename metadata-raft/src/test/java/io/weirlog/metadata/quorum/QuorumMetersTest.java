@@ -10,6 +10,7 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.weirlog.common.BrokerId;
 import io.weirlog.metadata.Commands;
 import io.weirlog.metadata.QuorumConfig;
+import io.weirlog.metadata.QuorumConfigs;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -34,7 +35,7 @@ class QuorumMetersTest {
 
     @Test
     void tellHowTheQuorumIsDoing() throws Exception {
-        var config = QuorumConfig.single(directory, new UUID(0, 5), new BrokerId(1))
+        var config = QuorumConfigs.single(directory, new UUID(0, 5), new BrokerId(1))
                 .with(new QuorumConfig.Tuning(20, 16 << 10, Duration.ofSeconds(10)));
         try (var quorum = MetadataQuorum.start(config, registry)) {
             quorum.awaitReady(Duration.ofSeconds(20));

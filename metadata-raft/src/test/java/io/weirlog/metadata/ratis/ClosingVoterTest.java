@@ -6,7 +6,7 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.weirlog.common.BrokerId;
-import io.weirlog.metadata.QuorumConfig;
+import io.weirlog.metadata.QuorumConfigs;
 import io.weirlog.metadata.quorum.MetadataQuorum;
 import io.weirlog.testing.Await;
 import java.nio.file.Path;
@@ -46,7 +46,7 @@ class ClosingVoterTest {
     void logsNoErrorForMessagesThatArriveWhileItStops() throws Exception {
         var logged = new ListAppender<ILoggingEvent>();
         var ratis = (ch.qos.logback.classic.Logger) LoggerFactory.getLogger("org.apache.ratis.server");
-        var quorum = MetadataQuorum.start(QuorumConfig.single(directory, CLUSTER, new BrokerId(1)));
+        var quorum = MetadataQuorum.start(QuorumConfigs.single(directory, CLUSTER, new BrokerId(1)));
         var channel = NettyChannelBuilder.forAddress("localhost", quorum.raftPort())
                 .usePlaintext()
                 .build();

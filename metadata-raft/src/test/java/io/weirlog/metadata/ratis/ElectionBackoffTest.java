@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.weirlog.common.BrokerId;
 import io.weirlog.metadata.QuorumConfig;
+import io.weirlog.metadata.QuorumConfigs;
 import io.weirlog.testing.Await;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -85,7 +86,7 @@ class ElectionBackoffTest {
     }
 
     private static QuorumConfig config(Path directory) {
-        return QuorumConfig.single(directory, new UUID(0, 13), new BrokerId(18))
+        return QuorumConfigs.single(directory, new UUID(0, 13), new BrokerId(18))
                 .with(QuorumConfig.Tuning.DEFAULT.with(new QuorumConfig.Timeouts(600, 1_500)));
     }
 

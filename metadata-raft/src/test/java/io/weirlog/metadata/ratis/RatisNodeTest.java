@@ -11,6 +11,7 @@ import io.weirlog.common.BrokerId;
 import io.weirlog.metadata.Commands;
 import io.weirlog.metadata.MetadataUnavailableException;
 import io.weirlog.metadata.QuorumConfig;
+import io.weirlog.metadata.QuorumConfigs;
 import io.weirlog.metadata.Submission;
 import io.weirlog.metadata.codec.CommandCodec;
 import io.weirlog.metadata.quorum.MetadataQuorum;
@@ -54,7 +55,7 @@ class RatisNodeTest {
     Path directory;
 
     private QuorumConfig config() {
-        return QuorumConfig.single(directory, CLUSTER, new BrokerId(1));
+        return QuorumConfigs.single(directory, CLUSTER, new BrokerId(1));
     }
 
     @Test

@@ -258,11 +258,9 @@ public final class KnownWatermarks {
 
     /// Reads the log end after the view, so that the result is within the log even if it is truncated in between.
     private static Optional<Offset> watermark(PartitionView view, Path folder) {
-        return switch (view) {
-            case PartitionView.Leading leading -> within(leading.log(), leading.highWatermark(), folder);
-            case PartitionView.Following following -> within(following.log(), following.highWatermark(), folder);
-            case PartitionView.Opening _, PartitionView.Failed _, PartitionView.Closed _ -> Optional.empty();
-        };
+        return view instanceof PartitionView.Open open
+                ? within(open.log(), open.highWatermark(), folder)
+                : Optional.empty();
     }
 
     private static Optional<Offset> within(PartitionLog log, Offset watermark, Path folder) {

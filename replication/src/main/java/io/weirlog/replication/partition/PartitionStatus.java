@@ -39,10 +39,6 @@ public record PartitionStatus(
     }
 
     private static long sizeBytes(PartitionView view) {
-        return switch (view) {
-            case PartitionView.Leading leading -> leading.log().sizeBytes();
-            case PartitionView.Following following -> following.log().sizeBytes();
-            case PartitionView.Opening _, PartitionView.Failed _, PartitionView.Closed _ -> 0;
-        };
+        return view instanceof PartitionView.Open open ? open.log().sizeBytes() : 0;
     }
 }

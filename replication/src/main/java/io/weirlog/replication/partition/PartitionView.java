@@ -9,6 +9,11 @@ import java.util.Optional;
 /// The snapshot of a partition that readers use. The owner replaces it as a whole, so that its epoch and watermark are
 /// consistent (R6).
 public sealed interface PartitionView {
+    /// Returns the log if it is open, in either role.
+    default Optional<PartitionLog> openLog() {
+        return this instanceof Open open ? Optional.of(open.log()) : Optional.empty();
+    }
+
     /// The partition's log is being opened or recovered, or its role is about to change.
     record Opening() implements PartitionView {}
 

@@ -74,11 +74,9 @@ final class PublishedView {
 
     /// Returns offset 0 if the view has no log.
     private static Offset lastStableOffset(PartitionView view) {
-        return switch (view) {
-            case PartitionView.Leading leading -> leading.log().lastStableOffset(leading.highWatermark());
-            case PartitionView.Following following -> following.log().lastStableOffset(following.highWatermark());
-            case PartitionView.Opening _, PartitionView.Failed _, PartitionView.Closed _ -> Offset.ZERO;
-        };
+        return view instanceof PartitionView.Open open
+                ? open.log().lastStableOffset(open.highWatermark())
+                : Offset.ZERO;
     }
 
     // Only the owner thread may call the following methods.

@@ -2,7 +2,6 @@ package io.weirlog.replication.scrub;
 
 import io.weirlog.common.Offset;
 import io.weirlog.log.LogScrub;
-import io.weirlog.log.PartitionLog;
 import io.weirlog.replication.partition.PartitionHost;
 import io.weirlog.replication.partition.PartitionView;
 import java.io.IOException;
@@ -57,7 +56,7 @@ final class ReplicaScrub {
         var current = scrub;
         if (current == null || current.isLogClosed()) {
             var view = host.view();
-            var begun = logOf(view)
+            var begun = view.openLog()
                     .map(log -> log.scrub(position, end.orElseGet(log::logEndOffset)))
                     .filter(one -> !one.isLogClosed());
             if (begun.isEmpty()) {
@@ -73,13 +72,5 @@ final class ReplicaScrub {
         var step = current.step(buffer.get());
         position = current.position();
         return new Result.Read(step);
-    }
-
-    private static Optional<PartitionLog> logOf(PartitionView view) {
-        return switch (view) {
-            case PartitionView.Leading leading -> Optional.of(leading.log());
-            case PartitionView.Following following -> Optional.of(following.log());
-            case PartitionView.Opening _, PartitionView.Failed _, PartitionView.Closed _ -> Optional.empty();
-        };
     }
 }

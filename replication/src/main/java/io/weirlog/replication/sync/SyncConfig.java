@@ -7,7 +7,6 @@ package io.weirlog.replication.sync;
 /// @param journalBytes the size of each data directory's journal, or 0 to use none
 public record SyncConfig(int threads, boolean shared, int journalBytes) {
     public static final int JOURNAL_BYTES = 16 << 20;
-    public static final SyncConfig DEFAULTS = new SyncConfig(2, true);
 
     public SyncConfig(int threads, boolean shared) {
         this(threads, shared, JOURNAL_BYTES);

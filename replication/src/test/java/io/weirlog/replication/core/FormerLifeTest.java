@@ -1,24 +1,25 @@
 package io.weirlog.replication.core;
 
+import static io.weirlog.replication.core.OneFollower.BOTH;
+import static io.weirlog.replication.core.OneFollower.FOLLOWER;
+import static io.weirlog.replication.core.OneFollower.SELF;
+import static io.weirlog.replication.core.OneFollower.SESSION;
+import static io.weirlog.replication.core.OneFollower.acked;
+import static io.weirlog.replication.core.OneFollower.opened;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.common.BrokerEpoch;
-import io.weirlog.common.BrokerId;
 import io.weirlog.common.Durability;
 import io.weirlog.common.Offset;
 import io.weirlog.replication.core.PartitionMetadata.Standing;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /// A follower has registered anew and left the in-sync set by that, so that a replica outside of the set that this
 /// leader knows may lead by now. The leader was paused and has heard of nothing.
 class FormerLifeTest {
-    private static final BrokerId SELF = new BrokerId(1);
-    private static final BrokerId FOLLOWER = new BrokerId(2);
-    private static final StreamSession SESSION = new StreamSession(1);
 
     private final LeaderPartition leader = new LeaderPartition(
             new LeaderPartition.Options(SELF, Durability.PAGE_CACHE, 1_000),
@@ -28,29 +29,20 @@ class FormerLifeTest {
             0);
 
     private static PartitionMetadata metadata(long followersLife) {
-        var both = List.of(SELF, FOLLOWER);
+
         var standings = Map.of(
                 SELF,
                 new Standing(new BrokerEpoch(1), true),
                 FOLLOWER,
                 new Standing(new BrokerEpoch(followersLife), true));
-        return new PartitionMetadata(PlainLog.EPOCH, 0, both, both, 1, standings);
+        return new PartitionMetadata(PlainLog.EPOCH, 0, BOTH, BOTH, 1, standings);
     }
 
     @Test
     void whatANewLifeSaysCountsOnceItsRegistrationIsKnown() {
         leader.start();
-        leader.step(new LeaderEvent.FollowerOpened(
-                FOLLOWER,
-                new FollowerMessage.Open(
-                        SESSION,
-                        PlainLog.EPOCH,
-                        new BrokerEpoch(2),
-                        Optional.of(PlainLog.EPOCH),
-                        new Offset(100),
-                        Offset.ZERO,
-                        true)));
-        leader.step(new LeaderEvent.FollowerAcked(FOLLOWER, new FollowerMessage.Ack(SESSION, new Offset(100))));
+        leader.step(opened(2, new Offset(100)));
+        leader.step(acked(100));
         assertEquals(new Offset(10), leader.highWatermark());
         leader.step(new LeaderEvent.ProofWanted(1));
         var answer = new LeaderEvent.FollowerStillFollows(FOLLOWER, new FollowerMessage.StillFollows(SESSION, 1));

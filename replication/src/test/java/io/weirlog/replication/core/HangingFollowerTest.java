@@ -1,5 +1,10 @@
 package io.weirlog.replication.core;
 
+import static io.weirlog.replication.core.OneFollower.BOTH;
+import static io.weirlog.replication.core.OneFollower.FOLLOWER;
+import static io.weirlog.replication.core.OneFollower.SELF;
+import static io.weirlog.replication.core.OneFollower.acked;
+import static io.weirlog.replication.core.OneFollower.opened;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.weirlog.common.BrokerEpoch;
@@ -9,15 +14,11 @@ import io.weirlog.common.Offset;
 import io.weirlog.replication.core.PartitionMetadata.Standing;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /// A follower says nothing more, and its stream stays open. Without it there are fewer replicas in sync than the
 /// minimum, so that the watermark stands still: the follower has everything below it.
 class HangingFollowerTest {
-    private static final BrokerId SELF = new BrokerId(1);
-    private static final BrokerId FOLLOWER = new BrokerId(2);
-    private static final StreamSession SESSION = new StreamSession(1);
     /// The least that the configuration allows.
     private static final int LAG_MILLIS_MAX = 500;
     /// The host pauses for 500 ms between two ticks.
@@ -26,7 +27,7 @@ class HangingFollowerTest {
     private final PlainLog log = new PlainLog();
     private final LeaderPartition leader = new LeaderPartition(
             new LeaderPartition.Options(SELF, Durability.PAGE_CACHE, LAG_MILLIS_MAX),
-            metadata(0, List.of(SELF, FOLLOWER)),
+            metadata(0, BOTH),
             log,
             Offset.ZERO,
             0);
@@ -34,12 +35,7 @@ class HangingFollowerTest {
     private static PartitionMetadata metadata(long partitionEpoch, List<BrokerId> inSync) {
         var standing = new Standing(new BrokerEpoch(1), true);
         return new PartitionMetadata(
-                PlainLog.EPOCH,
-                partitionEpoch,
-                List.of(SELF, FOLLOWER),
-                inSync,
-                2,
-                Map.of(SELF, standing, FOLLOWER, standing));
+                PlainLog.EPOCH, partitionEpoch, BOTH, inSync, 2, Map.of(SELF, standing, FOLLOWER, standing));
     }
 
     private List<List<BrokerId>> proposed(LeaderEvent event) {
@@ -49,22 +45,9 @@ class HangingFollowerTest {
                 .toList();
     }
 
-    private static LeaderEvent acked(long end) {
-        return new LeaderEvent.FollowerAcked(FOLLOWER, new FollowerMessage.Ack(SESSION, new Offset(end)));
-    }
-
     private void followToTheEnd() {
         leader.start();
-        leader.step(new LeaderEvent.FollowerOpened(
-                FOLLOWER,
-                new FollowerMessage.Open(
-                        SESSION,
-                        PlainLog.EPOCH,
-                        new BrokerEpoch(1),
-                        Optional.of(PlainLog.EPOCH),
-                        log.end(),
-                        Offset.ZERO,
-                        true)));
+        leader.step(opened(1, log.end()));
         leader.step(acked(log.end));
     }
 
@@ -80,7 +63,7 @@ class HangingFollowerTest {
         assertEquals(List.of(List.of(SELF)), proposed(new LeaderEvent.Tick(2 * TICK_MILLIS)));
         assertEquals(List.of(), proposed(new LeaderEvent.MetadataChanged(metadata(1, List.of(SELF)))));
         assertEquals(List.of(), proposed(new LeaderEvent.Tick(3 * TICK_MILLIS)));
-        assertEquals(List.of(List.of(SELF, FOLLOWER)), proposed(acked(200)));
+        assertEquals(List.of(BOTH), proposed(acked(200)));
     }
 
     @Test

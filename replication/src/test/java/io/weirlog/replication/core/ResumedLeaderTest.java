@@ -1,5 +1,10 @@
 package io.weirlog.replication.core;
 
+import static io.weirlog.replication.core.OneFollower.BOTH;
+import static io.weirlog.replication.core.OneFollower.FOLLOWER;
+import static io.weirlog.replication.core.OneFollower.SELF;
+import static io.weirlog.replication.core.OneFollower.acked;
+import static io.weirlog.replication.core.OneFollower.opened;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -10,17 +15,12 @@ import io.weirlog.common.Offset;
 import io.weirlog.replication.core.PartitionMetadata.Standing;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /// A leader alone in its in-sync set asks to take a follower in, and its disk fills up before the answer. Then it
 /// leads again in the same epoch, and the controller may still grant what it asked for.
 class ResumedLeaderTest {
-    private static final BrokerId SELF = new BrokerId(1);
-    private static final BrokerId FOLLOWER = new BrokerId(2);
-    private static final StreamSession SESSION = new StreamSession(1);
-    private static final List<BrokerId> BOTH = List.of(SELF, FOLLOWER);
 
     private final PlainLog log = new PlainLog();
     private final LeaderPartition former = leader(0);
@@ -55,20 +55,7 @@ class ResumedLeaderTest {
     }
 
     private void follow(LeaderPartition leader) {
-        leader.step(new LeaderEvent.FollowerOpened(
-                FOLLOWER,
-                new FollowerMessage.Open(
-                        SESSION,
-                        PlainLog.EPOCH,
-                        new BrokerEpoch(1),
-                        Optional.of(PlainLog.EPOCH),
-                        log.end(),
-                        Offset.ZERO,
-                        true)));
-    }
-
-    private static LeaderEvent acked(long end) {
-        return new LeaderEvent.FollowerAcked(FOLLOWER, new FollowerMessage.Ack(SESSION, new Offset(end)));
+        leader.step(opened(1, log.end()));
     }
 
     private LeaderPartition resumed(long partitionEpoch) {

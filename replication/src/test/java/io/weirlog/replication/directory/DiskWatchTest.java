@@ -1,16 +1,15 @@
 package io.weirlog.replication.directory;
 
+import static io.weirlog.testing.Proxies.proxy;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.weirlog.log.storage.FileStorage;
-import io.weirlog.log.storage.Storage;
 import io.weirlog.replication.FailingStorage;
 import io.weirlog.replication.core.DiskHealth;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
-import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.file.Files;
@@ -98,11 +97,10 @@ class DiskWatchTest {
         public ReadableFile openForRead(Path path) throws IOException {
             disk.accept("openForRead");
             var file = super.openForRead(path);
-            return (ReadableFile) Proxy.newProxyInstance(
-                    Storage.class.getClassLoader(), new Class<?>[] {ReadableFile.class}, (_, method, arguments) -> {
-                        disk.accept(method.getName());
-                        return method.invoke(file, arguments);
-                    });
+            return proxy(ReadableFile.class, (_, method, arguments) -> {
+                disk.accept(method.getName());
+                return method.invoke(file, arguments);
+            });
         }
     }
 

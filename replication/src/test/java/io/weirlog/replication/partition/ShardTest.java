@@ -1,6 +1,7 @@
 package io.weirlog.replication.partition;
 
 import static io.weirlog.testing.Await.await;
+import static io.weirlog.testing.Await.awaitQuietly;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -211,14 +212,6 @@ class ShardTest {
         @Override
         public void pageUnreadable(InternalError failure) {
             by.completeExceptionally(failure);
-        }
-    }
-
-    private static void awaitQuietly(CountDownLatch latch) {
-        try {
-            assertTrue(latch.await(20, TimeUnit.SECONDS));
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
         }
     }
 }

@@ -9,7 +9,7 @@ import java.nio.ByteBuffer;
 import java.util.function.Consumer;
 
 /// Reads the records of logs.
-final class LogContent {
+public final class LogContent {
     private LogContent() {}
 
     /// A record: in which epoch, and which.
@@ -19,7 +19,8 @@ final class LogContent {
         void visit(long offset, Entry entry);
     }
 
-    static void forEachBatch(PartitionLog log, long from, long upTo, Consumer<RecordBatch> visitor) throws IOException {
+    public static void forEachBatch(PartitionLog log, long from, long upTo, Consumer<RecordBatch> visitor)
+            throws IOException {
         var at = from;
         while (at < upTo) {
             if (!(log.read(new Offset(at), 1 << 20, new Offset(upTo)) instanceof ReadResult.Slice(var slice))) {

@@ -344,10 +344,6 @@ final class ScenarioNode {
         return running().log.logEndOffset();
     }
 
-    Offset logStart() {
-        return running().log.logStartOffset();
-    }
-
     String describe() throws IOException {
         if (replica == null) {
             return "n%d is down".formatted(number);

@@ -11,6 +11,7 @@ import io.weirlog.client.StartAt;
 import io.weirlog.common.ArchiveHead;
 import io.weirlog.common.Offset;
 import io.weirlog.log.archive.ArchivedObject;
+import io.weirlog.log.archive.Archives;
 import io.weirlog.log.archive.Manifest;
 import io.weirlog.log.store.StoreLocation;
 import io.weirlog.metadata.MetadataImage;
@@ -76,7 +77,7 @@ record ArchivingNode(TestNode node, Path store) implements AutoCloseable {
     }
 
     List<ArchivedObject> objects(String topic) throws Exception {
-        return source().read(head(topic)).objectsFrom(Offset.ZERO, source());
+        return Archives.objectsFrom(source().read(head(topic)), Offset.ZERO, source());
     }
 
     private ArchiveHead head(String topic) throws Exception {

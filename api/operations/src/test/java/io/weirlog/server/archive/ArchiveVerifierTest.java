@@ -9,6 +9,7 @@ import io.weirlog.common.Offset;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.log.OffsetRange;
 import io.weirlog.log.archive.ArchiveCheck;
+import io.weirlog.log.archive.Archives;
 import io.weirlog.log.archive.Loss;
 import io.weirlog.log.fault.FaultyStore;
 import java.io.IOException;
@@ -85,7 +86,7 @@ class ArchiveVerifierTest {
             var key = List.copyOf(scene.store.objects().keySet()).get(i);
             if (flips) {
                 flip(scene, key);
-                var loss = ArchiveCheck.losses(scene.store, scene.head(), ArchiveCheck.Depth.CONTENT)
+                var loss = Archives.losses(scene.store, scene.head(), ArchiveCheck.Depth.CONTENT)
                         .getFirst();
                 assertEquals(
                         List.of(),

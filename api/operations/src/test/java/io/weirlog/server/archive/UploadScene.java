@@ -15,6 +15,7 @@ import io.weirlog.common.TopicPartition;
 import io.weirlog.log.PartitionIdentity;
 import io.weirlog.log.PartitionLog;
 import io.weirlog.log.archive.ArchivedObject;
+import io.weirlog.log.archive.Archives;
 import io.weirlog.log.archive.Manifest;
 import io.weirlog.log.archive.ObjectReader;
 import io.weirlog.log.fault.FaultyStorage;
@@ -237,7 +238,7 @@ final class UploadScene implements ReplicationClock {
     }
 
     List<ArchivedObject> objects(ArchiveHead head) throws IOException {
-        return manifest(head).objectsFrom(head.start(), Manifest.Source.of(store));
+        return Archives.objectsFrom(manifest(head), head.start(), Manifest.Source.of(store));
     }
 
     Manifest manifest(ArchiveHead head) throws IOException {
