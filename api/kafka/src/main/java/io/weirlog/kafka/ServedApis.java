@@ -45,6 +45,7 @@ import io.weirlog.kafka.network.SaslHandshakeHandler;
 import io.weirlog.kafka.records.FetchHandler;
 import io.weirlog.kafka.records.FetchSessions;
 import io.weirlog.kafka.records.ListOffsetsHandler;
+import io.weirlog.kafka.records.NamedPositions;
 import io.weirlog.kafka.records.OffsetForLeaderEpochHandler;
 import io.weirlog.kafka.records.ProduceHandler;
 import io.weirlog.kafka.share.AlterShareGroupOffsetsHandler;
@@ -80,12 +81,13 @@ final class ServedApis {
             FetchSessions sessions,
             ConsumerMembers consumers) {
         var groupConfigs = new GroupConfigs(shares);
+        var positions = new NamedPositions();
         List<ApiHandler<?, ?>> handlers = List.of(
                 new SaslHandshakeHandler(),
                 new SaslAuthenticateHandler(),
                 new ProduceHandler(broker),
-                new FetchHandler(broker, sessions),
-                new ListOffsetsHandler(broker),
+                new FetchHandler(broker, sessions, positions),
+                new ListOffsetsHandler(broker, positions),
                 new OffsetForLeaderEpochHandler(broker),
                 new FindCoordinatorHandler(broker),
                 new JoinGroupHandler(broker, shares.consumers()),

@@ -11,6 +11,7 @@ import io.weirlog.server.listener.ServedBroker;
 import io.weirlog.server.partition.PreferredReplicas;
 import io.weirlog.server.request.ReadTurns;
 import io.weirlog.server.request.Throttle;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.message.FetchRequestData;
@@ -28,13 +29,17 @@ public final class FetchHandler extends BrokerHandler<FetchRequestData, FetchRes
     /// The longest wait for the read quota. Some clients time out a fetch ten seconds after its maximum wait.
     private static final long TURN_SECONDS_MAX = 5;
 
+    /// From this version on, requests name topics by id, so a deleted topic cannot be mistaken for its successor.
+    private static final int TOPIC_IDS_SINCE = 13;
+
     private final PartitionFetcher.Sources sources;
     private final PendingFetch.Dependencies dependencies;
     private final Throttle throttle;
     private final FetchSessions sessions;
+    private final NamedPositions positions;
     private final int bytesMax;
 
-    public FetchHandler(ServedBroker broker, FetchSessions sessions) {
+    public FetchHandler(ServedBroker broker, FetchSessions sessions, NamedPositions positions) {
         super(broker, ApiKeys.FETCH, 4, 18, (data, _) -> FetchResponse.of(data));
         declares(Operation.READ, ResourceType.TOPIC);
         var entries = broker.entries();
@@ -48,6 +53,7 @@ public final class FetchHandler extends BrokerHandler<FetchRequestData, FetchRes
                 broker.dependencies().timers(),
                 oneDisk);
         this.sessions = sessions;
+        this.positions = positions;
         this.throttle = broker.throttle();
         this.bytesMax = broker.config().limits().maxFetchBytes();
     }
@@ -95,7 +101,10 @@ public final class FetchHandler extends BrokerHandler<FetchRequestData, FetchRes
 
     private CompletableFuture<Reply> fetch(
             FetchRequestData request, FetchScope scope, RequestContext context, ReadTurns turns) {
-        var fetcher = new PartitionFetcher(sources, request, context.version());
+        var named = context.version() < TOPIC_IDS_SINCE
+                ? Optional.of(positions.of(context.connection().closed()))
+                : Optional.<NamedPositions.OfConnection>empty();
+        var fetcher = new PartitionFetcher(sources, request, context.version(), named);
         var pending = new PendingFetch(
                 dependencies, request, scope, context, fetcher, (int) Math.min(bytesMax, turns.bytesMax()));
         var fetched = pending.begin();
@@ -128,7 +137,7 @@ public final class FetchHandler extends BrokerHandler<FetchRequestData, FetchRes
 
     /// A fetch may wait for a minute, and its login may end meanwhile. An answer without records is still sent, so that
     /// the client can log in again over the same connection.
-    private static Reply finish(Reply reply, FetchScope scope, RequestContext.Connection connection) {
+    private Reply finish(Reply reply, FetchScope scope, RequestContext.Connection connection) {
         if (reply instanceof Reply.Body(FetchResponseData answer, var slices)) {
             if (RequestQuota.recordBytes(answer) > 0) {
                 var lapse = connection.login().lapse();
@@ -138,6 +147,7 @@ public final class FetchHandler extends BrokerHandler<FetchRequestData, FetchRes
                 }
                 connection.pacing().delivered();
             }
+            positions.known(connection.closed()).ifPresent(NamedPositions.OfConnection::responded);
             scope.sending(answer);
         }
         return reply;

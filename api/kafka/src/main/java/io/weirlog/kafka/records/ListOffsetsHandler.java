@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.ListOffsetsRequestData;
 import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsPartition;
 import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsTopic;
@@ -50,8 +51,11 @@ public final class ListOffsetsHandler extends BrokerHandler<ListOffsetsRequestDa
             LATEST_TIERED_TIMESTAMP, new OffsetQuery.LatestArchived(),
             EARLIEST_PENDING_UPLOAD_TIMESTAMP, new OffsetQuery.EarliestPendingUpload());
 
-    public ListOffsetsHandler(ServedBroker broker) {
+    private final NamedPositions positions;
+
+    public ListOffsetsHandler(ServedBroker broker, NamedPositions positions) {
         super(broker, ApiKeys.LIST_OFFSETS, 1, 11, (data, _) -> new ListOffsetsResponse(data));
+        this.positions = positions;
         requiresForEach(
                 Operation.DESCRIBE,
                 ResourceType.TOPIC,
@@ -80,7 +84,21 @@ public final class ListOffsetsHandler extends BrokerHandler<ListOffsetsRequestDa
                 lookups.add(lookUp(topic.name(), wanted, request, new Listed(response, context.version())));
             }
         }
-        return Reply.whenAll(lookups, _ -> answer);
+        return Reply.whenAll(lookups, _ -> {
+            positions.known(context.connection().closed()).ifPresent(known -> note(answer, known));
+            return answer;
+        });
+    }
+
+    private void note(ListOffsetsResponseData answer, NamedPositions.OfConnection known) {
+        for (var topic : answer.topics()) {
+            for (var found : topic.partitions()) {
+                partitions
+                        .topic(Uuid.ZERO_UUID, topic.name())
+                        .found()
+                        .ifPresent(present -> known.listed(present, found.partitionIndex(), found.offset()));
+            }
+        }
     }
 
     private CompletableFuture<Void> lookUp(

@@ -59,6 +59,7 @@ final class PartitionFetcher {
     private final FetchRequestData request;
     private final IsolationLevel isolation;
     private final short version;
+    private final Optional<NamedPositions.OfConnection> positions;
     /// The leaders that the response names. Partitions are answered on several threads.
     private final Map<BrokerId, ClusterView.Leader> leaders = new ConcurrentHashMap<>();
 
@@ -66,7 +67,10 @@ final class PartitionFetcher {
     record Sources(
             PartitionLookup partitions, ClusterView cluster, PartitionReads reads, PreferredReplicas preferred) {}
 
-    PartitionFetcher(Sources sources, FetchRequestData request, short version) {
+    /// @param positions empty if the request names its topics by id
+    PartitionFetcher(
+            Sources sources, FetchRequestData request, short version, Optional<NamedPositions.OfConnection> positions) {
+        this.positions = positions;
         this.sources = sources;
         this.request = request;
         this.isolation = request.isolationLevel() == READ_COMMITTED
@@ -117,6 +121,12 @@ final class PartitionFetcher {
             return CompletableFuture.completedFuture(failed(wanted, topic.unknown()));
         }
         var id = found.get();
+        var image = topic.found().orElseThrow();
+        // This check comes first, because the new topic's leader may be a broker that does not know the old offset.
+        if (positions.isPresent()
+                && positions.get().refuses(image, wanted.partition(), wanted.fetchOffset(), System.nanoTime())) {
+            return CompletableFuture.completedFuture(failed(wanted, Errors.OFFSET_OUT_OF_RANGE));
+        }
         var stale = sources.partitions().epochError(id, wanted.currentLeaderEpoch());
         if (stale != Errors.NONE) {
             return CompletableFuture.completedFuture(failed(id, wanted, stale));
@@ -132,8 +142,17 @@ final class PartitionFetcher {
                 : Optional.of(new LeaderEpoch(wanted.lastFetchedEpoch()));
         var read = new PartitionRead(id, wanted.fetchOffset(), lastEpoch, bytesMax, isolation, mayReadFollower());
         Function<PartitionReadResult, FetchedPartition> translation = outcome -> switch (outcome) {
-            case PartitionReadResult.Data data ->
-                data(id, wanted, data, room, room.isUnused() || data.slice().length() <= bytesMax);
+            case PartitionReadResult.Data data -> {
+                boolean fits = room.isUnused() || data.slice().length() <= bytesMax;
+                if (positions.isPresent()) {
+                    long from = wanted.fetchOffset();
+                    long next = fits && !data.slice().isEmpty()
+                            ? data.slice().nextOffset().value()
+                            : from;
+                    positions.get().read(image, wanted.partition(), from, next, System.nanoTime());
+                }
+                yield data(id, wanted, data, room, fits);
+            }
             case PartitionReadResult.Refused(var refusal) -> refused(id, wanted, refusal);
         };
         var reading = sources.reads().read(room.isUnused() ? read : read.loadingAtMost(bytesMax));
