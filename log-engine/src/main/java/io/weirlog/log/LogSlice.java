@@ -2,6 +2,7 @@ package io.weirlog.log;
 
 import io.weirlog.common.Invariant;
 import io.weirlog.common.Offset;
+import io.weirlog.log.storage.CachedReads;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.BufferOverflowException;
@@ -167,6 +168,28 @@ public final class LogSlice implements AutoCloseable {
             checkOpen();
             file.readInChunks(position, (long) position + length, _ -> {});
         }
+    }
+
+    /// Validates the batches' checksums and offsets if a read has loaded some of their bytes from the disk, and reports
+    /// damage. It does nothing for bytes that have stayed in the page cache since they were written or validated.
+    ///
+    /// @throws io.weirlog.log.storage.ColdReadException within [CachedReads#only], instead of validating
+    public void validateLoaded() throws IOException {
+        int end = position + length;
+        if (file == null || !file.unvalidated().overlaps(position, end) || !(retained() instanceof Segment segment)) {
+            return;
+        }
+        CachedReads.beforeWait();
+        try (var batches = new HeaderCursor(segment, position, end, nextOffset.value())) {
+            batches.continueAt(baseOffset.value());
+            while (batches.next()) {
+                batches.validateCrc();
+            }
+        } catch (CorruptLogException e) {
+            file.report(e);
+            throw e;
+        }
+        file.unvalidated().remove(position, end);
     }
 
     private void checkOpen() {

@@ -24,11 +24,32 @@ final class SegmentFile implements Closeable {
     private final Path path;
     private final Storage.ReadableFile file;
     private final AtomicBoolean failed = new AtomicBoolean();
+    private final UnvalidatedBytes unvalidated = new UnvalidatedBytes();
 
     SegmentFile(DamageReports reports, Path path, Storage.ReadableFile file) {
         this.reports = reports;
         this.path = path;
         this.file = file;
+        file.onColdRead(this::loading);
+    }
+
+    /// The rest of the file counts too: the kernel reads ahead, so later reads find those bytes in the page cache.
+    private void loading(long position) {
+        long end;
+        try {
+            end = file.sizeBytes();
+        } catch (IOException e) {
+            end = Long.MAX_VALUE; // The read reports the failure.
+        }
+        unvalidated.add(position, end);
+    }
+
+    UnvalidatedBytes unvalidated() {
+        return unvalidated;
+    }
+
+    void report(DamagedLogException damage) {
+        reports.report(damage);
     }
 
     static SegmentFile open(LogContext context, Path path) throws IOException {

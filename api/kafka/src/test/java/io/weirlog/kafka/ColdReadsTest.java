@@ -1,5 +1,6 @@
 package io.weirlog.kafka;
 
+import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -12,10 +13,12 @@ import io.weirlog.server.fixture.TestNode;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.net.URI;
+import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -26,6 +29,8 @@ import jdk.jfr.consumer.RecordingFile;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.Records;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -94,6 +99,29 @@ class ColdReadsTest {
                 List.of("v"),
                 () -> assertEquals(
                         "v", KafkaClients.read(node, "copied", 1).getFirst().value()));
+    }
+
+    /// The first fetch loads the second batch too, so the later ones find the damage in the page cache.
+    @Test
+    void kafkaFetchGetsNoDamagedBatchFromTheDisk() throws Exception {
+        node.create("rotten", 1);
+        node.append("rotten", 0, "sound");
+        node.append("rotten", 0, "damaged");
+        try (var file = FileChannel.open(segment("rotten"), StandardOpenOption.WRITE)) {
+            file.write(ByteBuffer.wrap(new byte[] {'X'}), file.size() - 3);
+        }
+        evict("rotten");
+        try (var client = Wire.to(node)) {
+            var first = Samples.fetch("rotten", 0);
+            first.topics().getFirst().partitions().getFirst().setPartitionMaxBytes(1);
+            assertEquals(List.of("sound"), Samples.values((Records)
+                    Samples.fetched(client, 12, first).records()));
+            for (int i = 0; i < 2; i++) {
+                var second = Samples.fetched(client, 12, Samples.fetch("rotten", 1));
+                assertEquals(Errors.KAFKA_STORAGE_ERROR, Errors.forCode(second.errorCode()));
+            }
+        }
+        await(() -> node.client().admin().health().problems().toString().contains("rotten-0"));
     }
 
     /// The lease is small enough for the network thread. The queue has read only the header of its batch.
@@ -186,13 +214,16 @@ class ColdReadsTest {
         assertTrue(read > evicted / 2, "the pool has read " + read + " of " + evicted + " bytes");
     }
 
-    private static long evict(String topic) throws Exception {
-        Path segment;
+    private static Path segment(String topic) throws IOException {
         try (var files = Files.walk(data)) {
-            segment = files.filter(file -> file.endsWith(topic + "-0/00000000000000000000.log"))
+            return files.filter(file -> file.endsWith(topic + "-0/00000000000000000000.log"))
                     .findAny()
                     .orElseThrow();
         }
+    }
+
+    private static long evict(String topic) throws Exception {
+        var segment = segment(topic);
         try (var file = FileChannel.open(segment);
                 var arena = Arena.ofConfined()) {
             file.force(false);

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.LongConsumer;
 
 /// The file system operations that a log needs.
 ///
@@ -162,6 +163,9 @@ public interface Storage {
         default boolean tryLoad(long position, long count) throws IOException {
             return false;
         }
+
+        /// Sets the listener that gets the position of each read of a client that has to wait for the disk.
+        default void onColdRead(LongConsumer listener) {}
 
         /// Memory-maps the first `sizeBytes` of the file until the arena is closed. The file must not be
         /// truncated meanwhile.

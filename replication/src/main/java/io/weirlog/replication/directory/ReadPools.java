@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.LongConsumer;
 
 /// A storage that keeps waits for a disk away from threads that serve many clients.
 ///
@@ -74,13 +75,35 @@ public final class ReadPools extends ForwardingStorage implements AutoCloseable 
         }
     }
 
-    private record Reader(ReadPool pool, ReadableFile file) implements ReadableFile {
+    private static final class Reader implements ReadableFile {
+        private final ReadPool pool;
+        private final ReadableFile file;
+        private volatile LongConsumer coldReads = _ -> {};
+
+        Reader(ReadPool pool, ReadableFile file) {
+            this.pool = pool;
+            this.file = file;
+        }
+
+        @Override
+        public void onColdRead(LongConsumer listener) {
+            coldReads = listener;
+        }
+
+        /// The listener comes first, because other readers find the bytes in the cache as soon as they are loaded.
+        private <T> T load(long position, IoCall<T> read) throws IOException {
+            return pool.await(() -> {
+                coldReads.accept(position);
+                return read.run();
+            });
+        }
+
         @Override
         public void read(long position, ByteBuffer target) throws IOException {
             if (CachedReads.mayBlock() || file.isCached(position, target.remaining())) {
                 file.read(position, target);
             } else {
-                var _ = pool.await(() -> {
+                var _ = load(position, () -> {
                     file.read(position, target);
                     return target;
                 });
@@ -91,7 +114,7 @@ public final class ReadPools extends ForwardingStorage implements AutoCloseable 
         public boolean tryLoad(long position, long count) throws IOException {
             return CachedReads.mayBlock()
                     ? file.tryLoad(position, count)
-                    : file.isCached(position, count) || pool.await(() -> file.tryLoad(position, count));
+                    : file.isCached(position, count) || load(position, () -> file.tryLoad(position, count));
         }
 
         @Override

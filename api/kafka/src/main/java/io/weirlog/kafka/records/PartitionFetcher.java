@@ -233,11 +233,12 @@ final class PartitionFetcher {
                             .setFirstOffset(aborted.firstOffset()))
                     .toList());
         }
-        if (!room.allowsCopy(data.slice())) {
-            return new FetchedPartition(
-                    answer.setRecords(new SliceRecords(data.slice())), Optional.of(data.slice()), more);
-        }
         try {
+            validate(data.slice());
+            if (!room.allowsCopy(data.slice())) {
+                return new FetchedPartition(
+                        answer.setRecords(new SliceRecords(data.slice())), Optional.of(data.slice()), more);
+            }
             return new FetchedPartition(answer.setRecords(copy(data.slice())), Optional.empty(), more);
         } catch (IOException e) {
             sources.reads().logFailure(id, e);
@@ -253,6 +254,16 @@ final class PartitionFetcher {
                 answer(wanted).setErrorCode(Errors.KAFKA_STORAGE_ERROR.code()),
                 Optional.empty(),
                 sources.partitions().view(id) instanceof PartitionView.Leading ? Optional.of(never) : Optional.empty());
+    }
+
+    /// Closes the slice if it fails. Many of Kafka's clients check no CRC, and none covers a batch's offset.
+    private static void validate(LogSlice slice) throws IOException {
+        try {
+            slice.validateLoaded();
+        } catch (IOException | RuntimeException | Error e) {
+            slice.closeUnread();
+            throw e;
+        }
     }
 
     private static MemoryRecords copy(LogSlice slice) throws IOException {
