@@ -10,6 +10,8 @@ export interface ConsumerOptions {
   group?: string;
   /** The start position. In a group it applies to partitions without a valid committed offset. Default: `earliest`. */
   from?: Position;
+  /** With a group: where to continue if its offset is no longer in the log. `error` throws instead. Default: `from`. */
+  resetTo?: Exclude<Position, number> | 'error';
   /** Without a group: reads only these partitions. */
   partitions?: readonly number[];
   /** Hides the records of open and aborted transactions. */
@@ -56,7 +58,7 @@ export function toSettings(names: string | readonly string[], options: ConsumerO
   const {
     group, from = 'earliest', partitions, committedOnly, untilEnd, signal, autoCommit = true, instanceId, sessionTimeoutMs,
     rebalanceTimeoutMs, bufferBytes = 8 << 20, pattern, rack, compression = 'none', onAssigned, onRevoked, onLost,
-    repeatUnfinished = true, ...rest
+    repeatUnfinished = true, resetTo, ...rest
   } = options;
   const topics = [...new Set([names].flat())];
   noOthers(rest);
@@ -72,9 +74,11 @@ export function toSettings(names: string | readonly string[], options: ConsumerO
     demand(listener === undefined || (group && typeof listener === 'function'), `${name} must be a function, and needs a group`);
   }
   toStart(from);
+  demand(resetTo === undefined || (group && typeof resetTo !== 'number'), 'resetTo must not be an offset, and needs a group');
+  if (resetTo !== undefined && resetTo !== 'error') toStart(resetTo);
   return {
     topics, group, from, committedOnly, untilEnd, signal, autoCommit, instanceId, pattern, rack, compression,
-    onAssigned, onRevoked, onLost, repeatUnfinished,
+    onAssigned, onRevoked, onLost, repeatUnfinished, resetTo,
     partitions: partitions?.map((partition) => whole('a partition', partition)),
     sessionTimeoutMs: whole('sessionTimeoutMs', sessionTimeoutMs),
     rebalanceTimeoutMs: whole('rebalanceTimeoutMs', rebalanceTimeoutMs),

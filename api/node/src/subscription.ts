@@ -243,7 +243,7 @@ export class Subscription {
   }
 
   async #recover(routes: Routes, reading: Reading, error: WeirlogError): Promise<void> {
-    const { group, from, topics } = this.settings;
+    const { group, from, resetTo = from, topics } = this.settings;
     // The group is about to revoke a deleted topic that only its pattern has matched.
     const retries = reading.failed(error, performance.now(), this.cluster.timeoutMs) === 'retry'
       || (error.reason === 'UNKNOWN_TOPIC' && !topics.includes(reading.place.topic));
@@ -253,11 +253,12 @@ export class Subscription {
     }
     if (retries) return;
     const truncated = error.reason === 'TRUNCATED';
-    if (!group || !(truncated || (error.reason === 'OFFSET_OUT_OF_RANGE' && typeof from !== 'number'))) {
+    const resets = error.reason === 'OFFSET_OUT_OF_RANGE' && typeof resetTo !== 'number' && resetTo !== 'error';
+    if (!group || !(truncated || resets)) {
       const { topic, partition } = reading.place;
       throw amended(error, { metadata: { topic, partition: `${partition}`, ...error.metadata } });
     }
-    const to = truncated ? Number(error.metadata.end_offset) : from;
+    const to = resets ? resetTo : Number(error.metadata.end_offset);
     this.cluster.warn(`group ${group} continues in ${keyOf(reading.place)} at ${String(to)}`, error);
     await this.seek(reading.place, to).catch((cause) => routes.call.cancel(asFailure(cause)));
   }

@@ -113,3 +113,17 @@ brokerTest('a group leaves an offset that is out of range', {}, async ({ client,
   assert.deepEqual(await consumer.poll({ waitMs: 30_000 }), [record]);
   assert.equal(warnings[0].reason, 'OFFSET_OUT_OF_RANGE');
 });
+
+brokerTest('an offset outside the log need not lead to the first start', {}, async ({ client, topic, fill }) => {
+  await fill(['old']);
+  let assigned = false;
+  const consumer = client.consumer(topic, { group: topic, from: 'latest', resetTo: 'earliest', onAssigned: () => (assigned = true) });
+  while (!assigned) assert.deepEqual(await consumer.poll({ waitMs: 10 }), []);
+  await consumer.seek({ topic, partition: 0 }, 100);
+  assert.equal((await consumer.poll({ waitMs: 30_000 }))[0].text, 'old');
+
+  const strict = client.consumer(topic, { group: `${topic}-strict`, resetTo: 'error' });
+  await strict.seek((await strict.poll({ waitMs: 30_000 }))[0], 100);
+  await assert.rejects(strict.poll({ waitMs: 30_000 }), { reason: 'OFFSET_OUT_OF_RANGE' });
+  assert.throws(() => client.consumer(topic, { resetTo: 'earliest' }), /needs a group/);
+});

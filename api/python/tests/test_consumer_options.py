@@ -106,6 +106,19 @@ class ConsumerOptionsTest(BrokerTest):
         asyncio.run(read())
         self.assertCountEqual(assigned, revoked)
 
+    def test_an_offset_outside_the_log_need_not_lead_to_the_first_start(self) -> None:
+        topic = self.topic("a", "b")
+        with self.client.consumer(topic, group=self.name, start="latest", reset_to="earliest") as consumer:
+            until(lambda: consumer.poll(0.01) == [] and consumer.assignment)
+            consumer.seek(topic, 0, 100)
+            self.assertEqual(["a", "b"], texts(consumer, 2))
+        with self.client.consumer(topic, group=f"{self.name}-strict", reset_to="error") as consumer:
+            self.assertEqual(["a", "b"], texts(consumer, 2))
+            consumer.seek(topic, 0, 100)
+            self.assertRaises(weirlog.OffsetOutOfRangeError, consumer.poll, DEADLINE)
+        self.assertRaisesRegex(ValueError, "needs a `group`", self.client.consumer, topic, reset_to="earliest")
+        self.assertRaisesRegex(TypeError, "offset 0", self.client.consumer, topic, group=self.name, reset_to=0)
+
     def test_bad_options_are_refused(self) -> None:
         consumer = self.client.consumer
         self.assertRaisesRegex(ValueError, "group", consumer, [], pattern="a")

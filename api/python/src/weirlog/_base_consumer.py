@@ -18,6 +18,7 @@ from ._subscription import Listener
 class ConsumerOptions(TypedDict, total=False):
     group: str | None
     start: Position
+    reset_to: Position | Literal["error"] | None
     partitions: Sequence[int] | None
     read_committed: bool
     idle_timeout: float | None

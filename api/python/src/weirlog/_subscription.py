@@ -43,10 +43,15 @@ class Subscription:
     on_assigned: Listener | None = None
     on_revoked: Listener | None = None
     on_lost: Listener | None = None
+    reset_to: Position | Literal["error"] | None = None
 
     def __post_init__(self) -> None:
         check_positive(buffer_bytes=self.buffer_bytes)
         start_position(self.start)
+        if isinstance(self.reset_to, int):
+            raise TypeError(f'reset_to is "earliest", "latest", a datetime or "error", not the offset {self.reset_to}')
+        if self.reset_to is not None and self.reset_to != "error":
+            start_position(self.reset_to)
         if (
             not (self.topics or self.pattern)
             or self.group == ""
@@ -55,7 +60,7 @@ class Subscription:
             raise ValueError("topics, group and partitions must not be empty")
         if self.group and self.partitions:
             raise ValueError("a group assigns the partitions: give either `group` or `partitions`")
-        for name in ("instance_id", "pattern", "on_assigned", "on_revoked", "on_lost"):
+        for name in ("instance_id", "pattern", "reset_to", "on_assigned", "on_revoked", "on_lost"):
             if getattr(self, name) and not self.group:
                 raise ValueError(f"{name} needs a `group`")
         if not (isinstance(self.pattern, str | None) and isinstance(self.rack, str | None)):
@@ -75,6 +80,12 @@ class Subscription:
     def repeats_records(self) -> bool:
         """Whether a new loop begins with the record at which the last one was left."""
         return self.commits_automatically and self.repeat_unfinished
+
+    @property
+    def reset_position(self) -> Position | None:
+        """Where a group continues if its offset is no longer in the log; None if the program has to seek."""
+        position = self.start if self.reset_to is None else self.reset_to
+        return None if position == "error" or isinstance(position, int) else position
 
     @property
     def listeners(self) -> list[Listener]:

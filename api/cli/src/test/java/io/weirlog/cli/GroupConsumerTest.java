@@ -326,6 +326,45 @@ class GroupConsumerTest {
     }
 
     @Test
+    void anOffsetThatIsGoneNeedNotLeadToTheFirstStart() {
+        create(1);
+        write(1, 0, 20);
+        for (var group : List.of("reset-earliest", "reset-nowhere", "reset-command")) {
+            try (var consumer = client.groupConsumer(
+                    GroupOptions.builder(group).topic(topic).manualCommits().build())) {
+                joined(consumer, 1);
+                consumer.commit(Map.of(partition(0), GroupPosition.of(3)));
+            }
+        }
+        client.admin().deleteRecords(Map.of(partition(0), 12L));
+        var latest = GroupOptions.builder("reset-earliest").topic(topic).start(StartAt.latest());
+        try (var consumer =
+                client.groupConsumer(latest.resetTo(StartAt.earliest()).build())) {
+            assertEquals("0-12", read(consumer, 8).getFirst());
+        }
+        try (var consumer = client.groupConsumer(GroupOptions.builder("reset-nowhere")
+                .topic(topic)
+                .resetNowhere()
+                .build())) {
+            assertEquals(
+                    3,
+                    assertThrows(OffsetOutOfRangeException.class, () -> joinedAndRead(consumer))
+                            .offset());
+        }
+        var fresh = GroupOptions.builder("reset-fresh").topic(topic).resetTo(StartAt.earliest());
+        try (var consumer = client.groupConsumer(fresh.startNowhere().build())) {
+            var failure = assertThrows(OffsetOutOfRangeException.class, () -> joinedAndRead(consumer));
+            assertTrue(failure.getMessage().contains("has committed nothing of"), failure.getMessage());
+        }
+        var line = "consume " + topic + " -b " + node.clientAddress() + " --from latest -n 1 --follow --reset-to ";
+        assertEquals(
+                List.of("0-12"),
+                Console.run((line + "earliest -g reset-command").split(" ")).lines());
+        assertEquals(2, Console.run((line + "5 -g reset-command").split(" ")).code());
+        assertEquals(2, Console.run((line + "earliest").split(" ")).code());
+    }
+
+    @Test
     void seeksAndPausesAsAnyConsumerDoes() {
         create(2);
         write(2, 0, 10);

@@ -16,6 +16,7 @@ public final class GroupOptions {
     private final Set<String> topics;
     private final String topicPattern;
     private final Optional<StartAt> start;
+    private final Optional<StartAt> resetTo;
     private final String instanceId;
     private final Assignor assignor;
     private final Isolation isolation;
@@ -34,6 +35,7 @@ public final class GroupOptions {
         topics = Set.copyOf(builder.topics);
         topicPattern = builder.topicPattern;
         start = builder.start;
+        resetTo = builder.hasReset ? builder.resetTo : builder.start;
         instanceId = builder.instanceId;
         assignor = builder.assignor;
         isolation = builder.isolation;
@@ -67,10 +69,16 @@ public final class GroupOptions {
         return topicPattern;
     }
 
-    /// Returns the start position for partitions whose committed offset is missing or no longer in the log. The default
-    /// is earliest. If it is empty, polling such a partition fails and the caller must seek.
+    /// Returns the start position for partitions without a committed offset. The default is earliest. If it is empty,
+    /// polling such a partition fails and the caller must seek.
     public Optional<StartAt> start() {
         return start;
+    }
+
+    /// Returns where reading continues if the group's offset is no longer in the log. The default is [#start]. If it is
+    /// empty, polling such a partition fails and the caller must seek.
+    public Optional<StartAt> resetTo() {
+        return resetTo;
     }
 
     /// Returns the instance id for static membership, with which a member keeps its partitions across a restart. The
@@ -142,6 +150,8 @@ public final class GroupOptions {
         private final Set<String> topics = new LinkedHashSet<>();
         private String topicPattern = "";
         private Optional<StartAt> start = Optional.of(StartAt.earliest());
+        private Optional<StartAt> resetTo = Optional.empty();
+        private boolean hasReset;
         private String instanceId = "";
         private Assignor assignor = Assignor.STICKY;
         private Isolation isolation = Isolation.READ_UNCOMMITTED;
@@ -173,16 +183,38 @@ public final class GroupOptions {
 
         /// @throws IllegalArgumentException if `start` is a fixed offset, which could be outside the log again
         public Builder start(StartAt start) {
+            this.start = Optional.of(movable(start));
+            return this;
+        }
+
+        private static StartAt movable(StartAt start) {
             if (start instanceof StartAt.AtOffset at) {
                 throw new IllegalArgumentException(
                         "a group begins at the earliest or latest offset or at a time, not at offset " + at.offset()
                                 + "; seek to begin at an offset");
             }
-            this.start = Optional.of(start);
+            return start;
+        }
+
+        /// Sets where reading continues if the group's offset is no longer in the log. With `earliest`, a group that
+        /// began at `latest` skips none of the remaining records.
+        ///
+        /// @throws IllegalArgumentException if `position` is a fixed offset, which could be outside the log
+        public Builder resetTo(StartAt position) {
+            this.resetTo = Optional.of(movable(position));
+            this.hasReset = true;
             return this;
         }
 
-        /// Makes polls fail if a partition's committed offset is missing or no longer in the log.
+        /// Makes polls fail if the group's offset is no longer in the log, whatever the start.
+        public Builder resetNowhere() {
+            this.resetTo = Optional.empty();
+            this.hasReset = true;
+            return this;
+        }
+
+        /// Makes polls fail if a partition has no committed offset. Without [#resetTo] they also fail if it is no
+        /// longer in the log.
         public Builder startNowhere() {
             this.start = Optional.empty();
             return this;

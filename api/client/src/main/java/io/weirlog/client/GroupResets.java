@@ -47,9 +47,9 @@ final class GroupResets {
                 .orElse(offset == GroupSession.NOWHERE);
     }
 
-    /// Resets a truncated or out-of-range position if the options have a start. Returns whether it did.
+    /// Resets a truncated or out-of-range position if the options allow it. Returns whether it did.
     private boolean begunElsewhere(PartitionReading reading, WeirlogException failed) {
-        if (options.start().isEmpty()) {
+        if (options.start().isEmpty() && options.resetTo().isEmpty()) {
             return false;
         }
         var endOffset = failed.metadata().get("end_offset");
@@ -58,8 +58,10 @@ final class GroupResets {
             goOn(reading, Long.parseLong(endOffset), 0);
             return true;
         }
-        if (failed instanceof OffsetOutOfRangeException gone) {
-            var start = options.start().get();
+        if (failed instanceof OffsetOutOfRangeException gone
+                && options.resetTo().isPresent()
+                && (gone.offset() != GroupSession.NOWHERE || options.start().isPresent())) {
+            var start = options.resetTo().get();
             LOG.warn("{} is read from {} on: {}", reading.partition(), start, failed.getMessage());
             var offset =
                     start instanceof StartAt.Earliest ? gone.logStartOffset() : reader.find(reading.partition(), start);

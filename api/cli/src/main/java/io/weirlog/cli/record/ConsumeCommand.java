@@ -163,7 +163,11 @@ public final class ConsumeCommand extends ClientCommand {
             require(
                     partition.isEmpty() && !(from instanceof StartAt.AtOffset),
                     "--partition and --from with an offset cannot be used with --group: see weirlog group seek");
+            require(
+                    !(group.resetTo().orElse(from) instanceof StartAt.AtOffset),
+                    "--reset-to takes earliest, latest or a time, not an offset: see weirlog group seek");
         } else {
+            require(group.resetTo().isEmpty(), "--reset-to needs a --group");
             require(!group.isChosen(), "--topic-pattern, --instance-id, --assignor and --no-commit need a --group");
         }
     }

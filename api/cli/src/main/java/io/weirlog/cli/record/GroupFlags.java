@@ -36,6 +36,13 @@ final class GroupFlags {
                     + " default sticky.")
     private Optional<Assignor> assignor = Optional.empty();
 
+    @Option(
+            names = "--reset-to",
+            paramLabel = "earliest|latest|TIME",
+            description = "With --group: where to continue if the group's offset is no longer in the log; default:"
+                    + " as --from.")
+    private Optional<StartAt> resetTo = Optional.empty();
+
     @Option(names = "--no-commit", description = "With --group: do not commit offsets.")
     private boolean noCommit;
 
@@ -52,6 +59,10 @@ final class GroupFlags {
         return hasPattern() || !instanceId.isEmpty() || assignor.isPresent() || noCommit;
     }
 
+    Optional<StartAt> resetTo() {
+        return resetTo;
+    }
+
     boolean hasPattern() {
         return !topicPattern.isEmpty();
     }
@@ -64,6 +75,7 @@ final class GroupFlags {
                 .start(from)
                 .manualCommits();
         assignor.ifPresent(options::assignor);
+        resetTo.ifPresent(options::resetTo);
         topics.forEach(options::topic);
         return options;
     }
