@@ -20,6 +20,9 @@ const METADATA_LAG_MS = 2000;
 const REASON_MS = 2000;
 /** How long an outage is still waited out after Ctrl-C. */
 const INTERRUPTED_MS = 5000;
+/** A warning about appended records is passed on once in this time, for each of a few topics. */
+const WARNING_PAUSE_MS = 60_000;
+const WARNED_TOPICS_MAX = 10;
 
 /** Another address may not share these refusals. */
 const OF_ADDRESS = new Set<Reason>(['TLS_FAILED', 'CLUSTER_MISMATCH']);
@@ -50,6 +53,7 @@ export class Cluster {
   readonly #options: ClientOptions;
   readonly #addresses: Addresses;
   readonly #connections = new Map<string, Connection>();
+  readonly #warnedAt = new Map<string, number>();
   readonly #life = lifetime();
   readonly #createdAt = performance.now();
 
@@ -169,6 +173,14 @@ export class Cluster {
     const { onWarning = ({ message }) => console.warn(`weirlog: ${message}`) } = this.#options;
     // The listener runs outside the caller, whose state its exceptions must not break.
     queueMicrotask(() => onWarning(failure(error.reason, `${context}: ${error.message}`, error)));
+  }
+
+  warnOfAppend(topic: string, warning: string): void {
+    const now = performance.now();
+    for (const [name, at] of this.#warnedAt) if (now - at >= WARNING_PAUSE_MS) this.#warnedAt.delete(name);
+    if (this.#warnedAt.has(topic) || this.#warnedAt.size >= WARNED_TOPICS_MAX) return;
+    this.#warnedAt.set(topic, now);
+    this.warn('the records were appended', failure('INVALID_TIMESTAMP', warning));
   }
 
   close(): void {

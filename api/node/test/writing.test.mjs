@@ -90,3 +90,10 @@ brokerTest('topics are listed, described and altered', SMALL, async ({ client, t
   assert.deepEqual([partitions.length, configs['retention.ms'], configs['max.message.bytes']], [1, '60000', '1048588']);
   assert.ok((await client.topics.list()).includes(topic));
 });
+
+brokerTest('expired records cause one warning', {}, async ({ client, topic, warnings }) => {
+  const producer = client.producer();
+  for (const value of numbers(3)) await producer.send(topic, { value, timestamp: 1_700_000_000 });
+  assert.deepEqual(warnings.map(({ reason }) => reason), ['INVALID_TIMESTAMP']);
+  assert.match(warnings[0].message, new RegExp(`topic ${topic} .* timestamp 1700000000 .* looks like seconds`));
+});

@@ -36,6 +36,9 @@ _REASON_SECONDS = 2.0
 _OF_STALE_BROKER = {"NO_LEADER", "NOT_LEADER", "NOT_COORDINATOR"}
 # Any broker gives one or two of those during an election.
 _STALE_REFUSALS_MAX = 3
+# A warning about appended records is logged once in this time, for each of a few topics.
+_WARNING_SECONDS = 60.0
+_WARNED_TOPICS_MAX = 10
 
 Attempt = Callable[[Connection, float], Awaitable[T]]
 # A "repeatable" write has a sequence or a request id. A write "once" is repeated only after a certain refusal.
@@ -72,8 +75,16 @@ class Cluster:
         self._connections: dict[str, Connection] = {}
         self._failed_at: dict[str, float] = {}
         self._foreign_at: dict[str, float] = {}
+        self._warned_at: dict[str, float] = {}
         self._identity: Identity | None = None
         self._closed = asyncio.Event()
+
+    def warn_of_append(self, topic: str, warning: str) -> None:
+        now = monotonic()
+        self._warned_at = {name: at for name, at in self._warned_at.items() if now - at < _WARNING_SECONDS}
+        if topic not in self._warned_at and len(self._warned_at) < _WARNED_TOPICS_MAX:
+            self._warned_at[topic] = now
+            log.warning("%s", warning)
 
     async def call(self, method: str, request: Message, response: type[R], *, writes: Writes = None) -> R:
         return await self.retry(lambda to, timeout: to.call(method, request, response, timeout), writes=writes)

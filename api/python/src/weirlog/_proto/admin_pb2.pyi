@@ -40,7 +40,7 @@ class AlterReassignmentsResponse(_message.Message):
     def __init__(self, results: _Optional[_Iterable[_Union[MoveResult, _Mapping]]] = ..., metadata_index: _Optional[int] = ...) -> None: ...
 
 class AlterTopicRequest(_message.Message):
-    __slots__ = ["delete_configs", "lenient_configs", "name", "request_id", "set_configs", "validate_only"]
+    __slots__ = ["delete_configs", "estimate_deletion", "lenient_configs", "name", "request_id", "set_configs", "validate_only"]
     class SetConfigsEntry(_message.Message):
         __slots__ = ["key", "value"]
         KEY_FIELD_NUMBER: _ClassVar[int]
@@ -49,26 +49,30 @@ class AlterTopicRequest(_message.Message):
         value: str
         def __init__(self, key: _Optional[str] = ..., value: _Optional[str] = ...) -> None: ...
     DELETE_CONFIGS_FIELD_NUMBER: _ClassVar[int]
+    ESTIMATE_DELETION_FIELD_NUMBER: _ClassVar[int]
     LENIENT_CONFIGS_FIELD_NUMBER: _ClassVar[int]
     NAME_FIELD_NUMBER: _ClassVar[int]
     REQUEST_ID_FIELD_NUMBER: _ClassVar[int]
     SET_CONFIGS_FIELD_NUMBER: _ClassVar[int]
     VALIDATE_ONLY_FIELD_NUMBER: _ClassVar[int]
     delete_configs: _containers.RepeatedScalarFieldContainer[str]
+    estimate_deletion: bool
     lenient_configs: bool
     name: str
     request_id: bytes
     set_configs: _containers.ScalarMap[str, str]
     validate_only: bool
-    def __init__(self, name: _Optional[str] = ..., set_configs: _Optional[_Mapping[str, str]] = ..., delete_configs: _Optional[_Iterable[str]] = ..., validate_only: bool = ..., request_id: _Optional[bytes] = ..., lenient_configs: bool = ...) -> None: ...
+    def __init__(self, name: _Optional[str] = ..., set_configs: _Optional[_Mapping[str, str]] = ..., delete_configs: _Optional[_Iterable[str]] = ..., validate_only: bool = ..., request_id: _Optional[bytes] = ..., lenient_configs: bool = ..., estimate_deletion: bool = ...) -> None: ...
 
 class AlterTopicResponse(_message.Message):
-    __slots__ = ["metadata_index", "topic"]
+    __slots__ = ["deletion", "metadata_index", "topic"]
+    DELETION_FIELD_NUMBER: _ClassVar[int]
     METADATA_INDEX_FIELD_NUMBER: _ClassVar[int]
     TOPIC_FIELD_NUMBER: _ClassVar[int]
+    deletion: DeletionEstimate
     metadata_index: int
     topic: Topic
-    def __init__(self, topic: _Optional[_Union[Topic, _Mapping]] = ..., metadata_index: _Optional[int] = ...) -> None: ...
+    def __init__(self, topic: _Optional[_Union[Topic, _Mapping]] = ..., metadata_index: _Optional[int] = ..., deletion: _Optional[_Union[DeletionEstimate, _Mapping]] = ...) -> None: ...
 
 class ConfigEntry(_message.Message):
     __slots__ = ["key", "overridden", "value"]
@@ -199,6 +203,20 @@ class DeletedRecords(_message.Message):
     problem: _common_pb2.Problem
     topic: str
     def __init__(self, topic: _Optional[str] = ..., partition: _Optional[int] = ..., log_start_offset: _Optional[int] = ..., leader: _Optional[_Union[_common_pb2.Leader, _Mapping]] = ..., problem: _Optional[_Union[_common_pb2.Problem, _Mapping]] = ...) -> None: ...
+
+class DeletionEstimate(_message.Message):
+    __slots__ = ["records", "records_max", "total_records", "uncounted_partitions", "warnings"]
+    RECORDS_FIELD_NUMBER: _ClassVar[int]
+    RECORDS_MAX_FIELD_NUMBER: _ClassVar[int]
+    TOTAL_RECORDS_FIELD_NUMBER: _ClassVar[int]
+    UNCOUNTED_PARTITIONS_FIELD_NUMBER: _ClassVar[int]
+    WARNINGS_FIELD_NUMBER: _ClassVar[int]
+    records: int
+    records_max: int
+    total_records: int
+    uncounted_partitions: int
+    warnings: _containers.RepeatedScalarFieldContainer[str]
+    def __init__(self, records: _Optional[int] = ..., records_max: _Optional[int] = ..., total_records: _Optional[int] = ..., uncounted_partitions: _Optional[int] = ..., warnings: _Optional[_Iterable[str]] = ...) -> None: ...
 
 class DescribeReplicasRequest(_message.Message):
     __slots__ = ["partitions"]

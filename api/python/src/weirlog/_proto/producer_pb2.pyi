@@ -69,7 +69,7 @@ class AppendResult(_message.Message):
     def __init__(self, correlation_id: _Optional[int] = ..., partition: _Optional[int] = ..., record_indexes: _Optional[_Iterable[int]] = ..., leader: _Optional[_Union[_common_pb2.Leader, _Mapping]] = ..., appended: _Optional[_Union[Appended, _Mapping]] = ..., failure: _Optional[_Union[AppendFailure, _Mapping]] = ...) -> None: ...
 
 class Appended(_message.Message):
-    __slots__ = ["acknowledged_by", "append_time", "base_offset", "durability", "leader_epoch", "record_count", "repeated"]
+    __slots__ = ["acknowledged_by", "append_time", "base_offset", "durability", "leader_epoch", "record_count", "repeated", "warning"]
     ACKNOWLEDGED_BY_FIELD_NUMBER: _ClassVar[int]
     APPEND_TIME_FIELD_NUMBER: _ClassVar[int]
     BASE_OFFSET_FIELD_NUMBER: _ClassVar[int]
@@ -77,6 +77,7 @@ class Appended(_message.Message):
     LEADER_EPOCH_FIELD_NUMBER: _ClassVar[int]
     RECORD_COUNT_FIELD_NUMBER: _ClassVar[int]
     REPEATED_FIELD_NUMBER: _ClassVar[int]
+    WARNING_FIELD_NUMBER: _ClassVar[int]
     acknowledged_by: int
     append_time: _timestamp_pb2.Timestamp
     base_offset: int
@@ -84,7 +85,8 @@ class Appended(_message.Message):
     leader_epoch: int
     record_count: int
     repeated: bool
-    def __init__(self, base_offset: _Optional[int] = ..., record_count: _Optional[int] = ..., leader_epoch: _Optional[int] = ..., append_time: _Optional[_Union[_timestamp_pb2.Timestamp, _Mapping]] = ..., acknowledged_by: _Optional[int] = ..., durability: _Optional[_Union[_common_pb2.Durability, str]] = ..., repeated: bool = ...) -> None: ...
+    warning: str
+    def __init__(self, base_offset: _Optional[int] = ..., record_count: _Optional[int] = ..., leader_epoch: _Optional[int] = ..., append_time: _Optional[_Union[_timestamp_pb2.Timestamp, _Mapping]] = ..., acknowledged_by: _Optional[int] = ..., durability: _Optional[_Union[_common_pb2.Durability, str]] = ..., repeated: bool = ..., warning: _Optional[str] = ...) -> None: ...
 
 class Draining(_message.Message):
     __slots__ = ["grace"]

@@ -94,6 +94,16 @@ public record LogConfig(
         return importing || held;
     }
 
+    /// Returns the age at which retention deletes records; empty if it deletes none by age.
+    public OptionalLong expiryMillis() {
+        return deleting && !keepsAll() ? retentionMillis : OptionalLong.empty();
+    }
+
+    /// Returns the size beyond which retention deletes records; empty if it deletes none by size.
+    public OptionalLong expiryBytes() {
+        return deleting && !keepsAll() ? retentionBytes : OptionalLong.empty();
+    }
+
     /// Whether the local retention of a tiered log is suspended too.
     public boolean keepsLocalStart() {
         return defersUploads() || held;

@@ -6,6 +6,7 @@ import io.weirlog.common.Offset;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -88,17 +89,21 @@ final class LogRetention {
 
     private int expiredSegments(RetentionPolicy policy, LogView view, long nowMillis, long trustedNow, long endMax)
             throws IOException {
+        return policy.expiredSegments(
+                extents(view),
+                segment -> ageStart(view, segment),
+                segment -> writtenMillis(context, view.segment(segment)),
+                nowMillis,
+                trustedNow,
+                endMax);
+    }
+
+    static List<RetentionPolicy.SegmentExtent> extents(LogView view) {
         var segments = new ArrayList<RetentionPolicy.SegmentExtent>();
         for (var i = 0; i < view.segmentCount(); i++) {
             segments.add(new RetentionPolicy.SegmentExtent(view.endOffset(i), view.endPosition(i)));
         }
-        return policy.expiredSegments(
-                segments,
-                segment -> ageStart(view, segment),
-                segment -> writtenMillis(view.segment(segment)),
-                nowMillis,
-                trustedNow,
-                endMax);
+        return segments;
     }
 
     /// See [PartitionLog#expiredEnd].
@@ -157,11 +162,11 @@ final class LogRetention {
             if (reportedBaseOffsets.add(damaged.baseOffset())) {
                 LOG.error("{}; retention uses the file's modification time", e.getMessage());
             }
-            return writtenMillis(damaged);
+            return writtenMillis(context, damaged);
         }
     }
 
-    private OptionalLong writtenMillis(Segment segment) throws IOException {
+    static OptionalLong writtenMillis(LogContext context, Segment segment) throws IOException {
         var storage = context.storage();
         return storage.exists(segment.file()) ? storage.lastModifiedMillis(segment.file()) : OptionalLong.empty();
     }

@@ -127,4 +127,48 @@ public final class LogTimes {
             throw headers.corrupt(e);
         }
     }
+
+    /// Returns the offset before which `retention.ms` and `retention.bytes` of another config would delete the
+    /// records, archived or not. It deletes nothing.
+    ///
+    /// @param checkMillis the time of the check that would delete them
+    public Offset expiredEnd(LogConfig config, long nowMillis, long checkMillis, Offset highWatermark)
+            throws IOException {
+        var policy = new RetentionPolicy(config, Optional.empty());
+        while (true) {
+            state.checkOpen();
+            var view = state.view();
+            var retained = 0;
+            try {
+                while (retained < view.segmentCount() && view.segment(retained).retain()) {
+                    retained++;
+                }
+                if (retained == view.segmentCount()) {
+                    return expiredEnd(view, policy, nowMillis, checkMillis, highWatermark);
+                }
+            } finally {
+                for (var i = 0; i < retained; i++) {
+                    view.segment(i).release();
+                }
+            }
+            // A segment was deleted after the view was taken. Retry with the next view.
+        }
+    }
+
+    private Offset expiredEnd(
+            LogView view, RetentionPolicy policy, long nowMillis, long checkMillis, Offset highWatermark)
+            throws IOException {
+        var times = new LatestTime(view, view.logEndOffset(), context.config().decompressedBytesMax());
+        var expired = policy.expiredSegments(
+                LogRetention.extents(view),
+                segment -> {
+                    var latest = times.ofSegment(segment);
+                    return latest == LatestTime.NONE ? OptionalLong.empty() : OptionalLong.of(latest);
+                },
+                segment -> LogRetention.writtenMillis(context, view.segment(segment)),
+                nowMillis,
+                checkMillis,
+                view.lastStableOffset(highWatermark.value()));
+        return new Offset(Math.max(view.logStartOffset(), expired == 0 ? 0 : view.endOffset(expired - 1)));
+    }
 }

@@ -21,10 +21,19 @@ public record Console(int code, String out, String err) {
     }
 
     public static Console runWithInput(String input, String... arguments) {
+        return run(input, false, arguments);
+    }
+
+    /// Runs a command as if a person had typed it, and then the input.
+    public static Console runAtTerminal(String input, String... arguments) {
+        return run(input, true, arguments);
+    }
+
+    private static Console run(String input, boolean terminal, String[] arguments) {
         var out = new ByteArrayOutputStream();
         var err = new ByteArrayOutputStream();
         var in = new ByteArrayInputStream(input.getBytes(StandardCharsets.UTF_8));
-        int code = Main.run(Streams.of(in, out, err, false), arguments);
+        int code = Main.run(Streams.of(in, out, err, terminal, terminal, terminal), arguments);
         return new Console(code, out.toString(StandardCharsets.UTF_8), err.toString(StandardCharsets.UTF_8));
     }
 

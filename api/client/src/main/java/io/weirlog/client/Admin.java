@@ -5,6 +5,7 @@ import io.weirlog.common.BrokerId;
 import io.weirlog.common.TopicId;
 import io.weirlog.v1.AdminServiceGrpc;
 import io.weirlog.v1.AlterTopicRequest;
+import io.weirlog.v1.AlterTopicResponse;
 import io.weirlog.v1.CheckHealthRequest;
 import io.weirlog.v1.CheckStopRequest;
 import io.weirlog.v1.ClusterServiceGrpc;
@@ -134,6 +135,28 @@ public final class Admin {
                 .putAllSetConfigs(set)
                 .setValidateOnly(true);
         calls.call(AdminServiceGrpc.getAlterTopicMethod(), request.build(), timeout);
+    }
+
+    /// Counts the records that [#alterTopic] would delete, and changes nothing. It throws what that method would throw.
+    ///
+    /// @return empty if the broker is older than version 0.5.0
+    public Optional<DeletionEstimate> estimateDeletion(String topic, Map<String, String> set, Set<String> delete) {
+        var request = AlterTopicRequest.newBuilder()
+                .setName(topic)
+                .putAllSetConfigs(set)
+                .addAllDeleteConfigs(delete)
+                .setValidateOnly(true)
+                .setEstimateDeletion(true);
+        var answer = calls.call(AdminServiceGrpc.getAlterTopicMethod(), request.build(), timeout);
+        return Optional.of(answer)
+                .filter(AlterTopicResponse::hasDeletion)
+                .map(AlterTopicResponse::getDeletion)
+                .map(deletion -> new DeletionEstimate(
+                        deletion.getRecords(),
+                        deletion.getRecordsMax(),
+                        deletion.getTotalRecords(),
+                        deletion.getUncountedPartitions(),
+                        deletion.getWarningsList()));
     }
 
     /// Adds partitions to a topic. Existing records do not move.

@@ -144,6 +144,10 @@ class KeptDataTest {
             assertTrue(again.getRepeated() && again.getBaseOffset() == 0, again::toString);
             assertEquals(
                     release.featureLevel(), client.admin().describeCluster().featureLevel(), "raised only on request");
+            var unraised = "the cluster works at feature level " + release.featureLevel();
+            await(
+                    "health names the level",
+                    () -> client.admin().health().notices().toString().contains(unraised));
             groupGoesOn(client);
             await("all replicas are in sync", () -> allInSync(client));
             assertEquals(expected, read(client));

@@ -54,6 +54,14 @@ public final class ClusterMeters implements AutoCloseable {
                 "weirlog.cluster.recovery.open",
                 "1 while a recovery of the metadata is open",
                 _ -> image.get().isRecovering() ? 1 : 0);
+        meters.gauge(
+                "weirlog.cluster.feature.level",
+                "The cluster's feature level",
+                () -> image.get().featureLevel());
+        meters.gauge(
+                "weirlog.cluster.feature.level.max",
+                "The highest feature level that all nodes support",
+                () -> image.get().featureLevelMax());
         rebalance("weirlog.rebalance.active", "1 while a rebalance is running or paused", _ -> 1);
         rebalance(
                 "weirlog.rebalance.left.moves",

@@ -54,6 +54,7 @@ public final class BatchAppends {
     private final OpenTransactions transactions;
     private final boolean exclusiveTransactions;
     private final RefusedAppends refused;
+    private final ExpiredAppends expired;
     private final StorageQuotas quotas;
     private final Authorizer authorizer;
     private final SchemaGate schemas = new SchemaGate();
@@ -91,6 +92,7 @@ public final class BatchAppends {
         this.transactions = transactions;
         this.exclusiveTransactions = dependencies.authorizer().enforces();
         this.refused = dependencies.refused();
+        this.expired = new ExpiredAppends(settings);
         this.quotas = dependencies.quotas();
         this.authorizer = dependencies.authorizer();
     }
@@ -221,9 +223,8 @@ public final class BatchAppends {
     private Admission check(BatchAppend append, TopicImage topic, MemoryShare share, Shortage shortage) {
         var ofTopic = settings.of(topic);
         var config = ofTopic.logConfig();
-        var bounds = append.imported()
-                ? TimestampBounds.NONE
-                : TimestampBounds.of(config, ReplicationClock.SYSTEM.wallMillis());
+        long nowMillis = ReplicationClock.SYSTEM.wallMillis();
+        var bounds = append.imported() ? TimestampBounds.NONE : TimestampBounds.of(config, nowMillis);
         var limits = append.imported()
                 ? config.importLimits()
                 : limits(config, append.peer(), append.transactionalId().isPresent());
@@ -245,8 +246,9 @@ public final class BatchAppends {
                 if (header.maxTimestamp() != valid.maxTimestampMillis()) {
                     RecordBatch.stampMaxTimestamp(bytes, bytes.position(), valid.maxTimestampMillis());
                 }
+                var late = expired.check(topic, config, valid.maxTimestampMillis(), nowMillis);
                 yield new Admission.Admitted(
-                        new CheckedBatch(append, topic.name(), valid.offsetCount(), share, named), ofTopic);
+                        new CheckedBatch(append, topic.name(), valid.offsetCount(), share, named, late), ofTopic);
             }
         };
     }
@@ -291,6 +293,9 @@ public final class BatchAppends {
                         monitor.append(batch.topic(), id, append.peer(), result -> {
                             if (result instanceof AppendResult.Appended) {
                                 partitions.traffic().written(id, batch.offsetCount(), length);
+                                if (batch.expired().isPresent()) {
+                                    batch.expired().get().appended(batch.offsetCount());
+                                }
                             }
                             results.deliver(id, result, outcomes);
                         }),
@@ -307,6 +312,10 @@ public final class BatchAppends {
 
     public SchemaGate schemas() {
         return schemas;
+    }
+
+    public ExpiredAppends expired() {
+        return expired;
     }
 
     public StorageQuotas quotas() {

@@ -59,6 +59,11 @@ public final class TopicSettings {
         return parsed.settings;
     }
 
+    /// Returns the log config of a topic that is not in the metadata in this form, and does not cache it.
+    public LogConfig proposed(TopicImage topic) {
+        return parse(topic).logConfig();
+    }
+
     private Settings parse(TopicImage topic) {
         var effective = TopicConfigs.effective(topic.configs());
         var codec = codec(topic, effective.text(TopicConfigs.COMPRESSION_TYPE));

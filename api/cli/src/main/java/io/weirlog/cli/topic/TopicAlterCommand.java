@@ -1,23 +1,41 @@
 package io.weirlog.cli.topic;
 
+import io.grpc.Status;
 import io.weirlog.cli.support.ClientCommand;
 import io.weirlog.cli.support.CommandFailed;
 import io.weirlog.cli.support.Converters;
+import io.weirlog.cli.support.Json;
 import io.weirlog.cli.support.Quantities;
+import io.weirlog.client.Admin;
+import io.weirlog.client.DeletionEstimate;
 import io.weirlog.client.TopicDescription;
+import io.weirlog.client.WeirlogException;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-@Command(name = "alter", description = "Change a topic's configs or its number of replicas, or add partitions.")
+@Command(
+        name = "alter",
+        description =
+                "Change a topic's configs or its number of replicas, or add partitions. Asks before a change of configs deletes records, except in scripts.")
 final class TopicAlterCommand extends ClientCommand {
+    /// The configs that can delete records, for brokers that cannot tell.
+    private static final Pattern DELETING_CONFIGS = Pattern.compile(
+            "retention\\..*|cleanup\\.policy|min\\.compaction\\.lag\\.ms|remote\\.storage\\.enable|importing");
+
+    private static final Set<Status.Code> REFUSALS =
+            Set.of(Status.Code.NOT_FOUND, Status.Code.INVALID_ARGUMENT, Status.Code.FAILED_PRECONDITION);
+
     @Parameters(paramLabel = "NAME", description = "The name of the topic.")
     private String name = "";
 
@@ -57,15 +75,20 @@ final class TopicAlterCommand extends ClientCommand {
             }
             return resize(replicas.get());
         }
-        if (options.dryRun()) {
-            throw new CommandFailed("--dry-run works only with -r");
+        if (options.dryRun() && partitions.isPresent()) {
+            throw new CommandFailed("--dry-run works only with -r, -c and --delete-config");
         }
         if (!configure && partitions.isEmpty()) {
             throw new CommandFailed("nothing to change: give -c, --delete-config, -p or -r");
         }
         try (var client = bootstrap.client()) {
+            if (options.dryRun()) {
+                printEstimate(estimate(client.admin()));
+                return ExitCode.OK;
+            }
             var altered = Optional.<TopicDescription>empty();
             if (configure) {
+                announce(client.admin());
                 altered = Optional.of(client.admin().alterTopic(name, Converters.plainConfigs(configs), deleted));
             }
             if (partitions.isPresent()) {
@@ -78,6 +101,56 @@ final class TopicAlterCommand extends ClientCommand {
                     () -> TopicJson.of(topic));
         }
         return ExitCode.OK;
+    }
+
+    private Optional<DeletionEstimate> estimate(Admin admin) {
+        return admin.estimateDeletion(name, Converters.plainConfigs(configs), deleted);
+    }
+
+    private List<String> warnings(Optional<DeletionEstimate> estimate) {
+        return estimate.map(DeletionEstimate::warnings)
+                .orElseGet(() -> Stream.concat(configs.keySet().stream(), deleted.stream())
+                                .anyMatch(DELETING_CONFIGS.asMatchPredicate())
+                        ? List.of("the change may delete records of topic " + name
+                                + ": brokers before version 0.5.0 cannot count them")
+                        : List.of());
+    }
+
+    /// Says what the change deletes. Only a terminal is asked, because existing scripts call this command without
+    /// `--yes`.
+    private void announce(Admin admin) throws CommandFailed {
+        List<String> warnings;
+        try {
+            warnings = warnings(estimate(admin));
+        } catch (WeirlogException refused) {
+            if (REFUSALS.contains(refused.code())) {
+                return; // The controller decides, because this broker's metadata may be behind.
+            }
+            throw refused;
+        }
+        warnings.forEach(streams()::report);
+        if (!warnings.isEmpty() && streams().isInteractive()) {
+            options.confirmation().require(streams(), "Change topic " + name + "?", "changed");
+        }
+    }
+
+    private void printEstimate(Optional<DeletionEstimate> estimate) {
+        var warnings = warnings(estimate);
+        print(
+                () -> warnings.isEmpty()
+                        ? "the change deletes no records of topic " + name + " now"
+                        : String.join(System.lineSeparator(), warnings),
+                () -> {
+                    var json = Json.object("topic", name);
+                    estimate.ifPresent(known -> {
+                        json.addProperty("records", known.records());
+                        json.addProperty("records_max", known.recordsMax());
+                        json.addProperty("total_records", known.totalRecords());
+                        json.addProperty("uncounted_partitions", known.uncountedPartitions());
+                    });
+                    json.add("warnings", Json.strings(warnings));
+                    return json;
+                });
     }
 
     private int resize(int factor) throws CommandFailed {

@@ -2,9 +2,12 @@ package io.weirlog.server.archive;
 
 import io.weirlog.common.ArchiveHead;
 import io.weirlog.common.Offset;
+import io.weirlog.log.LogConfig;
 import io.weirlog.log.PartitionLog;
 import io.weirlog.log.archive.Manifest;
 import java.io.IOException;
+import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
@@ -13,7 +16,7 @@ import java.util.OptionalLong;
 /// @param bytes `retention.bytes` minus the size of the unarchived records; may be negative
 /// @param trustedMillis the time by which records expire
 /// @param graceMillis how long after its upload an object stays, whatever its timestamps
-record ArchiveRetention(OptionalLong millis, OptionalLong bytes, long trustedMillis, long graceMillis) {
+public record ArchiveRetention(OptionalLong millis, OptionalLong bytes, long trustedMillis, long graceMillis) {
     /// How often in each period of grace an idle partition looks for objects whose grace is over.
     private static final int LOOKS_PER_GRACE = 24;
 
@@ -24,7 +27,10 @@ record ArchiveRetention(OptionalLong millis, OptionalLong bytes, long trustedMil
 
     /// Each record counts once, because only the part of the log after `archiveEnd` is added to the archive's size.
     static ArchiveRetention of(PartitionLog log, Offset archiveEnd, long trustedMillis) {
-        var config = log.config();
+        return of(log.config(), log, archiveEnd, trustedMillis);
+    }
+
+    private static ArchiveRetention of(LogConfig config, PartitionLog log, Offset archiveEnd, long trustedMillis) {
         if (!config.deleting() || config.keepsAll()) {
             return NONE;
         }
@@ -34,6 +40,23 @@ record ArchiveRetention(OptionalLong millis, OptionalLong bytes, long trustedMil
                 bytes.isPresent() ? OptionalLong.of(bytes.getAsLong() - log.bytesFrom(archiveEnd)) : bytes,
                 trustedMillis,
                 config.graceMillis());
+    }
+
+    /// Returns where an archive would begin under another config. It reads the store only if an object would expire.
+    ///
+    /// @param checkMillis the time of the check that would delete the objects
+    public static Offset startUnder(
+            LogConfig config, PartitionLog log, ArchiveHead head, long checkMillis, Manifest.Source source)
+            throws IOException {
+        var retention = of(config, log, head.end(), checkMillis);
+        if (head.contents().filter(retention::mayExpire).isEmpty()) {
+            return head.start();
+        }
+        return retention
+                .apply(source.read(head), head.start(), checkMillis, source)
+                .map(kept -> Collections.max(
+                        List.of(head.start(), kept.oldest().object().start())))
+                .orElse(head.end());
     }
 
     /// Returns whether a round may find that the oldest object has expired. A head lacks the time of its upload, so

@@ -62,6 +62,16 @@ public final class LayoutNotices {
                 : List.of();
     }
 
+    /// Reports a feature level that could be raised. An operator may keep it for a while, to be able to go back.
+    public static List<String> ofFeatureLevel(MetadataImage image) {
+        return image.featureLevelMax() <= image.featureLevel()
+                ? List.of()
+                : List.of(("the cluster works at feature level %s, although all nodes support %s, so newer features and"
+                                + " protections are off. `weirlog cluster upgrade --dry-run` lists them. Run"
+                                + " `weirlog cluster upgrade` once you need no way back to the older version")
+                        .formatted(image.featureLevel(), image.featureLevelMax()));
+    }
+
     /// Names the Kafka listeners of all brokers that have no logins, or let another authority name any user.
     public static List<String> ofListeners(Snapshot snapshot) {
         return Stream.concat(

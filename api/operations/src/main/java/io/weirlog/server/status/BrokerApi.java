@@ -7,6 +7,8 @@ import io.weirlog.internal.v1.AwaitTopicRequest;
 import io.weirlog.internal.v1.AwaitTopicResponse;
 import io.weirlog.internal.v1.BrokerServiceGrpc;
 import io.weirlog.internal.v1.Caller;
+import io.weirlog.internal.v1.CountExpiringRequest;
+import io.weirlog.internal.v1.CountExpiringResponse;
 import io.weirlog.internal.v1.DescribeBrokerRequest;
 import io.weirlog.internal.v1.DescribeBrokerResponse;
 import io.weirlog.internal.v1.LogRef;
@@ -61,7 +63,10 @@ public final class BrokerApi {
         this.observations = observations;
     }
 
-    public ServerServiceDefinition definition(UploadFlushes flushes, ReplicaDownloads downloads) {
+    public ServerServiceDefinition definition(
+            UploadFlushes flushes,
+            ReplicaDownloads downloads,
+            Function<CountExpiringRequest, CountExpiringResponse> expiring) {
         return new ServiceBuilder(BrokerServiceGrpc.getServiceDescriptor())
                 .unary(BrokerServiceGrpc.getAwaitTopicMethod(), this::awaitTopic)
                 .unary(BrokerServiceGrpc.getDescribeBrokerMethod(), this::describeBroker)
@@ -82,6 +87,10 @@ public final class BrokerApi {
                 .unary(BrokerServiceGrpc.getDescribeDownloadsMethod(), request -> {
                     identity.require(request.getCaller());
                     return downloads.answer(request);
+                })
+                .unary(BrokerServiceGrpc.getCountExpiringMethod(), request -> {
+                    identity.require(request.getCaller());
+                    return expiring.apply(request);
                 })
                 .unary(BrokerServiceGrpc.getProbeLogsMethod(), request -> {
                     identity.require(request.getCaller());

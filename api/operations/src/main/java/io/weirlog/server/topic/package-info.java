@@ -1,4 +1,5 @@
-/// Delays or refuses the changes of topics that would lose records. Begin with [ArchiveWaits] and [LastGoodCopies].
+/// Delays or refuses the changes of topics that would lose records, or counts these. Begin with [ArchiveWaits],
+/// [LastGoodCopies] and [DeletionEstimates].
 @NullMarked
 package io.weirlog.server.topic;
 

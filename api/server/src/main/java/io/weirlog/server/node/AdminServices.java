@@ -21,6 +21,7 @@ import io.weirlog.server.restore.BackupContext;
 import io.weirlog.server.restore.Checkpointer;
 import io.weirlog.server.settings.ClusterSettings;
 import io.weirlog.server.topic.ArchiveWaits;
+import io.weirlog.server.topic.DeletionEstimates;
 import io.weirlog.server.topic.PendingSwitchOffs;
 import java.io.IOException;
 import java.util.List;
@@ -72,6 +73,7 @@ final class AdminServices implements BrokerPart {
                 new DeleteRecordsCalls(broker.topics, broker.partitions, broker.executor, Optional.of(broker.relay)),
                 new RecordSkips(broker.topics, new LostOffsets(broker.identity, broker.partitions, broker.fanOut)),
                 new ArchiveWaits(broker.topics, status.flushes, status.downloads, switchOffs, broker.executor),
+                new DeletionEstimates(broker.identity, broker.fanOut, status.expiring),
                 () -> broker.metadata.liveConfig().current().newTopics(),
                 broker.executor);
     }

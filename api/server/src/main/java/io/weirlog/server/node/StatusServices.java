@@ -39,6 +39,7 @@ import io.weirlog.server.status.ReplicaReporter;
 import io.weirlog.server.status.TopicQuotaMonitor;
 import io.weirlog.server.status.UploadFlushes;
 import io.weirlog.server.status.VitalsReader;
+import io.weirlog.server.topic.ExpiringRecords;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.stream.Stream;
@@ -51,6 +52,7 @@ final class StatusServices implements BrokerPart {
     final TopicQuotaMonitor topicQuotas;
     final UploadFlushes flushes;
     final ReplicaDownloads downloads;
+    final ExpiringRecords expiring;
     private final FlappingReplicas flapping = new FlappingReplicas(System::nanoTime);
     private final TroubleTimes times = new TroubleTimes(InstantSource.system());
     private final BrokerApi forNodes;
@@ -61,6 +63,11 @@ final class StatusServices implements BrokerPart {
         startMeters(broker, coordinators);
         limits = limits(broker);
         downloads = new ReplicaDownloads(broker.identity, broker.topics, broker.fanOut, broker.partitions);
+        expiring = new ExpiringRecords(
+                broker.topics,
+                broker.settings,
+                broker.partitions,
+                broker.storage.archive().map(NodeArchive::store));
         var reporter = reporter(broker, data, coordinators.groups, limits.quotas());
         var own = observe(broker, limits, coordinators.delayed);
         reports = new BrokerReports(broker.identity, reporter, broker.fanOut);
@@ -155,6 +162,7 @@ final class StatusServices implements BrokerPart {
                 () -> ClientTroubles.newBuilder()
                         .addAllLaggingGroups(groups.lagging())
                         .addAllThrottled(quotas.throttled())
+                        .addAllExpired(data.appends.expired().recent(broker.topics.image(), System.currentTimeMillis()))
                         .build(),
                 new VitalsReader(broker.registry, broker.topics, broker.partitions, archive));
     }
@@ -192,7 +200,7 @@ final class StatusServices implements BrokerPart {
 
     @Override
     public List<ServerServiceDefinition> forNodes() {
-        return List.of(forNodes.definition(flushes, downloads));
+        return List.of(forNodes.definition(flushes, downloads, expiring::count));
     }
 
     @Override

@@ -27,6 +27,7 @@ import io.weirlog.server.security.CallRights;
 import io.weirlog.server.status.BrokerObservations;
 import io.weirlog.server.status.BrokerReports;
 import io.weirlog.server.topic.ArchiveWaits;
+import io.weirlog.server.topic.DeletionEstimates;
 import io.weirlog.v1.AdminServiceGrpc;
 import io.weirlog.v1.AlterTopicRequest;
 import io.weirlog.v1.AlterTopicResponse;
@@ -66,6 +67,7 @@ public final class AdminApi {
     private final DeleteRecordsCalls deletions;
     private final RecordSkips skips;
     private final ArchiveWaits archive;
+    private final DeletionEstimates estimates;
     private final TopicMeasures measures;
     private final Supplier<NodeConfig.NewTopics> newTopics;
     private final CreationQuota quota;
@@ -82,6 +84,7 @@ public final class AdminApi {
             DeleteRecordsCalls deletions,
             RecordSkips skips,
             ArchiveWaits archive,
+            DeletionEstimates estimates,
             Supplier<NodeConfig.NewTopics> newTopics,
             Executor executor) {
         this.topics = topics;
@@ -92,6 +95,7 @@ public final class AdminApi {
         this.deletions = deletions;
         this.skips = skips;
         this.archive = archive;
+        this.estimates = estimates;
         this.measures = new TopicMeasures(topics, observations);
         this.newTopics = newTopics;
         this.quota = new CreationQuota(topics);
@@ -126,7 +130,7 @@ public final class AdminApi {
         if (isInternal(request.getName()) && fixed.stream().anyMatch(key -> names(request, key))) {
             throw new ProblemException(ServerProblems.internalTopic(request.getName()));
         }
-        return changes.alterTopic(request, archive);
+        return changes.alterTopic(request, archive, estimates);
     }
 
     private static boolean names(AlterTopicRequest request, String config) {

@@ -32,6 +32,7 @@ import io.weirlog.server.explain.TlsCauses;
 import io.weirlog.server.explain.Voters;
 import io.weirlog.server.health.ClusterHealth;
 import io.weirlog.server.health.ClusterStateCollector;
+import io.weirlog.server.health.ExpiryNotices;
 import io.weirlog.server.health.ReplicaCounts;
 import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.server.request.ProblemException;
@@ -213,6 +214,7 @@ public final class ClusterApi {
                                         snapshot.image(),
                                         topic -> rights.seesTopic(topic) && rights.seesTopicConfigs(topic)))
                                 .addAllNotices(LayoutNotices.ofDefaults(snapshot.image()))
+                                .addAllNotices(ExpiryNotices.of(snapshot, rights::seesTopic))
                                 .addAllProductionChecks(
                                         request.getProduction() ? productionChecks(snapshot, rights) : List.of())
                                 .build());
@@ -233,6 +235,7 @@ public final class ClusterApi {
                 .addAllNotices(CutRecords.notices(snapshot))
                 .addAllNotices(TlsCauses.notices(snapshot))
                 .addAllNotices(LayoutNotices.ofListeners(snapshot))
+                .addAllNotices(LayoutNotices.ofFeatureLevel(snapshot.image()))
                 .addAllNotices(StrayNotices.of(snapshot))
                 .addAllNotices(HealCauses.notices(snapshot))
                 .addAllNotices(QuotaCauses.notices(snapshot))

@@ -24,6 +24,7 @@ import io.weirlog.server.request.ProblemException;
 import io.weirlog.server.security.CallRights;
 import io.weirlog.server.status.BrokerReports;
 import io.weirlog.server.topic.ArchiveWaits;
+import io.weirlog.server.topic.DeletionEstimates;
 import io.weirlog.server.topic.LastGoodCopies;
 import io.weirlog.v1.AlterReassignmentsRequest;
 import io.weirlog.v1.AlterReassignmentsResponse;
@@ -73,15 +74,27 @@ final class TopicChanges {
         this.quota = new CreationQuota(topics);
     }
 
-    CompletableFuture<AlterTopicResponse> alterTopic(AlterTopicRequest request, ArchiveWaits archive) {
-        var configs = new RequestedConfigs(topics.image(), defaults.get());
+    CompletableFuture<AlterTopicResponse> alterTopic(
+            AlterTopicRequest request, ArchiveWaits archive, DeletionEstimates estimates) {
+        if (request.getEstimateDeletion() && !request.getValidateOnly()) {
+            throw ProblemException.invalid("`estimate_deletion` needs `validate_only`");
+        }
+        var image = topics.image();
+        var rights = CallRights.current();
+        var configs = new RequestedConfigs(image, defaults.get());
         var command = configs.command(MetadataRequests.id(request.getRequestId()), request);
         ProblemException.throwIfPresent(configs.problem(request, command));
         if (request.getValidateOnly()) {
-            MetadataRequests.accepted(topics.image().dryRun(command), request.getName());
-            return CompletableFuture.completedFuture(AlterTopicResponse.getDefaultInstance());
+            MetadataRequests.accepted(image.dryRun(command), request.getName());
+            return image.topic(request.getName())
+                    .filter(_ -> request.getEstimateDeletion())
+                    .map(topic -> estimates
+                            .of(image, topic, command, rights.seesTopic(topic.name()))
+                            .thenApply(estimate -> AlterTopicResponse.newBuilder()
+                                    .setDeletion(estimate)
+                                    .build()))
+                    .orElseGet(() -> CompletableFuture.completedFuture(AlterTopicResponse.getDefaultInstance()));
         }
-        var rights = CallRights.current();
         var call = Context.current();
         return archive.beforeChange(request.getName(), command)
                 .thenCompose(_ -> alter(request, command, rights, () -> archive.afterChange(request.getName(), call)));

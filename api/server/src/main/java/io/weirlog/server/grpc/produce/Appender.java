@@ -96,6 +96,9 @@ final class Appender {
 
     private AppendResult.Builder result(Share share, LeaderAnswer answer) {
         var result = answers.answer(share.batch.topic(), share.batch.append().id(), answer);
+        if (share.batch.expired().isPresent() && result.hasAppended()) {
+            result.getAppendedBuilder().setWarning(share.batch.expired().get().warning());
+        }
         return share.recordIndexes.isEmpty() ? result : result.addAllRecordIndexes(share.recordIndexes);
     }
 
@@ -208,10 +211,11 @@ final class Appender {
         var compression = RecordCodec.compression(order.compression())
                 .or(config::compression)
                 .orElse(Compression.NONE);
+        long nowMillis = ReplicationClock.SYSTEM.wallMillis();
         var encoder = new RecordEncoder(
                 config.logConfig(),
                 BatchAppends.limits(config.logConfig(), peer.get(), order.isTransactional()),
-                ReplicationClock.SYSTEM.wallMillis());
+                nowMillis);
         List<Share> shares = new ArrayList<>();
         for (var each : indexes.entrySet()) {
             var chosen = each.getValue().isEmpty()
@@ -230,7 +234,9 @@ final class Appender {
                     var append = order.append(new TopicPartition(topic.id(), each.getKey()), bytes, peer.get());
                     var schemas = SchemaGate.collector(config, append.peer(), append.transactionalId())
                             .map(named -> named.addAll(chosen));
-                    var checked = new CheckedBatch(append, topic.name(), chosen.size(), share, schemas);
+                    var expired =
+                            appends.expired().check(topic, config.logConfig(), batch.maxTimestampMillis(), nowMillis);
+                    var checked = new CheckedBatch(append, topic.name(), chosen.size(), share, schemas, expired);
                     shares.add(new Share(checked, each.getValue()));
                 }
             }

@@ -57,12 +57,13 @@ export const alterConfig = (topic, config, known, after) => act({
     field('Value', values.value, value => set({value}), {autofocus: true,
       hint: `It takes ${known?.allowed ?? 'text'}. Empty: the default, ${known?.default_value ?? 'as for new topics'}.`})),
   plan: async ({value}) => {
-    await rpc('AdminService/AlterTopic', {...change(topic, config.key, value), validate_only: true});
-    return table({label: 'Plan', rows: [config], key: one => one.key, columns: [
+    const {deletion} = await rpc('AdminService/AlterTopic', {
+      ...change(topic, config.key, value), validate_only: true, estimate_deletion: true});
+    return div(table({label: 'Plan', rows: [config], key: one => one.key, columns: [
       {title: 'Config', cell: one => one.key},
       {title: 'Now', cell: one => code(one.value)},
       {title: 'After', cell: () => code(value === '' ? `${known?.default_value ?? 'as for new topics'} (default)` : value)},
-    ]});
+    ]}), ...(deletion?.warnings ?? []).map(text => p({class: 'notice bad'}, `${text[0].toUpperCase()}${text.slice(1)}.`)));
   },
   apply: async ({value}) => {
     await rpc('AdminService/AlterTopic', change(topic, config.key, value));

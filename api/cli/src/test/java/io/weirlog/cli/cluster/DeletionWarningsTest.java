@@ -1,0 +1,250 @@
+package io.weirlog.cli.cluster;
+
+import static io.weirlog.testing.Await.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+import com.google.gson.JsonParser;
+import com.google.protobuf.ByteString;
+import io.grpc.stub.StreamObserver;
+import io.weirlog.cli.Console;
+import io.weirlog.client.NewTopic;
+import io.weirlog.client.ProducerRecord;
+import io.weirlog.client.WeirlogClient;
+import io.weirlog.server.config.ArchiveKeys;
+import io.weirlog.server.fixture.NodeSetup;
+import io.weirlog.server.fixture.TestCluster;
+import io.weirlog.v1.AdminServiceGrpc;
+import io.weirlog.v1.AlterTopicRequest;
+import io.weirlog.v1.AlterTopicResponse;
+import io.weirlog.v1.Topic;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
+
+/// Commands, writers and health say that records will be deleted before it happens.
+@Tag("slow")
+@Timeout(120)
+class DeletionWarningsTest {
+    private static TestCluster cluster;
+    private static WeirlogClient client;
+
+    @BeforeAll
+    static void start(@TempDir Path folder) {
+        cluster = new TestCluster(folder, 2, 1)
+                .with(ArchiveKeys.ARCHIVE_URL, folder.resolve("store").toString())
+                .with(ArchiveKeys.ARCHIVE_INTERVAL_MS, "50")
+                .startAll();
+        client = cluster.node(1).client();
+    }
+
+    @AfterAll
+    static void stop() {
+        cluster.close();
+    }
+
+    private static String[] words(String line) {
+        return (line + " -b " + cluster.node(1).clientAddress()).split(" ");
+    }
+
+    private static Console done(String line) {
+        var console = Console.run(words(line));
+        assertEquals(0, console.code(), console::toString);
+        return console;
+    }
+
+    private static void write(String topic, int partition, int count, Duration age) {
+        try (var producer = client.producer()) {
+            for (int i = 0; i < count; i++) {
+                var _ = producer.send(ProducerRecord.of(topic, "k", "v")
+                        .toPartition(partition)
+                        .at(System.currentTimeMillis() - age.toMillis()));
+            }
+        }
+    }
+
+    /// A busy leader may stay uncounted in one attempt.
+    private static void awaitDryRun(String change, String... lines) {
+        var line = "topic alter " + change + " --dry-run";
+        await(() -> done(line).out(), () -> done(line).lines().equals(List.of(lines)));
+    }
+
+    private static String retention(String topic) {
+        return cluster.node(1).describe(topic).getConfigsList().stream()
+                .filter(config -> config.getKey().equals("retention.ms"))
+                .findAny()
+                .orElseThrow()
+                .getValue();
+    }
+
+    @Test
+    void aDryRunCountsTheRecordsOfAllLeaders() {
+        done("topic create counted -p 2 -r 1 -c retention.ms=-1 -c segment.ms=60d");
+        write("counted", 0, 3, Duration.ofDays(30));
+        write("counted", 1, 2, Duration.ofDays(30));
+        write("counted", 1, 5, Duration.ZERO);
+
+        awaitDryRun(
+                "counted -c retention.ms=30",
+                "retention will delete 10 of the 10 records of topic counted at its next check: it keeps 30 milliseconds");
+        awaitDryRun(
+                "counted --delete-config retention.ms",
+                "retention will delete 3 of the 10 records of topic counted at its next check: it keeps 7 days",
+                "retention will delete 2 of the 10 records of topic counted later, with the younger records of the same"
+                        + " segment: it keeps 7 days");
+        awaitDryRun(
+                "counted -c cleanup.policy=compact",
+                "compaction will delete all but the latest record of each key, among 10 of the 10 records of topic counted");
+        awaitDryRun("counted -c retention.ms=40d", "the change deletes no records of topic counted now");
+        await(() -> JsonParser.parseString(done("topic alter counted -c retention.ms=7d --dry-run -o json")
+                                .out())
+                        .getAsJsonObject()
+                        .get("records_max")
+                        .getAsLong()
+                == 5);
+        assertEquals("-1", retention("counted"));
+    }
+
+    @Test
+    void aSizeAndANewPolicyDeleteWholeSegments() {
+        done("topic create sized -r 1 -c cleanup.policy=compact -c segment.bytes=1MiB -c retention.bytes=1");
+        try (var producer = client.producer()) {
+            for (int i = 0; i < 3; i++) {
+                producer.send(ProducerRecord.of("sized", "k" + i, "v".repeat(600_000)))
+                        .join();
+            }
+        }
+        awaitDryRun(
+                "sized -c cleanup.policy=compact,delete",
+                "retention will delete 2 of the 3 records of topic sized at its next check: it keeps 7 days, and 1 byte of"
+                        + " each partition");
+    }
+
+    @Test
+    void archivedRecordsCount() {
+        done("topic create tiered -r 1 -c retention.ms=-1 -c remote.storage.enable=true");
+        write("tiered", 0, 4, Duration.ofDays(30));
+        await(() -> Console.run(words("archive flush tiered")).code() == 0);
+        write("tiered", 0, 1, Duration.ZERO);
+        await(() -> Console.run(words("archive flush tiered")).code() == 0);
+        assertEquals("", done("topic alter tiered -c local.retention.bytes=0").err());
+
+        awaitDryRun(
+                "tiered -c remote.storage.enable=false -c remote.log.delete.on.disable=true",
+                "only the archive has 5 of the 5 records of topic tiered: those beyond local.retention.ms and"
+                        + " local.retention.bytes will be deleted with it");
+        awaitDryRun(
+                "tiered -c retention.ms=1d",
+                "retention will delete 4 of the 5 records of topic tiered at its next check: it keeps 1 day");
+    }
+
+    @Test
+    void onlyATerminalIsAsked() {
+        done("topic create asked -r 1 -c retention.ms=-1");
+        write("asked", 0, 1, Duration.ZERO);
+        var declined = Console.runAtTerminal("n\n", words("topic alter asked -c retention.ms=30"));
+        assertEquals(1, declined.code());
+        assertTrue(declined.err().contains("Change topic asked? [y/N]"), declined.err());
+        assertEquals("-1", retention("asked"));
+
+        var altered = "altered topic asked, with 1 partition\n";
+        assertEquals(
+                new Console(0, altered, ""),
+                Console.runAtTerminal("", words("topic alter asked -c max.message.bytes=5000")));
+        var scripted = done("topic alter asked -c retention.ms=30");
+        assertEquals(altered, scripted.out());
+        assertTrue(scripted.err().matches("weirlog: .* delete .* topic asked .*\n"), scripted.err());
+        assertEquals("30", retention("asked"));
+    }
+
+    @Test
+    void aUserWhoMayNotSeeOffsetsLearnsNoCounts(@TempDir Path folder) throws Exception {
+        try (var node = NodeSetup.secured(folder, "on").start()) {
+            node.client().admin().createTopic(NewTopic.named("hidden"));
+            var admin = " -b " + node.clientAddress() + " --token=" + NodeSetup.ADMIN_TOKEN;
+            Console.runWithInput("a long password\n", ("user add --password-file - ann" + admin).split(" "));
+            Console.run(("acl add ann --operation alter_configs:topic:hidden" + admin).split(" "));
+            var token =
+                    Console.run(("token create ann" + admin).split(" ")).out().strip();
+            var said = Console.run(
+                    ("topic alter hidden -c retention.ms=30 -b " + node.clientAddress() + " --token=" + token)
+                            .split(" "));
+            assertEquals(0, said.code(), said::toString);
+            assertTrue(said.err().endsWith("counting them needs DESCRIBE on the topic\n"), said.err());
+        }
+    }
+
+    @Test
+    void anOlderBrokerStillTakesTheChange() throws IOException {
+        var older = new AdminServiceGrpc.AdminServiceImplBase() {
+            @Override
+            public void alterTopic(AlterTopicRequest request, StreamObserver<AlterTopicResponse> answer) {
+                var topic = Topic.newBuilder().setName("t").setTopicId(ByteString.copyFrom(new byte[16]));
+                answer.onNext(
+                        request.getValidateOnly()
+                                ? AlterTopicResponse.getDefaultInstance()
+                                : AlterTopicResponse.newBuilder()
+                                        .setTopic(topic)
+                                        .build());
+                answer.onCompleted();
+            }
+        };
+        assertEquals(
+                new Console(
+                        0,
+                        "altered topic t, with 0 partitions\n",
+                        "weirlog: the change may delete records of topic t: brokers before version 0.5.0 cannot count them\n"),
+                Console.runAgainst(older, "topic alter t -c retention.ms=30"));
+        assertEquals(
+                "", Console.runAgainst(older, "topic alter t -c segment.ms=1d").err());
+    }
+
+    @Test
+    void writersAndHealthNameExpiredRecords() {
+        done("topic create late -p 2 -r 1");
+        var logged = new ListAppender<ILoggingEvent>();
+        var logger = (Logger) LoggerFactory.getLogger("io.weirlog.client.AppendWarnings");
+        logged.start();
+        logger.addAppender(logged);
+        try (var producer = client.producer()) {
+            producer.send("late", "fresh").join();
+            assertFalse(client.admin().health().notices().toString().contains("topic late"));
+            for (int i = 0; i < 4; i++) {
+                producer.send(ProducerRecord.of("late", "k", "v")
+                                .toPartition(i % 2)
+                                .at(1_700_000_000))
+                        .join();
+            }
+        } finally {
+            logger.detachAppender(logged);
+        }
+        var problem = "that are already older than its retention.ms, so retention can delete them before anybody reads"
+                + " them. One has the timestamp 1700000000 (1970-01-20T16:13:20Z), which looks like seconds: send"
+                + " milliseconds. To keep these records, run `weirlog topic alter late -c retention.ms=-1`";
+        assertEquals(
+                List.of("topic late receives records " + problem),
+                logged.list.stream()
+                        .map(ILoggingEvent::getFormattedMessage)
+                        .filter(line -> line.contains("topic late"))
+                        .toList());
+        await(() ->
+                client.admin().health().notices().contains("topic late has received records (4 lately) " + problem));
+
+        client.admin().alterTopic("late", Map.of("retention.ms", "-1"), Set.of());
+        await(() -> !client.admin().health().notices().toString().contains("topic late"));
+    }
+}
