@@ -108,7 +108,8 @@ class ReassignmentUnderLoadTest {
 
     /// Returns how many records each partition has then.
     private static Map<Integer, Long> fill(ServerProcesses servers) throws Exception {
-        try (var client = servers.client(REQUEST_TIMEOUT)) {
+        // The first call loads the client's classes, which can take longer than the short timeout.
+        try (var client = servers.client(Duration.ofSeconds(60))) {
             // On 1 and 2, whatever would have been chosen.
             client.admin().createTopic(new NewTopic(TOPIC, PARTITIONS, 2, Map.of("segment.bytes", "16777216")));
             var targets = new TreeMap<PartitionRef, List<BrokerId>>();
