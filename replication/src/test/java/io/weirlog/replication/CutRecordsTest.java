@@ -8,11 +8,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.Offset;
 import io.weirlog.log.LogConfig;
+import io.weirlog.log.PartitionIdentity;
+import io.weirlog.log.PartitionLog;
 import io.weirlog.log.inspect.LogFiles;
 import io.weirlog.log.inspect.LogVerifier;
 import io.weirlog.record.Compression;
 import io.weirlog.record.RecordBatchBuilder;
 import io.weirlog.replication.append.Acks;
+import io.weirlog.replication.core.CutDetails;
 import io.weirlog.replication.directory.HighWatermarkCheckpoint;
 import io.weirlog.replication.directory.KeptTails;
 import io.weirlog.replication.partition.PartitionView;
@@ -22,9 +25,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /// The first broker has records beyond its watermark that the next leader lacks.
 class CutRecordsTest extends ThreeBrokers {
@@ -97,6 +103,35 @@ class CutRecordsTest extends ThreeBrokers {
         var files = LogFiles.find(broker(ONE).disks().keptTails().getFirst().directory())
                 .getFirst();
         assertEquals(-1, Arrays.mismatch(whole, Files.readAllBytes(files.segmentFile(0, LogFiles.LOG))));
+    }
+
+    /// The third broker is away for two epochs, and misses a tombstone that its leader drops.
+    @ParameterizedTest
+    @EnumSource
+    void aPrefixOfACompactedLogNeedsNoCopyOnceTheLeaderMaySaySo(CutDetails details) throws Exception {
+        var config = LogConfig.builder().compacted(true).wasCompacted(true).build();
+        start(config, 1);
+        controller().limitTo(details);
+        appended(ONE);
+        awaitSameLogs(ALL, 2);
+        Objects.requireNonNull(brokers.remove(THREE)).close();
+        controller().restartWith(List.of(ONE));
+        await(() -> broker(ONE).view(ID).orElseThrow() instanceof PartitionView.Leading leading
+                && leading.epoch().value() == 1);
+        appended(ONE);
+        broker(ONE).close();
+        var identity = new PartitionIdentity("orders", ID);
+        try (var log = PartitionLog.open(disk.storage(), folder.resolve("1/orders-0"), identity, config)) {
+            log.compaction().deletes().noteUpTo(log.logEndOffset());
+        }
+        start(ONE);
+        start(THREE);
+        controller().restartWith(List.of(ONE));
+
+        await(() -> highWatermark(THREE) == 4);
+        assertEquals(
+                details == CutDetails.NONE ? 1 : 0,
+                broker(THREE).disks().keptTails().size());
     }
 
     @Test

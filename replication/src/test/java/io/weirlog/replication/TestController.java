@@ -7,6 +7,7 @@ import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.Offset;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.log.LogConfig;
+import io.weirlog.replication.core.CutDetails;
 import io.weirlog.replication.core.IsrProposal;
 import io.weirlog.replication.core.PartitionMetadata;
 import io.weirlog.replication.partition.IsrController;
@@ -113,9 +114,15 @@ final class TestController implements IsrController {
         republish();
     }
 
+    synchronized void limitTo(CutDetails details) {
+        elections = new PartitionAssignment.Elections(Set.of(), false, Optional.empty(), Set.of(), Set.of(), details);
+        republish();
+    }
+
     /// Records how a recovery regards the replicas' logs.
     synchronized void review(Set<BrokerId> foreign, Set<BrokerId> discarded) {
-        elections = new PartitionAssignment.Elections(Set.of(), false, Optional.empty(), foreign, discarded);
+        elections = new PartitionAssignment.Elections(
+                Set.of(), false, Optional.empty(), foreign, discarded, CutDetails.ALL);
         republish();
     }
 

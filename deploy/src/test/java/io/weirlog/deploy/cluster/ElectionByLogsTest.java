@@ -3,7 +3,6 @@ package io.weirlog.deploy.cluster;
 import static io.weirlog.deploy.cluster.Restarts.copy;
 import static io.weirlog.deploy.cluster.Restarts.delete;
 import static io.weirlog.testing.Await.await;
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.client.HealthProblem;
@@ -79,7 +78,7 @@ class ElectionByLogsTest {
     }
 
     @Test
-    void theLongerLogLeadsAndIsKeptAsideIfItComesTooLate() throws Exception {
+    void theLongerLogLeadsEvenIfItComesLate() throws Exception {
         for (var topic : List.of(SYNCED, CACHED)) {
             client.admin()
                     .createTopic(new NewTopic(topic, 1, 2, Map.of("durability", topic, "min.insync.replicas", "2")));
@@ -101,21 +100,7 @@ class ElectionByLogsTest {
         assertTrue(health().contains("Bring back the replicas on broker 2."), this::health);
         start(2);
         topics.assertHolds(CACHED, 60);
-        topics.assertHolds(SYNCED, 30);
-        var words = "broker 2 keeps offsets 30 to 59 in ";
-        await(this::health, () -> health().contains(words));
-        var kept = health().lines()
-                .filter(line -> line.contains(words))
-                .findFirst()
-                .orElseThrow()
-                .replace(words, "")
-                .strip();
-        assertEquals(
-                30,
-                weirlog("log", "export", SYNCED, kept).stream()
-                        .filter(line -> line.startsWith("{"))
-                        .count());
-        delete(Path.of(kept));
+        topics.assertHolds(SYNCED, 60);
         await(this::health, () -> health().isEmpty());
     }
 

@@ -28,6 +28,9 @@ final class LogChoice {
 
         /// A replica that does not count as complete has all records of the complete ones, and more.
         record YieldsTo(BrokerId other) implements Verdict {}
+
+        /// This replica has all records of the leader, and more, so the leader leaves the in-sync set.
+        record Displaces(BrokerId leader) implements Verdict {}
     }
 
     private final MetadataImage image;
@@ -82,7 +85,27 @@ final class LogChoice {
         if (own == null || leaders == null) {
             return new Verdict.Waits();
         }
-        return leaders.isAheadOf(own) ? new Verdict.Leaves() : new Verdict.MayLead();
+        if (leaders.isAheadOf(own)) {
+            return new Verdict.Leaves();
+        }
+        return isAlone(leader) && mayHaveLostTo(leaders, own) ? new Verdict.Displaces(leader) : new Verdict.MayLead();
+    }
+
+    /// Another complete replica in service would succeed the leader, and the two would displace each other in turn.
+    private boolean isAlone(BrokerId leader) {
+        return partition.replicas().stream()
+                .noneMatch(other -> !other.equals(leader) && isComplete(partition, other) && isLive(image, other));
+    }
+
+    /// Whether the leader may have lost the end of the other log in an outage, and has written nothing in its place.
+    /// A leader that took over in the very next epoch lacks only records that were in flight. The state machine
+    /// lets no leader leave for a fenced replica if the topic allows unclean elections.
+    private boolean mayHaveLostTo(LogEnd leaders, LogEnd other) {
+        return other.lastEpoch() < partition.leaderEpoch().value() - 1
+                && other.covers(leaders)
+                && !leaders.covers(other)
+                && other.damagedEnd() <= leaders.endOffset()
+                && !TopicConfigs.effective(topic.configs()).booleanValue(TopicConfigs.UNCLEAN_LEADER_ELECTION_ENABLE);
     }
 
     /// Looks for a log that extends the best complete one. Skips an adding replica, whose log may predate an

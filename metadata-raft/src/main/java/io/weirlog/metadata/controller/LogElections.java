@@ -229,10 +229,7 @@ public final class LogElections {
                 .filter(replica -> choice.afterCrash(replica) instanceof Verdict.Leaves)
                 .findFirst();
         if (shorter.isPresent() && isAwaited(id)) {
-            proposals
-                    .leaving()
-                    .computeIfAbsent(shorter.get(), _ -> new ArrayList<>())
-                    .add(without(image, id, shorter.get()));
+            proposeLeaving(image, id, shorter.get(), proposals);
             return true;
         }
         boolean isAnyHeld = false;
@@ -246,6 +243,10 @@ public final class LogElections {
                 case Verdict.MayLead() -> hold.open().remove(id);
                 case Verdict.Waits(), Verdict.Leaves() -> {}
                 case Verdict.YieldsTo(var other) -> proposals.leaders().put(id, other);
+                case Verdict.Displaces(var leader) -> {
+                    proposeLeaving(image, id, leader, proposals);
+                    return true;
+                }
             }
         }
         return isAnyHeld;
@@ -255,14 +256,17 @@ public final class LogElections {
         return holds.values().stream().anyMatch(hold -> hold.open().contains(id));
     }
 
-    private static IsrChange without(MetadataImage image, TopicPartition id, BrokerId replica) {
+    private static void proposeLeaving(MetadataImage image, TopicPartition id, BrokerId replica, Proposals proposals) {
         var partition = image.partition(id).orElseThrow();
         var others = partition.inSyncReplicas().stream()
                 .filter(other -> !other.equals(replica))
                 .map(other -> new IsrChange.Member(
                         other, image.broker(other).orElseThrow().epoch()))
                 .toList();
-        return new IsrChange(id, partition.leaderEpoch(), partition.partitionEpoch(), others);
+        proposals
+                .leaving()
+                .computeIfAbsent(replica, _ -> new ArrayList<>())
+                .add(new IsrChange(id, partition.leaderEpoch(), partition.partitionEpoch(), others));
     }
 
     private boolean mayElect(MetadataImage image, TopicPartition id, Set<BrokerId> reported, long nowMillis) {

@@ -145,6 +145,10 @@ public enum Feature {
     SAFE_DEFAULTS(5, "The setting cluster.defaults=safe can switch on safer defaults for all topics and groups."),
     /// Queues store how many of their dead letters were deleted before a kick.
     DELETED_LETTERS(5, "Queues count the dead letters that expire or are deleted."),
+    /// A leader that makes a follower cut its log names the common part, and says whether it overwrote the rest.
+    EXPLAINED_CUTS(
+            5,
+            "A follower of a compacted topic keeps no copy of records that its leader has, and health reports more losses."),
     /// Brokers coordinate the schema registry, and own the topic `__schemas`.
     SCHEMAS(4, "Brokers with schemas.port serve a schema registry."),
     /// A committed offset also stores where the group began to read its leader epoch.

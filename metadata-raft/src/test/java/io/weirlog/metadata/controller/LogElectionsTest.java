@@ -230,6 +230,71 @@ class LogElectionsTest {
         assertEquals(Optional.of(ONE), leaderAfter(WAIT_MILLIS + 100));
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {2, 3, 4, 5})
+    void aLongerLogThatReturnsAfterTheWaitTakesOver(int level) {
+        leadAloneAfterAnOutage(level, Map.of(), 30);
+        var cleanSince = partition().cleanSince();
+        returns(TWO, 60);
+
+        assertEquals(Optional.of(TWO), leaderAfter(500));
+        assertFalse(LogChoice.isComplete(partition(), ONE));
+        assertEquals(cleanSince, partition().cleanSince());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"written", "equal", "damaged", "unclean"})
+    void theLeaderStaysIfTheLateLogCannotReplaceItsOwn(String reason) {
+        var configs = Map.of("unclean.leader.election.enable", String.valueOf(reason.equals("unclean")));
+        leadAloneAfterAnOutage(4, configs, reason.equals("written") ? 31 : 30);
+        returns(TWO, reason.equals("equal") ? 30 : 60);
+        if (reason.equals("damaged")) {
+            reports.put(TWO, Map.of(id(), new LogEnd(TWO, 0, 60, 60, List.of(new LogEnd.EpochEnd(0, 60)), 31)));
+        }
+
+        assertEquals(Optional.of(ONE), leaderAfter(500));
+        assertTrue(LogChoice.isLive(image(), TWO));
+    }
+
+    @Test
+    void aFormerLeaderDoesNotDisplaceItsDirectSuccessor() {
+        create(4, Map.of());
+        var former = partition().leader().orElseThrow();
+        apply(Commands.fence(former.value(), epoch(former)));
+        var successor = partition().leader().orElseThrow();
+        report(successor, 30, 30);
+        returns(former, 60);
+
+        assertEquals(Optional.of(successor), leaderAfter(500));
+        assertTrue(LogChoice.isLive(image(), former));
+    }
+
+    @Test
+    void aLeaderIsNotDisplacedInFavourOfAnotherShortLog() {
+        var three = new BrokerId(3);
+        register(three, disk(three), 1, Optional.empty());
+        apply(Commands.unfence(3, epoch(three)));
+        failAll(4, Map.of("min.insync.replicas", "3"));
+        apply(Commands.fence(3, epoch(three)));
+        apply(Commands.unfence(1, epoch(ONE)));
+        apply(Commands.unfence(3, epoch(three)));
+        report(ONE, 30, 30);
+        report(three, 30, 30);
+        returns(TWO, 60);
+
+        assertEquals(Optional.of(ONE), leaderAfter(500));
+        assertTrue(LogChoice.isComplete(partition(), three));
+    }
+
+    /// Broker 1 is elected with 30 records, and then writes up to `end`.
+    private void leadAloneAfterAnOutage(int level, Map<String, String> configs, long end) {
+        failAll(level, configs);
+        returns(ONE, 30);
+        assertEquals(Optional.of(ONE), leaderAfter(WAIT_MILLIS + 100));
+        var epochs = List.of(new LogEnd.EpochEnd(partition().leaderEpoch().value(), end), new LogEnd.EpochEnd(0, 30));
+        reports.put(ONE, Map.of(id(), new LogEnd(ONE, 0, end, end, epochs)));
+    }
+
     @Test
     void aCleanStartDoesNotWait() {
         failAll(4, Map.of());
@@ -275,6 +340,11 @@ class LogElectionsTest {
     }
 
     private void failAll(int level, Map<String, String> configs) {
+        create(level, configs);
+        List.of(ONE, TWO).forEach(broker -> apply(Commands.fence(broker.value(), epoch(broker))));
+    }
+
+    private void create(int level, Map<String, String> configs) {
         for (var broker : List.of(ONE, TWO)) {
             register(broker, disk(broker), 1, Optional.empty());
             apply(Commands.unfence(broker.value(), epoch(broker)));
@@ -282,8 +352,7 @@ class LogElectionsTest {
         apply(new MetadataCommand.FinalizeFeatureLevel(Commands.request(), level));
         var all = new HashMap<>(Map.of("durability", "fsync", "min.insync.replicas", "2"));
         all.putAll(configs);
-        apply(Commands.create("t", 1, 2, all));
-        List.of(ONE, TWO).forEach(broker -> apply(Commands.fence(broker.value(), epoch(broker))));
+        apply(Commands.create("t", 1, image().brokers().size(), all));
     }
 
     private void returns(BrokerId broker, long end) {

@@ -2,6 +2,7 @@ package io.weirlog.replication.core;
 
 import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.Offset;
+import io.weirlog.log.EpochEnd;
 import java.util.Optional;
 
 /// The leader's answer when a follower opens a session: whether the follower's log is a prefix of the leader's, and if
@@ -27,7 +28,12 @@ sealed interface DivergenceCheck {
 
     record Diverged(LeaderEpoch epoch, Offset end) implements DivergenceCheck {}
 
-    record StartOver(Offset start) implements DivergenceCheck {}
+    /// @param common the leader's last epoch that is not after the follower's, if only compaction requires the restart
+    record StartOver(Offset start, Optional<EpochEnd> common) implements DivergenceCheck {
+        StartOver(Offset start) {
+            this(start, Optional.empty());
+        }
+    }
 
     /// @param droppedDeletesEnd the offset before which compaction has removed tombstones and markers from the
     ///     follower's log
@@ -35,7 +41,7 @@ sealed interface DivergenceCheck {
             LogOutline leader, Optional<LeaderEpoch> lastEpoch, Offset logEnd, Offset droppedDeletesEnd) {
         var check = compare(leader, lastEpoch, logEnd, droppedDeletesEnd);
         var tail = leader.tailStart().orElse(Offset.ZERO);
-        boolean copiesArchived = check instanceof StartOver(var start)
+        boolean copiesArchived = check instanceof StartOver(var start, var _)
                 ? start.isBefore(tail)
                 : (lastEpoch.isEmpty() || logEnd.equals(Offset.ZERO)) && logEnd.isBefore(tail);
         return copiesArchived ? new StartOver(tail) : check;
@@ -56,12 +62,14 @@ sealed interface DivergenceCheck {
             // its last leader never wrote to, and all of a broker's at once.
             return logEnd.equals(Offset.ZERO) ? new Prefix() : new StartOver(firstBatch(leader));
         }
-        var dropped = leader.droppedDeletesEnd();
-        boolean mayHaveDeleted = logEnd.isBefore(dropped) && droppedDeletesEnd.isBefore(dropped);
-        if (mayHaveDeleted || droppedDeletesEnd.isAfter(leader.end())) {
+        if (droppedDeletesEnd.isAfter(leader.end())) {
             return new StartOver(firstBatch(leader));
         }
         var end = leader.endOfEpoch(lastEpoch.get());
+        var dropped = leader.droppedDeletesEnd();
+        if (logEnd.isBefore(dropped) && droppedDeletesEnd.isBefore(dropped)) {
+            return new StartOver(firstBatch(leader), Optional.of(end));
+        }
         return end.epoch().equals(lastEpoch.get()) && !logEnd.isAfter(end.endOffset())
                 ? new Prefix()
                 : new Diverged(end.epoch(), end.endOffset());

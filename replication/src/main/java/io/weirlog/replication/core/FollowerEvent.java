@@ -18,7 +18,14 @@ public sealed interface FollowerEvent {
     /// @param compacted whether the topic is compacted
     /// @param losslessSince the leader has all committed records of this and later epochs; empty if that is unknown
     /// @param lossAllowed whether the topic allows unclean elections, and this replica is not in sync
-    record Assigned(boolean complete, boolean compacted, Optional<LeaderEpoch> losslessSince, boolean lossAllowed)
+    /// @param awaitsComparison whether this replica is eligible and its broker is out of service, so that the
+    ///     controller may still prefer its log to the leader's
+    record Assigned(
+            boolean complete,
+            boolean compacted,
+            Optional<LeaderEpoch> losslessSince,
+            boolean lossAllowed,
+            boolean awaitsComparison)
             implements FollowerEvent {}
 
     /// The disk has no room for batches. Until its role ends, the follower only asks for the leader's log start.

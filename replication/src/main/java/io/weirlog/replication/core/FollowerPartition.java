@@ -6,6 +6,7 @@ import io.weirlog.common.Invariant;
 import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.Offset;
 import io.weirlog.log.EmptyBatch;
+import io.weirlog.log.EpochEnd;
 import io.weirlog.log.ProducerSnapshot;
 import io.weirlog.log.ProducerTable;
 import io.weirlog.record.MalformedBatchException;
@@ -25,9 +26,11 @@ import java.util.Optional;
 ///               the same, after OutOfRoom        watermark, DeleteRecordsBefore, Send: Close Waiting
 ///               Received: Diverged               CutLog                                      Cutting
 ///               Received: StartOver              StartLogAt                                  Cutting
+///               either, before a comparison                                                  Deferring
 ///               either, against CommittedRecords ReportLeaderLacks                           Keeping
 ///               Received: Refused                                                            Waiting
 /// Keeping       Assigned: loss is allowed now    Send: Open                                  Opening
+/// Deferring     Assigned: no comparison is due   Send: Open                                  Opening
 /// Following     Assigned                         DeleteRecordsBefore, if that is still due   Following
 /// Cutting       LogCut                           Send: Open                                  Opening
 /// Following     Received: Batches                Append                                      Following
@@ -68,7 +71,9 @@ public class FollowerPartition {
         FOLLOWING,
         WAITING,
         /// Connected to a leader that lacks committed records.
-        KEEPING
+        KEEPING,
+        /// Keeps records that the leader lacks while the controller may still compare the logs (ADR 63).
+        DEFERRING
     }
 
     private final Options options;
@@ -77,6 +82,9 @@ public class FollowerPartition {
     private final JoiningCopy copy;
     private State state = State.DISCONNECTED;
     private boolean hasRoom = true;
+    private boolean awaitsComparison;
+    private boolean wasEligible;
+    private CutEvidence evidence = CutEvidence.NONE;
     private StreamSession session;
     private Offset highWatermark;
     private LeaderMessage.Progress leader;
@@ -113,6 +121,11 @@ public class FollowerPartition {
         return session;
     }
 
+    /// Describes the latest [FollowerEffect.CutLog] or [FollowerEffect.StartLogAt].
+    public CutEvidence evidence() {
+        return evidence;
+    }
+
     public boolean isFollowing() {
         return state == State.FOLLOWING;
     }
@@ -139,7 +152,10 @@ public class FollowerPartition {
             case FollowerEvent.Received stale -> {}
             case FollowerEvent.Assigned assigned -> {
                 copy.assigned(assigned.complete());
-                if (committed.assigned(assigned) && state == State.KEEPING) {
+                awaitsComparison = assigned.awaitsComparison();
+                wasEligible |= awaitsComparison;
+                var isRelaxed = committed.assigned(assigned);
+                if ((isRelaxed && state == State.KEEPING) || (!awaitsComparison && state == State.DEFERRING)) {
                     open(effects);
                 } else if (state == State.FOLLOWING) {
                     // The leader's log start applies again once the archive is off; an idle leader does not resend it.
@@ -169,7 +185,10 @@ public class FollowerPartition {
     /// Returns whether the message belongs to the current session. Stale messages must not change the log
     /// (KAFKA-13207).
     boolean owns(LeaderMessage message) {
-        return message.session().equals(session) && state != State.DISCONNECTED && state != State.KEEPING;
+        return message.session().equals(session)
+                && state != State.DISCONNECTED
+                && state != State.KEEPING
+                && state != State.DEFERRING;
     }
 
     private void onMessage(LeaderMessage message, List<FollowerEffect> effects) {
@@ -178,8 +197,7 @@ public class FollowerPartition {
         switch (message) {
             case LeaderMessage.Accepted accepted when state == State.OPENING -> onAccepted(accepted, effects);
             case LeaderMessage.Diverged diverged when state == State.OPENING -> onDiverged(diverged, effects);
-            case LeaderMessage.StartOver(var owned, var start)
-            when state == State.OPENING -> onStartOver(start, effects);
+            case LeaderMessage.StartOver startOver when state == State.OPENING -> onStartOver(startOver, effects);
             case LeaderMessage.Batches batches when state == State.FOLLOWING -> onBatches(batches, effects);
             case LeaderMessage.Moved(var owned, var progress)
             when mayAdopt() -> {
@@ -258,21 +276,39 @@ public class FollowerPartition {
     private void onDiverged(LeaderMessage.Diverged diverged, List<FollowerEffect> effects) {
         var to = cutFor(diverged);
         Invariant.check(!to.isAfter(log.end()), "R5: cut to %s beyond %s", to, log.end());
-        if (committed.mayCutTo(to, highWatermark)) {
+        if (defersCutTo(to)) {
+            state = State.DEFERRING;
+        } else if (committed.mayCutTo(to, highWatermark)) {
             state = State.CUTTING;
+            evidence = new CutEvidence(Offset.ZERO, wasEligible, diverged.overwritten());
             effects.add(new FollowerEffect.CutLog(to));
         } else {
             keepLog(to, effects);
         }
     }
 
-    private void onStartOver(Offset start, List<FollowerEffect> effects) {
-        if (committed.mayStartOverAt(start, highWatermark)) {
+    private void onStartOver(LeaderMessage.StartOver startOver, List<FollowerEffect> effects) {
+        var start = startOver.start();
+        if (defersCutTo(start)) {
+            state = State.DEFERRING;
+        } else if (committed.mayStartOverAt(start, highWatermark)) {
             state = State.CUTTING;
+            var commonEnd = startOver.common().map(this::commonEnd).orElse(Offset.ZERO);
+            evidence = new CutEvidence(commonEnd, wasEligible, startOver.overwritten());
             effects.add(new FollowerEffect.StartLogAt(start));
         } else {
             keepLog(start, effects);
         }
+    }
+
+    private boolean defersCutTo(Offset end) {
+        return awaitsComparison && end.isBefore(log.end()) && log.start().isBefore(log.end());
+    }
+
+    /// Two logs match up to the lower end of an epoch that both have (R1). Another epoch proves nothing.
+    private Offset commonEnd(EpochEnd leaders) {
+        var own = log.endOfEpoch(leaders.epoch());
+        return own.epoch().equals(leaders.epoch()) ? earlier(own.endOffset(), leaders.endOffset()) : Offset.ZERO;
     }
 
     /// The leader's answer cannot change in this epoch, so the follower asks again only on a new stream, or
@@ -308,7 +344,7 @@ public class FollowerPartition {
         var around = firstAroundLogEnd(batches);
         if (around.isPresent() && hasOnlyAnEpoch()) {
             // Starting over in place forgets the epoch, so the leader answers the next `Open` with the batch's base.
-            onStartOver(log.end(), effects);
+            onStartOver(new LeaderMessage.StartOver(session, log.end()), effects);
             return;
         }
         if (around.isPresent()

@@ -93,14 +93,31 @@ class Followers {
                 yield true;
             }
             case DivergenceCheck.Diverged(var epoch, var end) -> {
-                effects.add(new LeaderEffect.Answer(follower, new LeaderMessage.Diverged(session, epoch, end)));
+                effects.add(new LeaderEffect.Answer(
+                        follower, new LeaderMessage.Diverged(session, epoch, end, hasOverwritten(open, leader))));
                 yield false;
             }
-            case DivergenceCheck.StartOver(var start) -> {
-                effects.add(new LeaderEffect.Answer(follower, new LeaderMessage.StartOver(session, start)));
+            case DivergenceCheck.StartOver(var start, var common) -> {
+                effects.add(new LeaderEffect.Answer(
+                        follower, new LeaderMessage.StartOver(session, start, common, hasOverwritten(open, leader))));
                 yield false;
             }
         };
+    }
+
+    /// See [LeaderMessage.Diverged]. Such records have had no `acks=all`, which the leader would have refused.
+    private boolean hasOverwritten(FollowerMessage.Open open, LeaderMessage.Progress leader) {
+        var last = open.lastEpoch().filter(epoch -> epoch.value() < epoch().value() - 1);
+        if (last.isEmpty() || !inSync.isBelowMinimum()) {
+            return false;
+        }
+        var next = last.get().next();
+        var fork = log.endOfEpoch(next);
+        boolean hasNext = fork.epoch().equals(next)
+                && log.earliestEpoch().filter(first -> !first.isAfter(next)).isPresent();
+        return !hasNext
+                && log.end().isAfter(fork.endOffset())
+                && !leader.highWatermark().isAfter(fork.endOffset());
     }
 
     /// Returns the producer state for a follower without records. It is sent after every `Open` until the follower has

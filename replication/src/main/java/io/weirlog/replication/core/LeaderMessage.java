@@ -2,6 +2,7 @@ package io.weirlog.replication.core;
 
 import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.Offset;
+import io.weirlog.log.EpochEnd;
 import io.weirlog.log.ProducerTable;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -24,11 +25,26 @@ public sealed interface LeaderMessage {
 
     /// The follower's log has records that the leader's has not. The leader's last epoch that is not after the
     /// follower's is `epoch`, and its records end at `end` (KIP-101, KIP-279). The follower truncates and reopens.
-    record Diverged(StreamSession session, LeaderEpoch epoch, Offset end) implements LeaderMessage {}
+    ///
+    /// @param overwritten the leader did not lead the epoch right after the follower's, and has written in place of
+    ///     the follower's records while too few replicas were in sync
+    record Diverged(StreamSession session, LeaderEpoch epoch, Offset end, boolean overwritten)
+            implements LeaderMessage {
+        public Diverged(StreamSession session, LeaderEpoch epoch, Offset end) {
+            this(session, epoch, end, false);
+        }
+    }
 
-    /// The leader cannot verify any common prefix of the two logs. The follower discards its log and restarts at
-    /// `start`.
-    record StartOver(StreamSession session, Offset start) implements LeaderMessage {}
+    /// The follower cannot continue its log. It discards the log and restarts at `start`.
+    ///
+    /// @param common the epoch and the end of a [Diverged], if only the leader's compaction requires the restart
+    /// @param overwritten see [Diverged]
+    record StartOver(StreamSession session, Offset start, Optional<EpochEnd> common, boolean overwritten)
+            implements LeaderMessage {
+        public StartOver(StreamSession session, Offset start) {
+            this(session, start, Optional.empty(), false);
+        }
+    }
 
     /// Whole batches that continue what was sent before.
     ///

@@ -40,7 +40,7 @@ public record PartitionMetadata(
         return standing(broker).map(Standing::epoch);
     }
 
-    Optional<Standing> standing(BrokerId broker) {
+    public Optional<Standing> standing(BrokerId broker) {
         return Optional.ofNullable(brokers.get(broker));
     }
 }

@@ -189,7 +189,8 @@ public final class FollowerRole implements PartitionRole, LeaderLink.User {
                 changed.isComplete(services.self()),
                 changed.logConfig().wasCompacted(),
                 changed.elections().cleanSince(),
-                changed.allowsLossAt(services.self())));
+                changed.allowsLossAt(services.self()),
+                changed.awaitsComparison(services.self())));
     }
 
     @Override
@@ -305,7 +306,8 @@ public final class FollowerRole implements PartitionRole, LeaderLink.User {
     }
 
     private Optional<RiskyCut> riskOfCut(Offset from) {
-        return RiskyCut.of(assignment, services.self(), LogOutline.of(log), follower.highWatermark(), from);
+        return RiskyCut.of(
+                assignment, services.self(), LogOutline.of(log), follower.highWatermark(), from, follower.evidence());
     }
 
     /// Truncates the log, but first copies aside records that may have been acknowledged (R13). If the disk has no room

@@ -205,7 +205,10 @@ final class LeaderRole implements PartitionRole {
                 }
                 case LeaderEffect.Answer(var follower, var message) -> {
                     count(follower, message);
-                    stream(follower).ifPresent(stream -> stream.answer(assignment.id(), message));
+                    stream(follower)
+                            .ifPresent(stream -> stream.answer(
+                                    assignment.id(),
+                                    assignment.elections().cutDetails().limit(message)));
                 }
                 case LeaderEffect.StartSending(var follower, var session, var from) ->
                     stream(follower)

@@ -7,6 +7,7 @@ import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.Offset;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.log.LogConfig;
+import io.weirlog.replication.core.CutDetails;
 import io.weirlog.replication.core.PartitionMetadata;
 import io.weirlog.replication.core.ReplicationStream;
 import java.util.List;
@@ -33,12 +34,14 @@ public record PartitionAssignment(
     /// @param cleanSince no election after the beginning of this epoch was unclean; empty if that is not recorded
     /// @param foreign replicas whose logs come from a lost metadata history, until a recovery has judged them
     /// @param discarded replicas whose logs a recovery has rejected, until their brokers have set them aside
+    /// @param cutDetails what a leader may tell a follower whose log it does not continue
     public record Elections(
             Set<BrokerId> eligible,
             boolean unclean,
             Optional<LeaderEpoch> cleanSince,
             Set<BrokerId> foreign,
-            Set<BrokerId> discarded) {
+            Set<BrokerId> discarded,
+            CutDetails cutDetails) {
         public static final Elections IN_SYNC_ONLY = new Elections(Set.of(), false, Optional.empty());
 
         public Elections {
@@ -48,7 +51,7 @@ public record PartitionAssignment(
         }
 
         public Elections(Set<BrokerId> eligible, boolean unclean, Optional<LeaderEpoch> cleanSince) {
-            this(eligible, unclean, cleanSince, Set.of(), Set.of());
+            this(eligible, unclean, cleanSince, Set.of(), Set.of(), CutDetails.ALL);
         }
     }
 
@@ -102,6 +105,15 @@ public record PartitionAssignment(
     /// Whether the controller counts on the replica to have all acknowledged records, and may elect it cleanly (R2).
     public boolean isComplete(BrokerId replica) {
         return metadata.inSync().contains(replica) || elections.eligible().contains(replica);
+    }
+
+    /// Whether the controller may still compare this replica's log with the leader's, and prefer it. It does so before
+    /// it puts a crashed broker into service.
+    boolean awaitsComparison(BrokerId replica) {
+        return elections.eligible().contains(replica)
+                && metadata.standing(replica)
+                        .filter(standing -> !standing.mayJoin())
+                        .isPresent();
     }
 
     /// Returns whether the partition has a leader, and this replica is neither in sync nor eligible.

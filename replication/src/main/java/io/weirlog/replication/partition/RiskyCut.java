@@ -3,8 +3,11 @@ package io.weirlog.replication.partition;
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.Offset;
+import io.weirlog.replication.core.CutEvidence;
 import io.weirlog.replication.core.LogOutline;
 import io.weirlog.replication.directory.KeptTails.Risk;
+import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 
 /// A follower's truncation that may remove acknowledged records (R13).
@@ -13,22 +16,29 @@ import java.util.Optional;
 /// that took over cleanly in the epoch right after the records has all that were acknowledged. If an epoch lies
 /// between, the partition may have had no leader, and this one may have returned from a crash with less than it had.
 /// It may also never have got the records: any outage under load leaves some in flight. So they count as lost only with
-/// evidence of an acknowledgement, and the cluster otherwise heals without an operator.
+/// evidence of an acknowledgement, and the cluster otherwise heals without an operator. Records that the leader has
+/// overwritten count too: only that kept an eligible replica from bringing them back (ADR 63).
 ///
 /// | The records | Risk |
 /// |---|---|
 /// | precede an unclean election, or lie below the watermark of a log that is not compacted | lost |
-/// | are at least two epochs old and committed or answered, and the replica is still eligible | lost |
+/// | are at least two epochs old and committed, answered or overwritten, and the replica returned eligible | lost |
 /// | are at least two epochs old otherwise | unsure |
 /// | may precede an unclean election that the feature level does not record | unsure |
 /// | lie below the watermark of a complete replica, whose log is compacted | unsure |
 /// | lie before the leader's start | none, or unsure after an unclean election and during a recovery |
+/// | are in the leader's compacted log too | none, unless the replica is complete or a recovery is open |
 ///
 /// @param from the first offset to copy aside
 record RiskyCut(Offset from, Risk risk) {
     /// @param cut the offset to which the log is truncated
     static Optional<RiskyCut> of(
-            PartitionAssignment assignment, BrokerId self, LogOutline log, Offset highWatermark, Offset cut) {
+            PartitionAssignment assignment,
+            BrokerId self,
+            LogOutline log,
+            Offset highWatermark,
+            Offset cut,
+            CutEvidence evidence) {
         if (!log.start().isBefore(log.end())) {
             return Optional.empty();
         }
@@ -37,7 +47,11 @@ record RiskyCut(Offset from, Risk risk) {
                 .cleanSince()
                 .filter(epoch -> endsBefore(log, epoch.value()))
                 .isPresent();
-        var from = cut.isBefore(log.start()) ? log.start() : cut;
+        // A complete replica can be elected before it has copied the common part again, and in a recovery two histories
+        // may share an epoch.
+        var commonEnd =
+                assignment.isComplete(self) || assignment.logConfig().held() ? Offset.ZERO : evidence.commonEnd();
+        var from = Collections.max(List.of(cut, log.start(), commonEnd));
         if (!from.isBefore(log.end())) {
             return (isOverruled || assignment.logConfig().held()) && from.isAfter(log.end())
                     ? Optional.of(new RiskyCut(log.start(), Risk.UNSURE))
@@ -45,9 +59,10 @@ record RiskyCut(Offset from, Risk risk) {
         }
         var isCommitted = from.isBefore(highWatermark);
         var isOld = endsBefore(log, assignment.leaderEpoch().value() - 1);
+        var wasEligible = evidence.wasEligible() || elections.eligible().contains(self);
         if (isOverruled
                 || (isCommitted && !assignment.logConfig().wasCompacted())
-                || (isOld && elections.eligible().contains(self) && (isCommitted || log.hasAnsweredBatch(from)))) {
+                || (isOld && wasEligible && (isCommitted || evidence.overwritten() || log.hasAnsweredBatch(from)))) {
             return Optional.of(new RiskyCut(from, Risk.LOST));
         }
         var mayBeOverruled = elections.unclean() && elections.cleanSince().isEmpty() && !assignment.isComplete(self);

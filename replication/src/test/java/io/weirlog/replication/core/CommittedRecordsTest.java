@@ -22,7 +22,7 @@ class CommittedRecordsTest {
 
     private static FollowerEvent assigned(boolean complete, boolean compacted, int losslessSince, boolean lossAllowed) {
         return new FollowerEvent.Assigned(
-                complete, compacted, Optional.of(new LeaderEpoch(losslessSince)), lossAllowed);
+                complete, compacted, Optional.of(new LeaderEpoch(losslessSince)), lossAllowed, false);
     }
 
     private void connect(boolean compacted, int losslessSince) {
@@ -66,6 +66,20 @@ class CommittedRecordsTest {
         assertEquals(List.of(new FollowerEffect.ReportLeaderLacks(new Offset(50))), leaderEndsAt(50));
         follower.step(assigned(false, true, 3, false));
         assertEquals(cutTo(50), leaderEndsAt(50));
+    }
+
+    @Test
+    void anEligibleFollowerCutsNothingUntilItsLogWasCompared() {
+        follower.step(new FollowerEvent.Assigned(true, false, Optional.empty(), false, true));
+        follower.step(new FollowerEvent.Connected());
+        assertEquals(List.of(), leaderEndsAt(90));
+        assertEquals(List.of(), follower.step(new FollowerEvent.Tick(60_000)));
+
+        assertInstanceOf(
+                FollowerEffect.Send.class,
+                follower.step(assigned(false, false, 3, false)).getFirst());
+        assertEquals(cutTo(90), leaderEndsAt(90));
+        assertEquals(new CutEvidence(Offset.ZERO, true, false), follower.evidence());
     }
 
     @Test

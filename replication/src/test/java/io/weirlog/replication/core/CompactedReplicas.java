@@ -120,7 +120,8 @@ final class CompactedReplicas {
                         leader.droppedDeletesEnd(),
                         Optional.empty());
             case DivergenceCheck.Diverged(var epoch, var end) -> new LeaderMessage.Diverged(session, epoch, end);
-            case DivergenceCheck.StartOver(var start) -> new LeaderMessage.StartOver(session, start);
+            case DivergenceCheck.StartOver(var start, var common) ->
+                new LeaderMessage.StartOver(session, start, common, false);
         };
     }
 }

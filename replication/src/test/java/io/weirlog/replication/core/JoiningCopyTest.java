@@ -19,7 +19,7 @@ class JoiningCopyTest {
         log.synced = 10;
         var options = new FollowerPartition.Options(epoch, new BrokerEpoch(1), Durability.PAGE_CACHE, 100);
         var follower = new FollowerPartition(options, log, Offset.ZERO, new StreamSession(0), 0);
-        follower.step(new FollowerEvent.Assigned(complete, false, Optional.empty(), false));
+        follower.step(new FollowerEvent.Assigned(complete, false, Optional.empty(), false, false));
         return follower;
     }
 

@@ -7,6 +7,7 @@ import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.Offset;
 import io.weirlog.log.LogConfig;
 import io.weirlog.replication.LonePartition;
+import io.weirlog.replication.core.CutEvidence;
 import io.weirlog.replication.core.PartitionMetadata;
 import io.weirlog.replication.core.PlainLog;
 import io.weirlog.replication.directory.KeptTails.Risk;
@@ -14,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -39,7 +41,46 @@ class RiskyCutTest {
             String eligible, long watermark, boolean compacted, boolean answered, Risk risk) {
         var log = new PlainLog();
         log.isAnswered = answered;
-        var assignment = new PartitionAssignment(
+        var assignment = assignment(eligible, compacted);
+        var cut =
+                RiskyCut.of(assignment, new BrokerId(1), log, new Offset(watermark), new Offset(90), CutEvidence.NONE);
+        assertEquals(Optional.of(risk), cut.map(RiskyCut::risk));
+    }
+
+    /// The last rows restart a compacted log at 10. An empty `from` means that nothing is kept.
+    @ParameterizedTest
+    @CsvSource(useHeadersInDisplayName = true, textBlock = """
+            eligible, wasEligible, overwritten, cut, commonEnd, from, risk
+            3,        true,        true,        90,  0,         90,   LOST
+            3,        true,        false,       90,  0,         90,   UNSURE
+            3,        false,       true,        90,  0,         90,   UNSURE
+            3,        false,       false,       10,  100,       ,
+            3,        false,       false,       10,  90,        90,   UNSURE
+            3,        false,       false,       10,  0,         10,   UNSURE
+            1,        false,       false,       10,  100,       10,   LOST
+            """)
+    void theLeadersDetailsChangeWhatIsKept(
+            String eligible,
+            boolean wasEligible,
+            boolean overwritten,
+            long cut,
+            long commonEnd,
+            @Nullable Long from,
+            Risk risk) {
+        var evidence = new CutEvidence(new Offset(commonEnd), wasEligible, overwritten);
+        assertEquals(
+                Optional.ofNullable(from).map(first -> new RiskyCut(new Offset(first), risk)),
+                RiskyCut.of(
+                        assignment(eligible, true),
+                        new BrokerId(1),
+                        new PlainLog(),
+                        new Offset(90),
+                        new Offset(cut),
+                        evidence));
+    }
+
+    private static PartitionAssignment assignment(String eligible, boolean compacted) {
+        return new PartitionAssignment(
                 LonePartition.ID,
                 "orders",
                 Optional.of(new BrokerId(2)),
@@ -48,7 +89,5 @@ class RiskyCutTest {
                 new PartitionAssignment.Elections(Set.copyOf(brokers(eligible)), false, Optional.empty()),
                 LogConfig.builder().compacted(compacted).wasCompacted(compacted).build(),
                 Optional.empty());
-        var cut = RiskyCut.of(assignment, new BrokerId(1), log, new Offset(watermark), new Offset(90));
-        assertEquals(Optional.of(risk), cut.map(RiskyCut::risk));
     }
 }

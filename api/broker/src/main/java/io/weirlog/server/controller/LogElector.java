@@ -108,7 +108,10 @@ public final class LogElector {
         var proposals = elections.decide(image, survey, reports, nowMillis.getAsLong());
         var attempts = new ArrayList<CompletableFuture<?>>();
         proposals.leaving().forEach((broker, changes) -> {
-            LOG.info("broker {} has crashed, and must catch up before it leads {} partitions", broker, changes.size());
+            LOG.info(
+                    "broker {} has the shorter log of {} partitions after a crash, and must catch up",
+                    broker,
+                    changes.size());
             var epoch = image.broker(broker).orElseThrow().epoch();
             attempts.add(quorum.apply(new MetadataCommand.AlterIsr(Uuids.newRequestId(), broker, epoch, changes)));
         });

@@ -6,13 +6,16 @@ import io.weirlog.common.TopicPartition;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.MetadataListener;
 import io.weirlog.metadata.command.MetadataEvent;
+import io.weirlog.metadata.core.Feature;
 import io.weirlog.metadata.image.BrokerImage;
 import io.weirlog.metadata.image.Cordon;
 import io.weirlog.metadata.image.PartitionImage;
 import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.replication.ReplicaManager;
+import io.weirlog.replication.core.CutDetails;
 import io.weirlog.replication.core.PartitionMetadata;
 import io.weirlog.replication.partition.PartitionAssignment;
+import io.weirlog.server.InternalTopics;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
@@ -117,6 +120,10 @@ public final class BrokerMetadataPublisher implements MetadataListener {
                 case MetadataEvent.AccessChanged _ -> LOG.debug("users, tokens, rules or quotas changed");
             }
         }
+        // The level applies last, because a topic of the image may reuse the name of one that these events delete.
+        if (events.stream().anyMatch(MetadataEvent.FeatureLevelFinalized.class::isInstance)) {
+            image.topics().forEach(topic -> assign(image, topic));
+        }
         applied(image.index());
     }
 
@@ -198,15 +205,17 @@ public final class BrokerMetadataPublisher implements MetadataListener {
     }
 
     /// Updates the partitions led here that have a replica on `broker`. Their leaders need its broker epoch, and
-    /// whether it may join in-sync sets.
+    /// whether it may join in-sync sets. This broker's own standing matters to its eligible replicas, which cut no
+    /// records while it is fenced.
     private void standingChanged(MetadataImage image, BrokerId broker) {
-        if (broker.equals(self)) {
-            return;
-        }
         for (var topic : image.topics()) {
             for (var partition : topic.partitions()) {
-                if (partition.leader().equals(Optional.of(self))
-                        && partition.replicas().contains(broker)) {
+                boolean isConcerned = broker.equals(self)
+                        ? partition.isHostedBy(self)
+                                && partition.eligibleLeaderReplicas().contains(self)
+                        : partition.leader().equals(Optional.of(self))
+                                && partition.replicas().contains(broker);
+                if (isConcerned) {
                     partitions.assignments().assign(assignment(image, topic, partition));
                 }
             }
@@ -251,7 +260,8 @@ public final class BrokerMetadataPublisher implements MetadataListener {
                         topicSettings.uncleanElection(),
                         partition.cleanSince(),
                         Set.copyOf(partition.review().foreign()),
-                        Set.copyOf(partition.review().discarded())),
+                        Set.copyOf(partition.review().discarded()),
+                        cutDetails(image, topic)),
                 image.isRecovering() || partition.review().isPending()
                         ? settings.held(topic, image)
                         : topicSettings.logConfig(),
@@ -259,6 +269,13 @@ public final class BrokerMetadataPublisher implements MetadataListener {
                 topicSettings.logConfig().localRetention().isPresent()
                         ? topic.archiveHead(id.partition())
                         : Optional.empty());
+    }
+
+    private static CutDetails cutDetails(MetadataImage image, TopicImage topic) {
+        if (!Feature.EXPLAINED_CUTS.isIn(image.featureLevel())) {
+            return CutDetails.NONE;
+        }
+        return InternalTopics.isReserved(topic.name()) ? CutDetails.COMMON_PART : CutDetails.ALL;
     }
 
     /// Waits until this broker has followed the metadata up to `metadataIndex`, and its own partitions of these topics

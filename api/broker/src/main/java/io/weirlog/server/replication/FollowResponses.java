@@ -17,6 +17,7 @@ import io.weirlog.internal.v1.FollowRefused;
 import io.weirlog.internal.v1.FollowResponse;
 import io.weirlog.internal.v1.FollowStartOver;
 import io.weirlog.log.EarlierBatches;
+import io.weirlog.log.EpochEnd;
 import io.weirlog.log.ProducerSnapshot;
 import io.weirlog.log.ProducerTable;
 import io.weirlog.replication.core.LeaderMessage;
@@ -118,17 +119,24 @@ final class FollowResponses {
                                 .map(ProducerSnapshot::encode)
                                 .map(ByteString::copyFrom)
                                 .orElse(ByteString.EMPTY)));
-            case LeaderMessage.Diverged(var session, var epoch, var end) ->
+            case LeaderMessage.Diverged(var session, var epoch, var end, var overwritten) ->
                 response.setDiverged(FollowDiverged.newBuilder()
                         .setAlias(alias)
                         .setSession(session.value())
                         .setEpoch(epoch.value())
-                        .setEnd(end.value()));
-            case LeaderMessage.StartOver(var session, var start) ->
-                response.setStartOver(FollowStartOver.newBuilder()
+                        .setEnd(end.value())
+                        .setOverwritten(overwritten));
+            case LeaderMessage.StartOver(var session, var start, var common, var overwritten) -> {
+                var startOver = FollowStartOver.newBuilder()
                         .setAlias(alias)
                         .setSession(session.value())
-                        .setStart(start.value()));
+                        .setStart(start.value())
+                        .setOverwritten(overwritten);
+                common.ifPresent(end -> startOver
+                        .setCommonEpoch(end.epoch().value())
+                        .setCommonEnd(end.endOffset().value()));
+                response.setStartOver(startOver);
+            }
             case LeaderMessage.Refused(var session, var reason, var text) ->
                 response.setRefused(FollowRefused.newBuilder()
                         .setAlias(alias)
@@ -156,6 +164,13 @@ final class FollowResponses {
                 .setHighWatermark(progress.highWatermark().value())
                 .setLogStart(progress.logStart().value())
                 .build();
+    }
+
+    private static LeaderEpoch epoch(int value) throws Malformed {
+        if (value < 0) {
+            throw new Malformed("an epoch " + value);
+        }
+        return new LeaderEpoch(value);
     }
 
     private static FollowRefusal reason(LeaderMessage.Reason reason) {
@@ -192,22 +207,27 @@ final class FollowResponses {
             }
             case DIVERGED -> {
                 var said = response.getDiverged();
-                if (said.getEpoch() < 0) {
-                    throw new Malformed("an epoch " + said.getEpoch());
-                }
                 yield of(
                         said.getAlias(),
                         new LeaderMessage.Diverged(
                                 FollowRequests.session(said.getSession()),
-                                new LeaderEpoch(said.getEpoch()),
-                                FollowRequests.offset(said.getEnd())));
+                                epoch(said.getEpoch()),
+                                FollowRequests.offset(said.getEnd()),
+                                said.getOverwritten()));
             }
             case START_OVER -> {
                 var said = response.getStartOver();
+                var common = said.hasCommonEpoch()
+                        ? Optional.of(
+                                new EpochEnd(epoch(said.getCommonEpoch()), FollowRequests.offset(said.getCommonEnd())))
+                        : Optional.<EpochEnd>empty();
                 yield of(
                         said.getAlias(),
                         new LeaderMessage.StartOver(
-                                FollowRequests.session(said.getSession()), FollowRequests.offset(said.getStart())));
+                                FollowRequests.session(said.getSession()),
+                                FollowRequests.offset(said.getStart()),
+                                common,
+                                said.getOverwritten()));
             }
             case MOVES -> {
                 var decoded = new ArrayList<FromLeader>(response.getMoves().getMovesCount());

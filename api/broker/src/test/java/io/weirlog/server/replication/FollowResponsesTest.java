@@ -4,9 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import com.google.protobuf.ByteString;
+import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.Offset;
 import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
+import io.weirlog.log.EpochEnd;
 import io.weirlog.log.ProducerTable;
 import io.weirlog.replication.core.LeaderMessage;
 import io.weirlog.replication.core.StreamSession;
@@ -22,6 +24,23 @@ import org.junit.jupiter.api.Test;
 
 class FollowResponsesTest {
     private static final TopicPartition ID = new TopicPartition(new TopicId(new UUID(1, 2)), 0);
+
+    @Test
+    void theDetailsOfACutReachTheFollower() throws Exception {
+        var aliases = new Aliases();
+        aliases.draw(ID);
+        var responses = new FollowResponses(aliases);
+        var session = new StreamSession(3);
+        var common = new EpochEnd(new LeaderEpoch(0), new Offset(20));
+        for (var message : List.of(
+                new LeaderMessage.Diverged(session, common.epoch(), common.endOffset(), true),
+                new LeaderMessage.StartOver(session, Offset.ZERO),
+                new LeaderMessage.StartOver(session, Offset.ZERO, Optional.of(common), true))) {
+            var encoded =
+                    responses.encode(List.of(new ToFollower.Say(ID, message))).getFirst();
+            assertEquals(message, responses.decode(encoded).getFirst().message());
+        }
+    }
 
     @Test
     void producersArriveWholeOrAreRefused() throws Exception {
