@@ -180,7 +180,8 @@ export class Cluster {
     for (const [name, at] of this.#warnedAt) if (now - at >= WARNING_PAUSE_MS) this.#warnedAt.delete(name);
     if (this.#warnedAt.has(topic) || this.#warnedAt.size >= WARNED_TOPICS_MAX) return;
     this.#warnedAt.set(topic, now);
-    this.warn('the records were appended', failure('INVALID_TIMESTAMP', warning));
+    // `onWarning` is for failures, and a program may end on each of them.
+    process.emitWarning(warning, 'WeirlogWarning');
   }
 
   close(): void {
