@@ -116,6 +116,25 @@ public record RaftLogFile(Path file, List<Entry> entries, long end, Optional<Dam
         return new RaftLogFile(file, entries, bytes.position(), Optional.empty());
     }
 
+    /// Ratis takes an entry whose length reaches beyond the open segment for a torn one, and drops all from there on.
+    ///
+    /// @param current Ratis' directory of the log, which need not exist
+    static void requireNoEntriesBehindDamage(Path current) throws IOException {
+        if (!Files.isDirectory(current)) {
+            return;
+        }
+        try (var files = Files.newDirectoryStream(current, RaftLogNames.OPEN + "*")) {
+            for (var file : files) {
+                var damage = RaftLogNames.isName(String.valueOf(file.getFileName()))
+                        ? read(file).damage().filter(found -> found.entriesBehind() > 0)
+                        : Optional.<Damage>empty();
+                if (damage.isPresent()) {
+                    throw new DamagedStateException(file + ": " + damage.get().problem(), null);
+                }
+            }
+        }
+    }
+
     private static long nextIndex(Path file, List<Entry> entries) {
         return entries.isEmpty() ? firstIndex(file) : entries.getLast().index() + 1;
     }
@@ -172,19 +191,23 @@ public record RaftLogFile(Path file, List<Entry> entries, long end, Optional<Dam
         }
         return body + length >= used
                 && (body == used || data[body] == TAG_OF_TERM)
-                && !hasWrongBitInLength(data, start);
+                && !hasWrongLength(data, start, used);
     }
 
-    /// A whole entry looks unfinished if a wrong bit has made its length too large.
-    private static boolean hasWrongBitInLength(byte[] data, int start) {
-        var changed = Arrays.copyOfRange(data, start, data.length);
-        for (int bit = 0; bit < Byte.SIZE * Math.min(VARINT_BYTES_MAX, changed.length); bit++) {
-            byte found = changed[bit / Byte.SIZE];
-            changed[bit / Byte.SIZE] = (byte) (found ^ (1 << (bit % Byte.SIZE)));
-            if (next(changed, ByteBuffer.wrap(changed)) != null) {
-                return true;
+    /// A whole entry looks unfinished if damage has made its length too large. Its checksum then fits the length that
+    /// the last used byte implies. The checksum may end in zeros.
+    private static boolean hasWrongLength(byte[] data, int start, int used) {
+        for (int end = used; end <= Math.min(used + CRC_BYTES, data.length); end++) {
+            var entry = Arrays.copyOfRange(data, start, end);
+            for (int width = 1; width <= VARINT_BYTES_MAX && width + CRC_BYTES < entry.length; width++) {
+                int length = entry.length - width - CRC_BYTES;
+                for (int piece = 0; piece < width; piece++) {
+                    entry[piece] = (byte) (((length >>> (7 * piece)) & 0x7f) | (piece < width - 1 ? 0x80 : 0));
+                }
+                if (next(entry, ByteBuffer.wrap(entry)) != null) {
+                    return true;
+                }
             }
-            changed[bit / Byte.SIZE] = found;
         }
         return false;
     }

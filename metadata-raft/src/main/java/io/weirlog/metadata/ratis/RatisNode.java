@@ -113,6 +113,7 @@ public final class RatisNode implements AutoCloseable {
                 .filter(QuorumTls::outgoing)
                 .ifPresent(tls -> GrpcConfigKeys.TLS.setConf(parameters, RatisSettings.tls(tls)));
         var own = raftDirectory.resolve(config.clusterId().toString());
+        RaftLogFile.requireNoEntriesBehindDamage(own.resolve("current"));
         FormerWrites.makeDurable(own.resolve("current"));
         this.requests = new VoterRequests(
                 ownId,

@@ -137,6 +137,13 @@ class MetadataFilesTest {
             Files.write(file, damaged);
             assertEquals(new RaftLogRepair.Result.Whole(), RaftLogRepair.cutUnfinishedWrite(directory), "bit " + bit);
         }
+        for (int length = 0; length < 256; length++) {
+            var damaged = whole.clone();
+            damaged[start] = (byte) length;
+            Files.write(file, damaged);
+            assertEquals(
+                    new RaftLogRepair.Result.Whole(), RaftLogRepair.cutUnfinishedWrite(directory), "length " + length);
+        }
         for (int written = start + 1; written <= end - Integer.BYTES; written++) {
             Files.write(file, Arrays.copyOf(Arrays.copyOf(whole, written), whole.length));
             assertTrue(RaftLogFile.read(file).damage().orElseThrow().isUnfinished(), "up to " + written);
@@ -147,6 +154,28 @@ class MetadataFilesTest {
         assertInstanceOf(RaftLogRepair.Result.Cut.class, RaftLogRepair.cutUnfinishedWrite(directory));
         assertEquals(start, Files.size(file));
         started(50_000).close();
+    }
+
+    /// Ratis takes an entry that seems to reach beyond the file's end for a torn one, and drops all from there on.
+    @Test
+    void aWrongLengthThatReachesBeyondTheFileKeepsTheVoterFromStarting() throws Exception {
+        try (var quorum = started(50_000)) {
+            quorum.client().propose(Commands.register(1)).get(20, TimeUnit.SECONDS);
+            quorum.client().propose(Commands.register(2)).get(20, TimeUnit.SECONDS);
+        }
+        deleteSnapshots();
+        var file = lastLogFile();
+        var damaged = Arrays.copyOf(
+                Files.readAllBytes(file), (int) RaftLogFile.read(file).end());
+        // The header has eight bytes, and the first entry a length of one byte and a checksum of four.
+        damaged[8 + 1 + damaged[8] + 4] |= (byte) 0x80;
+        Files.write(file, damaged);
+
+        var refusal =
+                assertThrows(QuorumStartException.class, () -> started(50_000).close());
+
+        assertEquals(QuorumStartException.Reason.STATE_DAMAGED, refusal.reason());
+        assertEquals(damaged.length, Files.size(file));
     }
 
     @Test
