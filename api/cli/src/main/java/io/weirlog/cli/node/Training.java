@@ -19,6 +19,7 @@ import io.weirlog.server.config.NodeConfig;
 import io.weirlog.server.config.NodeConfigLoader;
 import io.weirlog.server.config.NodeKeys;
 import io.weirlog.server.config.SecurityKeys;
+import io.weirlog.server.config.StorageKeys;
 import io.weirlog.server.tls.DevelopmentCa;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -90,6 +91,7 @@ final class Training {
                 .withFlag(NodeKeys.RAFT_PORT, Integer.toString(ports.raft()))
                 .withFlag(NodeKeys.KAFKA_PORT, "0")
                 .withFlag(NodeKeys.HTTP_PORT, "0")
+                .withFlag(StorageKeys.DISK_BALLAST, "0")
                 .withFlag(SecurityKeys.TLS_MODE, id == 1 ? "allow" : "prefer")
                 .withFlag(SecurityKeys.TLS_CA, folder.resolve("ca.crt").toString())
                 .withFlag(
