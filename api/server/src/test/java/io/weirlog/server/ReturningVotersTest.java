@@ -162,6 +162,16 @@ class ReturningVotersTest {
             cluster.stop(id);
             putBack(id);
         }
+        // A leader steps down without its majority, but one with this timeout could outlast the stop of the others.
+        await(
+                "1 is not active",
+                () -> cluster.node(1)
+                        .client()
+                        .controllers()
+                        .describe()
+                        .active()
+                        .filter(new BrokerId(1)::equals)
+                        .isEmpty());
 
         cluster.start(2, 3);
 

@@ -127,10 +127,6 @@ class VoterRestartsTest {
     private static ServerProcesses processes(Path disks) {
         var net = ProcessHandle.current().pid() % 250;
         return new ServerProcesses(
-                disks,
-                BROKERS,
-                id -> "127.83." + net + "." + id,
-                id -> List.of(),
-                List.of("http.port=off", "controller.replace.delay=1h"));
+                disks, BROKERS, id -> "127.83." + net + "." + id, id -> List.of(), List.of("http.port=off"));
     }
 }

@@ -20,8 +20,7 @@ class HelmMistakesTest extends OnKubernetes {
 
     @BeforeAll
     void install() throws Exception {
-        // A controller without its volume stays down until the test removes it.
-        release.install("--set-string 'config.controller\\.replace\\.delay=1h'");
+        release.install("");
         load = Load.start(release);
     }
 

@@ -20,7 +20,7 @@ public interface NodeListener {
     /// Whether that voter is known to have another history, so that its messages must be refused.
     boolean isApart(BrokerId voter);
 
-    /// One past the last entry that another voter with this history has reported as committed; 0 without a report.
+    /// One past the last entry that another voter with this history has lately reported as committed, or 0.
     long reportedCommitEnd();
 
     void roleChanged(QuorumRole role);

@@ -32,12 +32,11 @@ public final class ControllerKeys {
             "400",
             "Controllers: how long the active controller may be silent before an election starts. It grows up to"
                     + " eightfold while elections keep failing.");
-    public static final ConfigKey<Duration> CONTROLLER_REPLACE_DELAY = KEYS.key(
+    public static final ConfigKey<Duration> CONTROLLER_REPLACE_DELAY = KEYS.optional(
             "controller.replace.delay",
             ConfigTypes.duration(Duration.ZERO, Duration.ofDays(365)),
-            "60s",
-            "Controllers: how long one that starts with an empty disk waits for an operator, before it leaves the"
-                    + " quorum and joins again by itself.");
+            "Controllers: how long one that starts with an empty disk waits, before it leaves the quorum and joins"
+                    + " again by itself. Without it, it waits for weirlog controller remove.");
     public static final ConfigKey<Integer> DISK_TIMEOUT_MS = KEYS.key(
             "disk.timeout.ms",
             ConfigTypes.integer(500, 3_600_000),

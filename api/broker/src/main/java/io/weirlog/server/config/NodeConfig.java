@@ -236,13 +236,13 @@ public record NodeConfig(
     /// @param electionTimeoutMillis a controller that has no contact with the active one for this long starts an
     ///     election
     /// @param diskTimeoutMillis a disk that takes longer for a write or sync counts as failed for now
-    /// @param replaceDelay how long a controller that has lost its metadata leaves its removal to an operator
+    /// @param replaceDelay how long a controller that has lost its metadata waits for an operator; empty: no limit
     public record Liveness(
             int sessionTimeoutMillis,
             int brokenStreamGraceMillis,
             int electionTimeoutMillis,
             int diskTimeoutMillis,
-            Duration replaceDelay) {}
+            Optional<Duration> replaceDelay) {}
 
     /// Limits on the node's concurrent work.
     ///

@@ -231,7 +231,7 @@ public final class NodeConfigLoader {
                         value(settings, ControllerKeys.CONTROLLER_BROKEN_STREAM_GRACE_MS),
                         value(settings, ControllerKeys.CONTROLLER_ELECTION_TIMEOUT_MS),
                         value(settings, ControllerKeys.DISK_TIMEOUT_MS),
-                        value(settings, ControllerKeys.CONTROLLER_REPLACE_DELAY)),
+                        optional(settings, ControllerKeys.CONTROLLER_REPLACE_DELAY)),
                 new LeaderBalancer.Rules(
                         value(settings, ControllerKeys.AUTO_LEADER_REBALANCE_ENABLE),
                         TimeUnit.SECONDS.toMillis(

@@ -21,7 +21,7 @@ import java.util.stream.Collectors;
 /// there is a quorum, in which this node does not vote     -> joins
 /// ... in which it votes, and it was never in service      -> takes its place: the others began without it
 /// ... in which it votes, and it was in service            -> waits to be removed: its log and its votes are lost
-/// ... and the active controller has missed it for a while -> has itself removed
+/// ... and it was missed for the configured delay, if any  -> has itself removed
 /// a founder does not answer                               -> waits: that founder may know of a quorum
 /// ```
 public final class BootstrapDecision {
@@ -47,15 +47,16 @@ public final class BootstrapDecision {
     /// node was waiting, no quorum can form without it.
     private final Set<BrokerId> empty = new HashSet<>();
 
-    private final Duration replaceDelay;
+    private final Optional<Duration> replaceDelay;
 
     /// Since when an active controller has missed this voter in every round.
     private OptionalLong missedSinceMillis = OptionalLong.empty();
 
     /// @param founders the quorum's founders according to this node's configuration
     /// @param partition the directory of any partition that this node stores; empty if it stores none
-    /// @param replaceDelay how long a voter that has lost its metadata leaves its removal to an operator
-    public BootstrapDecision(BrokerId self, Set<BrokerId> founders, Optional<String> partition, Duration replaceDelay) {
+    /// @param replaceDelay how long a voter without its metadata waits for an operator; empty: no limit
+    public BootstrapDecision(
+            BrokerId self, Set<BrokerId> founders, Optional<String> partition, Optional<Duration> replaceDelay) {
         this.replaceDelay = replaceDelay;
         this.self = self;
         this.partition = partition;
@@ -126,7 +127,12 @@ public final class BootstrapDecision {
         if (own.get().hasRegistered() && !own.get().getRegistered()) {
             return new Result.Forms();
         }
-        long leftMillis = replaceDelay.toMillis() - (nowMillis - missedSinceMillis.orElse(nowMillis));
+        if (replaceDelay.isEmpty()) {
+            return new Result.Waits(("this controller has lost its metadata, and must not vote. Run"
+                            + " weirlog controller remove %s; it then rejoins (or restore the lost directory)")
+                    .formatted(self));
+        }
+        long leftMillis = replaceDelay.get().toMillis() - (nowMillis - missedSinceMillis.orElse(nowMillis));
         if (missedSinceMillis.isPresent() && leftMillis <= 0) {
             return new Result.Leaves();
         }

@@ -18,7 +18,7 @@ class BootstrapDecisionTest {
     private static final BrokerId ONE = new BrokerId(1);
     private static final BrokerId TWO = new BrokerId(2);
     private static final BrokerId THREE = new BrokerId(3);
-    private static final Duration DELAY = Duration.ofSeconds(60);
+    private static final Optional<Duration> DELAY = Optional.of(Duration.ofSeconds(60));
 
     private final BootstrapDecision start =
             new BootstrapDecision(THREE, Set.of(ONE, TWO, THREE), Optional.empty(), DELAY);
@@ -91,6 +91,18 @@ class BootstrapDecisionTest {
         var waits = assertInstanceOf(Result.Waits.class, start.judge(active(false), 129_000));
         assertTrue(waits.why().contains("by itself in 1 s"), waits::why);
         assertEquals(new Result.Leaves(), start.judge(active(false), 130_000));
+    }
+
+    /// A script may run the removal at any time, and must not hit a voter that has joined meanwhile.
+    @Test
+    void withoutADelayOnlyAnOperatorRemovesTheVoter() {
+        var patient = new BootstrapDecision(THREE, Set.of(ONE, TWO, THREE), Optional.empty(), Optional.empty());
+        for (long nowMillis : new long[] {0, 5_000, 61_000, 3_600_000}) {
+            var waits = assertInstanceOf(Result.Waits.class, patient.judge(active(false), nowMillis));
+            assertTrue(waits.why().contains("Run weirlog controller remove 3"), waits::why);
+        }
+        var removed = quorum(ONE, ONE, Map.of(ONE, true, TWO, true));
+        assertEquals(new Result.Joins(), patient.judge(Map.of(ONE, removed), 3_600_100));
     }
 
     private static Map<BrokerId, DescribeQuorumResponse> active(boolean thirdIsInSync) {

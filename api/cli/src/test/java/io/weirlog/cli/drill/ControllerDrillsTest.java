@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.weirlog.client.ControllerDescription;
 import io.weirlog.metadata.ratis.RaftLogFile;
-import io.weirlog.server.config.ControllerKeys;
 import io.weirlog.server.config.NodeKeys;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -27,7 +26,7 @@ class ControllerDrillsTest extends DrillBase {
     private static final String DATA = "weirlog-data";
 
     @Test
-    @Drill(of = LOST_DISK)
+    @Drill(of = LOST_DISK, runs = "controller remove")
     void aDiskIsLostWhileAnotherControllerLags() throws Exception {
         begin(cluster(3, 3));
         nodes.stop(2);
@@ -36,9 +35,9 @@ class ControllerDrillsTest extends DrillBase {
         nodes.stop(3);
         moveAway(dataDir(3));
 
-        nodes.with(3, ControllerKeys.CONTROLLER_REPLACE_DELAY, "1s");
         var started = launch(3);
         nodes.start(2);
+        operator.awaitSuccess("controller remove");
         started.join();
 
         assertThirdVotes();

@@ -33,8 +33,8 @@ final class ClusterTexts {
                         silent.size() + " of " + all + " controllers are unreachable or far behind: "
                                 + FindingTexts.names(silent) + ".",
                         "They are stopped or cut off from the active controller, or their disks are slow.",
-                        "Start them again, or replace them. One that runs with an empty disk or an older copy"
-                                + " leaves the quorum and joins again by itself; its log says when. Without a majority"
+                        "Start them again, or replace them. If one runs with an empty disk or an older copy, its"
+                                + " log says what it needs. Without a majority"
                                 + " the metadata cannot be changed.",
                         List.of(Commands.weirlog("controller list")),
                         Map.of());

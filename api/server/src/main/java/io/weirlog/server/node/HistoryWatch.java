@@ -86,13 +86,14 @@ final class HistoryWatch implements AutoCloseable {
         var verdict = answer.map(VoterAnswer::history).map(own::against).orElse(VoterHistory.Verdict.SAME);
         if (verdict == VoterHistory.Verdict.SAME) {
             apart.remove(id);
-            answer.ifPresent(other -> findings.committed(other.quorum().getCommitEnd()));
+            answer.ifPresent(other -> findings.committed(own, other));
             if (answer.filter(this::showsOlderCopy).isPresent()) {
                 timer.shutdown();
                 quorum.supersede(
                         "this controller's metadata are an older copy: it has acknowledged entries to controller " + id
                                 + " that it no longer has. Start this node again: it leaves the quorum, and joins again (M1)");
-            } else if (answer.map(other -> other.history().confirmed()).orElse(true)
+            } else if (answer.map(other -> other.history().confirmed() && other.hasQuorum())
+                            .orElse(true)
                     && quorum.role().equals(new QuorumRole.Following(id))) {
                 comparedTerm = own.term();
             }

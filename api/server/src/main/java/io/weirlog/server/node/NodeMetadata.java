@@ -123,7 +123,7 @@ final class NodeMetadata implements BrokerMetadata, AutoCloseable {
         this.tls = tls;
         ballast = resources.opened(new Ballast(roots(config), DiskReserve.DISKS));
         startsEmpty = !Files.exists(directory.resolve("raft"));
-        var findings = new VoterFindings();
+        var findings = new VoterFindings(System::nanoTime);
         quorum = new QuorumStart(config, identity, tls, directory, executor)
                 .start(meters, findings)
                 .map(resources::opened);

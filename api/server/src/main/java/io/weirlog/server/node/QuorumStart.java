@@ -56,10 +56,7 @@ record QuorumStart(NodeConfig config, NodeIdentity identity, NodeTls tls, Path d
         boolean forms = former != PreviousVoterState.NONE || !config.isFounderOfSeveral() || awaitForms();
         try {
             var quorum = MetadataQuorum.start(
-                    quorumConfig(forms ? founders : others()),
-                    meters,
-                    findings.apart()::contains,
-                    findings.commitEnd()::get);
+                    quorumConfig(forms ? founders : others()), meters, findings.apart()::contains, findings::commitEnd);
             try {
                 checkPort(quorum);
                 return Optional.of(quorum);
@@ -108,9 +105,12 @@ record QuorumStart(NodeConfig config, NodeIdentity identity, NodeTls tls, Path d
                             + ": name its controllers in controller.quorum, so that this node can join them");
                 }
                 // A listed node goes on asking before its Raft starts. Another one would answer as the former voter.
-                if (!voter.leave() && !config.isFounderOfSeveral()) {
-                    throw new NodeStartException("this controller must not vote with the metadata in " + directory
-                            + ", and the others have not removed it: start a majority of them, then this node");
+                while (!voter.leave() && !config.isFounderOfSeveral()) {
+                    LOG.warn(
+                            "this controller must not vote with the metadata in {}, and waits until the others have"
+                                    + " removed it: start a majority of them, or run weirlog controller remove {}",
+                            directory,
+                            config.nodeId());
                 }
                 LOG.warn(
                         "the cluster has continued without this controller's history: its metadata directory was moved"

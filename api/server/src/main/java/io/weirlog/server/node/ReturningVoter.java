@@ -53,7 +53,7 @@ record ReturningVoter(VoterCalls calls, Path directory, List<NodeConfig.Controll
             return;
         }
         long deadlineNanos = System.nanoTime() + ELECTION_MAX.toNanos();
-        while (areElecting(own, answers) && System.nanoTime() - deadlineNanos < 0) {
+        while (expectsActive(own, answers) && System.nanoTime() - deadlineNanos < 0) {
             TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
             answers = answers();
         }
@@ -63,20 +63,26 @@ record ReturningVoter(VoterCalls calls, Path directory, List<NodeConfig.Controll
         }
         for (var answer : answers) {
             if (own.against(answer.history()) == VoterHistory.Verdict.SAME) {
-                findings.committed(answer.quorum().getCommitEnd());
+                findings.committed(own, answer);
             } else {
                 findings.apart().add(answer.history().id());
             }
         }
     }
 
-    /// Whether the others have no active controller yet, but need no vote of this one, which may be an older copy.
-    private static boolean areElecting(VoterHistory own, List<VoterAnswer> answers) {
-        long running = answers.stream()
-                .map(VoterAnswer::history)
-                .filter(other -> own.voters().contains(other.id()) && own.against(other) == VoterHistory.Verdict.SAME)
-                .count();
-        return 2 * running > own.voters().size()
+    /// Whether no active controller has answered yet, although the others follow one or can elect one without this
+    /// voter. Only its answer shows an older copy, which would otherwise start and then stop.
+    private static boolean expectsActive(VoterHistory own, List<VoterAnswer> answers) {
+        var running = answers.stream()
+                .filter(other -> own.voters().contains(other.history().id())
+                        && own.against(other.history()) == VoterHistory.Verdict.SAME)
+                .map(VoterAnswer::quorum)
+                .toList();
+        boolean followOne = running.stream()
+                .anyMatch(view -> view.hasActiveNodeId()
+                        && view.getActiveNodeId() != view.getNodeId()
+                        && view.getActiveNodeId() != own.id().value());
+        return (followOne || 2 * running.size() > own.voters().size())
                 && answers.stream().noneMatch(answer -> answer.history().confirmed());
     }
 
