@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.grpc.StatusRuntimeException;
 import io.weirlog.client.NewTopic;
 import io.weirlog.common.BrokerId;
 import io.weirlog.metadata.inspect.MetadataFiles;
@@ -18,6 +19,7 @@ import io.weirlog.server.node.Node;
 import io.weirlog.testing.Folders;
 import io.weirlog.testing.FreePorts;
 import io.weirlog.v1.CreateTopicRequest;
+import io.weirlog.v1.DescribeQuorumRequest;
 import io.weirlog.v1.Replicas;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -163,20 +165,21 @@ class ReturningVotersTest {
             putBack(id);
         }
         // A leader steps down without its majority, but one with this timeout could outlast the stop of the others.
-        await(
-                "1 is not active",
-                () -> cluster.node(1)
-                        .client()
-                        .controllers()
-                        .describe()
-                        .active()
-                        .filter(new BrokerId(1)::equals)
-                        .isEmpty());
+        await("1 knows no active controller", this::firstKnowsNoneActive);
 
         cluster.start(2, 3);
 
         assertRejoined();
         assertFalse(cluster.node(3).client().recoveries().describe().open(), "the metadata did not go back");
+    }
+
+    private boolean firstKnowsNoneActive() {
+        try {
+            var view = cluster.node(1).quorum().describeQuorum(DescribeQuorumRequest.getDefaultInstance());
+            return !view.hasActiveNodeId();
+        } catch (StatusRuntimeException _) {
+            return false; // It has relayed the call to a stopped leader.
+        }
     }
 
     /// Returns false if the node stops because it is an older copy.
