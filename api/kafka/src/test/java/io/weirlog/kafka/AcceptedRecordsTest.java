@@ -10,15 +10,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.compress.Compression;
-import org.apache.kafka.common.message.ListOffsetsRequestData;
-import org.apache.kafka.common.message.ListOffsetsResponseData.ListOffsetsPartitionResponse;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.common.requests.FetchResponse;
-import org.apache.kafka.common.requests.ListOffsetsResponse;
-import org.apache.kafka.common.requests.ProduceResponse;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -41,13 +37,8 @@ class AcceptedRecordsTest {
     /// Returns the offset, or the error.
     private String produce(String topic, MemoryRecords records) throws IOException {
         try (var client = Wire.to(node)) {
-            var answer = (ProduceResponse) client.ask(ApiKeys.PRODUCE, VERSION, Samples.produce(topic, -1, records));
-            var partition = answer.data()
-                    .responses()
-                    .iterator()
-                    .next()
-                    .partitionResponses()
-                    .getFirst();
+            var answer = client.ask(ApiKeys.PRODUCE, VERSION, Samples.produce(topic, -1, records));
+            var partition = Samples.produced(answer);
             var error = Errors.forCode(partition.errorCode());
             return error == Errors.NONE ? Long.toString(partition.baseOffset()) : error.name();
         }
@@ -130,20 +121,11 @@ class AcceptedRecordsTest {
         assertEquals(
                 List.of(-DAY_MILLIS, YEAR_ONE_MILLIS, DAY_MILLIS),
                 fetch(topic).stream().map(record -> record.timestamp()).toList());
-        assertEquals(2, listed(topic, 0).offset());
+        assertEquals(2, Samples.listed(node, topic, 0).offset());
         var stamped = topic("stamped", Map.of("message.timestamp.type", "LogAppendTime"));
         assertEquals("0", produce(stamped, at(-DAY_MILLIS)));
         var bounded = topic("bounded", Map.of("message.timestamp.before.max.ms", "1000"));
         assertEquals("INVALID_TIMESTAMP", produce(bounded, at(-DAY_MILLIS)));
-    }
-
-    private ListOffsetsPartitionResponse listed(String topic, long timestamp) throws IOException {
-        var request = (ListOffsetsRequestData) Samples.request(ApiKeys.LIST_OFFSETS, 7);
-        request.topics().getFirst().setName(topic).partitions().getFirst().setTimestamp(timestamp);
-        try (var client = Wire.to(node)) {
-            var answer = (ListOffsetsResponse) client.ask(ApiKeys.LIST_OFFSETS, 7, request);
-            return answer.data().topics().getFirst().partitions().getFirst();
-        }
     }
 
     /// kafka-go always sends the session id -1.

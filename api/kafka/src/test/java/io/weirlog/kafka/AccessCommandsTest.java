@@ -21,7 +21,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.tools.AclCommand;
 import org.apache.kafka.tools.ConfigCommand;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -29,7 +29,9 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// `kafka-acls` and `kafka-configs` at a node with `auth.mode=on`, given by somebody who may change the cluster.
 class AccessCommandsTest {
+    @AutoClose
     private static TestNode node;
+
     private static Path login;
 
     @BeforeAll
@@ -50,11 +52,6 @@ class AccessCommandsTest {
                 .map(config -> config.getKey() + "=" + config.getValue())
                 .collect(Collectors.joining("\n"));
         return Files.writeString(file, lines);
-    }
-
-    @AfterAll
-    static void stop() {
-        node.close();
     }
 
     private static String acls(String... args) throws Exception {

@@ -27,7 +27,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.DescribeTopicPartitionsResponse;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -36,17 +36,13 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /// Administrative requests that Kafka's own client does not send.
 class AdminEdgesTest {
+    @AutoClose
     private static TestNode node;
 
     @BeforeAll
     static void start(@TempDir Path folder) throws NodeStartException {
         node = KafkaSetup.in(folder).start();
         node.create(Samples.TOPIC, 3);
-    }
-
-    @AfterAll
-    static void stop() {
-        node.close();
     }
 
     private static Map<Errors, Integer> errors(ApiKeys key, ApiMessage request) throws IOException {

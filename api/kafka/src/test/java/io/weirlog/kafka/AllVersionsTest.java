@@ -13,7 +13,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ApiVersionsResponse;
 import org.apache.kafka.common.requests.FetchResponse;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -29,6 +29,7 @@ class AllVersionsTest {
     /// They change what comes over a connection. [LoginTest] has them.
     private static final Set<ApiKeys> OF_LOGINS = Set.of(ApiKeys.SASL_HANDSHAKE, ApiKeys.SASL_AUTHENTICATE);
 
+    @AutoClose
     private static TestNode node;
 
     @BeforeAll
@@ -41,11 +42,6 @@ class AllVersionsTest {
         GroupSamples.make(node);
         TransactionSamples.make(node);
         node.client().admin().access().createUser("known", "secret".toCharArray());
-    }
-
-    @AfterAll
-    static void stop() {
-        node.close();
     }
 
     @Test

@@ -10,7 +10,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ApiVersionsResponse;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -18,16 +18,12 @@ class ApiVersionsTest {
     private static final ApiVersion OWN =
             new ApiVersion().setApiKey(ApiKeys.API_VERSIONS.id).setMaxVersion((short) 5);
 
+    @AutoClose
     private OpenPort port;
 
     @BeforeEach
     void open() throws IOException {
         port = new OpenPort();
-    }
-
-    @AfterEach
-    void close() {
-        port.close();
     }
 
     @Test

@@ -20,7 +20,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.tools.ConfigCommand;
 import org.apache.kafka.tools.TopicCommand;
 import org.apache.kafka.tools.reassign.ReassignPartitionsCommand;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -34,6 +34,7 @@ class BrokerSettingsToolsTest {
     @TempDir
     private static Path folder;
 
+    @AutoClose
     private static TestCluster cluster;
 
     @BeforeAll
@@ -41,11 +42,6 @@ class BrokerSettingsToolsTest {
         cluster = KafkaSetup.cluster(folder, 2)
                 .with(StorageKeys.REASSIGNMENT_BYTES_PER_SECOND, "unlimited")
                 .startAll();
-    }
-
-    @AfterAll
-    static void stop() {
-        cluster.close();
     }
 
     private static String run(ShellCommand.Main command, String line) throws Exception {

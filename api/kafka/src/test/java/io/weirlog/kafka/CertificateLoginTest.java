@@ -10,11 +10,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.weirlog.client.AccessOperation;
 import io.weirlog.client.AccessRule;
 import io.weirlog.client.ResourceType;
-import io.weirlog.client.TlsOptions;
 import io.weirlog.server.config.SecurityKeys;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.server.tls.DevelopmentCa;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -25,7 +23,7 @@ import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.errors.AuthorizationException;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
@@ -45,24 +43,15 @@ class CertificateLoginTest {
 
     private static final DevelopmentCa AUTHORITY = DevelopmentCa.create("Test CA", VALID);
 
+    @AutoClose
     private static TestNode node;
 
     @BeforeAll
     static void start(@TempDir Path folder) throws Exception {
-        var trusted = Files.writeString(folder.resolve("ca.crt"), AUTHORITY.certificatePem());
-        var own = AUTHORITY.node("app-root", List.of("127.0.0.1"), VALID);
-        var certificate = Files.writeString(folder.resolve("node.crt"), own.certificatePem());
-        var key = Files.writeString(folder.resolve("node.key"), own.keyPem());
-        node = KafkaSetup.in(folder.resolve("data"))
-                .with(SecurityKeys.TLS_MODE, "on")
-                .with(SecurityKeys.TLS_CERTIFICATE, certificate.toString())
-                .with(SecurityKeys.TLS_KEY, key.toString())
-                .with(SecurityKeys.TLS_CLIENT_AUTH, "required")
-                .with(SecurityKeys.TLS_CA, trusted.toString())
+        node = KafkaSetup.mutualTls(folder, AUTHORITY, "app-root", VALID)
                 .with(SecurityKeys.AUTH_MODE, "on")
                 .with(SecurityKeys.AUTH_SUPER_USERS, "root")
                 .with(SecurityKeys.AUTH_CERTIFICATE_RULES, "RULE:^CN=app-(.*)$/$1/L")
-                .withClient(builder -> builder.tls(TlsOptions.trusting(trusted).withCertificate(certificate, key)))
                 .start();
         node.create("orders", 1);
         var access = node.client().admin().access();
@@ -71,21 +60,8 @@ class CertificateLoginTest {
         access.alterRules(List.of(), List.of(rule), false);
     }
 
-    @AfterAll
-    static void stop() {
-        node.close();
-    }
-
     private static Map<String, Object> showing(String commonName) {
-        var own = AUTHORITY.client(commonName, VALID);
-        var configs = new HashMap<String, Object>();
-        configs.put("security.protocol", "SSL");
-        configs.put("ssl.truststore.type", "PEM");
-        configs.put("ssl.truststore.certificates", AUTHORITY.certificatePem());
-        configs.put("ssl.keystore.type", "PEM");
-        configs.put("ssl.keystore.certificate.chain", own.certificatePem());
-        configs.put("ssl.keystore.key", own.keyPem());
-        return configs;
+        return new HashMap<>(Logged.certificate(AUTHORITY, commonName, VALID));
     }
 
     private static RecordMetadata write(Map<String, Object> configs) throws ExecutionException, InterruptedException {

@@ -7,8 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
-import io.grpc.Metadata;
-import io.grpc.stub.MetadataUtils;
 import io.weirlog.client.WeirlogClient;
 import io.weirlog.server.config.RequestKeys;
 import io.weirlog.server.fixture.NodeSetup;
@@ -114,11 +112,7 @@ class ClientsWithoutLoginTest {
     }
 
     private static void append(ManagedChannel channel) {
-        var headers = new Metadata();
-        headers.put(
-                Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER), "Bearer " + NodeSetup.ADMIN_TOKEN);
-        var result = ProducerServiceGrpc.newBlockingStub(channel)
-                .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers))
+        var result = ProducerServiceGrpc.newBlockingStub(Logged.withToken(channel, NodeSetup.ADMIN_TOKEN))
                 .withDeadlineAfter(20, TimeUnit.SECONDS)
                 .append(AppendRequest.newBuilder()
                         .setTopic("orders")

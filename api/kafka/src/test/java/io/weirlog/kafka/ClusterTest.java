@@ -30,7 +30,7 @@ import org.apache.kafka.common.requests.FetchResponse;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
 import org.apache.kafka.common.requests.MetadataResponse;
 import org.apache.kafka.common.requests.ProduceResponse;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -42,6 +42,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ClusterTest {
     private static final int BROKERS = 3;
 
+    @AutoClose
     private static TestCluster cluster;
 
     private String topicName;
@@ -64,11 +65,6 @@ class ClusterTest {
                 await(() -> Samples.fetched(client, topicName).errorCode() != Errors.UNKNOWN_TOPIC_OR_PARTITION.code());
             }
         }
-    }
-
-    @AfterAll
-    static void stop() {
-        cluster.close();
     }
 
     private MetadataResponsePartition partition(Wire client, int partition) throws IOException {
@@ -98,12 +94,7 @@ class ClusterTest {
             var topic = request.topicData().iterator().next();
             topic.setPartitionData(Collections.nCopies(2, topic.partitionData().getFirst()));
             var answer = (ProduceResponse) client.ask(ApiKeys.PRODUCE, 12, request);
-            var refused = answer.data()
-                    .responses()
-                    .iterator()
-                    .next()
-                    .partitionResponses()
-                    .getFirst();
+            var refused = Samples.produced(answer);
             assertEquals(Errors.NOT_LEADER_OR_FOLLOWER.code(), refused.errorCode());
             assertEquals(places.leaderId, refused.currentLeader().leaderId());
             var endpoint = Objects.requireNonNull(answer.data().nodeEndpoints().find(places.leaderId));

@@ -44,7 +44,7 @@ import org.apache.kafka.common.message.JoinGroupRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.requests.ConsumerGroupHeartbeatResponse;
 import org.apache.kafka.common.utils.Utils;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -62,12 +62,9 @@ class ConsumerProtocolTest {
     private static final String HEARTBEAT = "consumer.heartbeat.interval.ms";
 
     private final TestNode node = SHARED.get();
-    private final Admin admin = Admins.of(node);
 
-    @AfterEach
-    void closeAdmin() {
-        admin.close();
-    }
+    @AutoClose
+    private final Admin admin = Admins.of(node);
 
     /// Creates a topic, whose name also serves as a group id.
     private String topic(String name) {

@@ -1,5 +1,6 @@
 package io.weirlog.kafka;
 
+import static io.weirlog.kafka.Samples.assertServed;
 import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -73,11 +74,6 @@ class DisconnectsTest {
             port.close();
         }
         assertEquals(0, port.memory.bytesInUse());
-    }
-
-    private static void assertServed(Wire client) throws IOException {
-        var answer = client.ask(ApiKeys.API_VERSIONS, 0, Samples.request(ApiKeys.API_VERSIONS, 0));
-        assertEquals(ApiKeys.API_VERSIONS, answer.apiKey());
     }
 
     @Test

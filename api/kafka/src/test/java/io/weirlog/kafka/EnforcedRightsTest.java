@@ -11,7 +11,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -21,7 +21,9 @@ import org.junit.jupiter.api.io.TempDir;
 /// table.
 @Tag("slow")
 class EnforcedRightsTest {
+    @AutoClose
     private static TestNode node;
+
     private static String token;
 
     @BeforeAll
@@ -42,11 +44,6 @@ class EnforcedRightsTest {
                 rule(AccessOperation.ALL, ResourceType.TOPIC),
                 rule(AccessOperation.ALL, ResourceType.GROUP),
                 rule(AccessOperation.ALL, ResourceType.CLUSTER));
-    }
-
-    @AfterAll
-    static void stop() {
-        node.close();
     }
 
     private static AccessRule rule(AccessOperation operation, ResourceType type) {

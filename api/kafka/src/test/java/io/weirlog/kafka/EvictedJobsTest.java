@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.consumer.AcknowledgeType;
 import org.apache.kafka.common.protocol.Errors;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -28,6 +28,8 @@ import org.junit.jupiter.api.io.TempDir;
 /// The archive's cache has room for one record, and another reader takes that room before each take.
 class EvictedJobsTest {
     private static final List<String> TOPICS = List.of("jobs", "shared", "rival");
+
+    @AutoClose
     private static TestNode node;
 
     @BeforeAll
@@ -49,11 +51,6 @@ class EvictedJobsTest {
             var log = folder.resolve("node/partitions/" + topic + "-0");
             await(() -> Files.exists(log) && Files.notExists(log.resolve("00000000000000000000.log")));
         }
-    }
-
-    @AfterAll
-    static void stop() {
-        node.close();
     }
 
     @Test

@@ -26,7 +26,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.Records;
 import org.apache.kafka.common.requests.FetchResponse;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -37,7 +37,9 @@ class FetchEdgesTest {
     private static final int BATCH_VALUE_CHARS = 30_000;
     private static final String TOPIC = "fetched";
 
+    @AutoClose
     private static TestNode node;
+
     private static Path data;
 
     /// Two batches in each of two partitions.
@@ -61,11 +63,6 @@ class FetchEdgesTest {
                 }
             }
         }
-    }
-
-    @AfterAll
-    static void stop() {
-        node.close();
     }
 
     private static FetchRequestData fetch(int maxBytes, int partitionMaxBytes) {

@@ -25,7 +25,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.record.internal.SimpleRecord;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -34,7 +34,9 @@ import org.junit.jupiter.api.io.TempDir;
 /// Two users write to one partition, and neither can use the other's producer id.
 @Timeout(60)
 class ForeignProducersTest {
+    @AutoClose
     private static TestNode node;
+
     private static String bobsToken;
 
     @BeforeAll
@@ -50,11 +52,6 @@ class ForeignProducersTest {
                     AccessRule.allow(user, WRITE, TRANSACTIONAL_ID, user));
             access.alterRules(List.of(), rules, true);
         }
-    }
-
-    @AfterAll
-    static void stop() {
-        node.close();
     }
 
     private static Producer<String, String> producer(String user, String key, String value) {

@@ -2,9 +2,6 @@ package io.weirlog.kafka;
 
 import com.google.protobuf.ByteString;
 import io.grpc.Channel;
-import io.grpc.ClientInterceptors;
-import io.grpc.Metadata;
-import io.grpc.stub.MetadataUtils;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.v1.AdminServiceGrpc;
 import io.weirlog.v1.AppendRequest;
@@ -67,9 +64,7 @@ final class GreedyClients implements AutoCloseable {
     }
 
     private Channel channel(String token) {
-        var headers = new Metadata();
-        headers.put(Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER), "Bearer " + token);
-        return ClientInterceptors.intercept(node.channel, MetadataUtils.newAttachHeadersInterceptor(headers));
+        return Logged.withToken(node.channel, token);
     }
 
     Client append(String token, String topic, int bytes) {

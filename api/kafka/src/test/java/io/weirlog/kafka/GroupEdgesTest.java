@@ -18,13 +18,14 @@ import org.apache.kafka.common.requests.JoinGroupResponse;
 import org.apache.kafka.common.requests.LeaveGroupResponse;
 import org.apache.kafka.common.requests.OffsetCommitResponse;
 import org.apache.kafka.common.requests.OffsetFetchResponse;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Requests about groups of which not all, or nothing, can be done.
 class GroupEdgesTest {
+    @AutoClose
     private static TestNode node;
 
     @BeforeAll
@@ -32,11 +33,6 @@ class GroupEdgesTest {
         node = KafkaSetup.in(folder).start();
         node.create(Samples.TOPIC, 2);
         GroupSamples.make(node);
-    }
-
-    @AfterAll
-    static void stop() {
-        node.close();
     }
 
     private static OffsetCommitRequestPartition offset(int partition, String note) {

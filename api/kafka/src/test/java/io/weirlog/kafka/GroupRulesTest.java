@@ -52,7 +52,7 @@ import org.apache.kafka.common.requests.FindCoordinatorRequest.CoordinatorType;
 import org.apache.kafka.common.requests.OffsetFetchResponse;
 import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -68,17 +68,14 @@ class GroupRulesTest {
             Set.of(Errors.NOT_COORDINATOR, Errors.COORDINATOR_LOAD_IN_PROGRESS, Errors.COORDINATOR_NOT_AVAILABLE);
 
     private final TestNode node = SHARED.get();
+
+    @AutoClose
     private Wire client;
 
     @BeforeEach
     void connect() throws IOException {
         client = Wire.to(node);
         ask(ApiKeys.FIND_COORDINATOR, 3, new FindCoordinatorRequestData().setKey("any"));
-    }
-
-    @AfterEach
-    void disconnect() throws IOException {
-        client.close();
     }
 
     /// Asks again while the coordinator is not ready.

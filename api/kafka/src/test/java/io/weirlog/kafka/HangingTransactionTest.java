@@ -46,12 +46,6 @@ class HangingTransactionTest {
     @RegisterExtension
     private static final Shared<TestNode> NODE = KafkaSetup.sharedNode();
 
-    private static Producer<String, String> producer(TestNode node, String id) {
-        var producer = KafkaClients.producer(node, Map.of("transactional.id", id));
-        producer.initTransactions();
-        return producer;
-    }
-
     private static void begin(Producer<String, String> producer, String topic, String value) throws Exception {
         producer.beginTransaction();
         producer.send(new ProducerRecord<>(topic, 0, null, value)).get();
@@ -81,7 +75,7 @@ class HangingTransactionTest {
         var topic = NODE.name("whole");
         node.create(topic, 2);
         try (var admin = Admins.of(node);
-                var producer = producer(node, topic)) {
+                var producer = KafkaClients.transactional(node, topic)) {
             begin(producer, topic, "aborted");
             producer.send(new ProducerRecord<>(topic, 1, null, "aborted")).get();
             admin.abortTransaction(openIn(admin, topic)).all().get();
@@ -101,7 +95,7 @@ class HangingTransactionTest {
         node.create(topic, 1);
         try (var admin = Admins.of(node);
                 var wire = Wire.to(node);
-                var producer = producer(node, topic)) {
+                var producer = KafkaClients.transactional(node, topic)) {
             begin(producer, topic, "former");
             var former = openIn(admin, topic);
             producer.abortTransaction();
@@ -183,7 +177,7 @@ class HangingTransactionTest {
             cluster.start(1); // The coordinators stay on this node.
             var node = cluster.node(1);
             try (var admin = Admins.of(node);
-                    var producer = producer(node, "billing")) {
+                    var producer = KafkaClients.transactional(node, "billing")) {
                 cluster.start(2, 3);
                 var topic = new NewTopic("orders", Map.of(0, List.of(2, 3)))
                         .configs(Map.of("min.insync.replicas", "1", "unclean.leader.election.enable", "true"));

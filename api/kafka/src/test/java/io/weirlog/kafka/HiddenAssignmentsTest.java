@@ -31,7 +31,7 @@ import org.apache.kafka.common.message.DescribeGroupsResponseData;
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -40,7 +40,9 @@ import org.junit.jupiter.api.io.TempDir;
 /// The assignments of a group reveal no topic to a user who may not see it.
 @Timeout(60)
 class HiddenAssignmentsTest {
+    @AutoClose
     private static TestNode node;
+
     private static String token;
 
     @BeforeAll
@@ -50,11 +52,6 @@ class HiddenAssignmentsTest {
         access.createUser("ann", "secret".toCharArray());
         token = access.createToken("ann", Duration.ofHours(1), "").text();
         access.alterRules(List.of(), EnforcedRightsTest.everything(), true);
-    }
-
-    @AfterAll
-    static void stop() {
-        node.close();
     }
 
     private static void hide(String topic) {

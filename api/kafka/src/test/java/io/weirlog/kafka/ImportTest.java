@@ -24,7 +24,7 @@ import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.errors.PolicyViolationException;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -38,16 +38,12 @@ class ImportTest {
     @TempDir
     private static Path folder;
 
+    @AutoClose
     private static TestCluster cluster;
 
     @BeforeAll
     static void start() throws Exception {
         cluster = KafkaSetup.cluster(folder, BROKERS).startAll();
-    }
-
-    @AfterAll
-    static void stop() {
-        cluster.close();
     }
 
     private static PartitionRef importing(String topic) {

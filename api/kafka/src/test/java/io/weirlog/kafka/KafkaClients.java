@@ -31,6 +31,13 @@ public final class KafkaClients {
         return new KafkaProducer<>(all, new StringSerializer(), new StringSerializer());
     }
 
+    /// Returns a producer whose transactions are initialized.
+    static Producer<String, String> transactional(TestNode node, String transactionalId) {
+        var producer = producer(node, Map.of("transactional.id", transactionalId));
+        producer.initTransactions();
+        return producer;
+    }
+
     /// Writes numbers to the first partitions in turn, and returns them as they are read.
     static List<String> write(TestNode node, String topic, int partitions, int from, int to) {
         var values = IntStream.range(from, to).mapToObj(Integer::toString).toList();

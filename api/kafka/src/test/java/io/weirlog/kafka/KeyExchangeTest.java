@@ -16,7 +16,7 @@ import java.util.List;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
@@ -26,7 +26,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 /// All ports for clients accept the JDK's groups, including those that BoringSSL lacks.
 @Tag("slow")
 class KeyExchangeTest {
+    @AutoClose
     private static TestNode node;
+
     private static SSLContext client;
 
     @BeforeAll
@@ -45,11 +47,6 @@ class KeyExchangeTest {
                 .start();
         client = SSLContext.getInstance("TLS");
         client.init(null, new TrustManager[] {TlsKeys.open(files).trustManager()}, null);
-    }
-
-    @AfterAll
-    static void stop() {
-        node.close();
     }
 
     @ParameterizedTest

@@ -2,6 +2,11 @@ package io.weirlog.kafka;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.grpc.Channel;
+import io.grpc.ClientInterceptors;
+import io.grpc.Metadata;
+import io.grpc.stub.MetadataUtils;
+import io.weirlog.server.tls.DevelopmentCa;
 import java.io.IOException;
 import java.util.Map;
 import org.apache.kafka.common.message.SaslAuthenticateRequestData;
@@ -24,6 +29,31 @@ final class Logged {
                 "sasl.jaas.config",
                 "org.apache.kafka.common.security.scram.ScramLoginModule required username=\"%s\" password=\"%s\";"
                         .formatted(user, password));
+    }
+
+    /// For Kafka's own clients: TLS with a new certificate of the authority.
+    static Map<String, Object> certificate(DevelopmentCa authority, String commonName, DevelopmentCa.Validity valid) {
+        var own = authority.client(commonName, valid);
+        return Map.of(
+                "security.protocol",
+                "SSL",
+                "ssl.truststore.type",
+                "PEM",
+                "ssl.truststore.certificates",
+                authority.certificatePem(),
+                "ssl.keystore.type",
+                "PEM",
+                "ssl.keystore.certificate.chain",
+                own.certificatePem(),
+                "ssl.keystore.key",
+                own.keyPem());
+    }
+
+    /// For gRPC stubs.
+    static Channel withToken(Channel channel, String token) {
+        var headers = new Metadata();
+        headers.put(Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER), "Bearer " + token);
+        return ClientInterceptors.intercept(channel, MetadataUtils.newAttachHeadersInterceptor(headers));
     }
 
     static SaslHandshakeResponse handshake(Wire client, int version, String mechanism) throws IOException {

@@ -28,7 +28,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.MetadataResponse;
 import org.apache.kafka.common.requests.SaslAuthenticateResponse;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -40,7 +40,9 @@ class LoginTest {
     private static final SomeRights RIGHTS = new SomeRights();
     private static final Duration LIFETIME = Duration.ofHours(1);
 
+    @AutoClose
     private static TestNode node;
+
     private static String token;
     private static String another;
 
@@ -56,11 +58,6 @@ class LoginTest {
         access.createUser("ann", "secret".toCharArray());
         token = access.createToken("ann", LIFETIME, "").text();
         another = access.createToken("bob", LIFETIME, "").text();
-    }
-
-    @AfterAll
-    static void stop() {
-        node.close();
     }
 
     @ParameterizedTest

@@ -1,5 +1,6 @@
 package io.weirlog.kafka;
 
+import static io.weirlog.kafka.Samples.assertServed;
 import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -96,11 +97,6 @@ class ManyConnectionsTest {
         for (var client : crowd.subList(first, crowd.size())) {
             assertTrue(client.readFrame().hasRemaining());
         }
-    }
-
-    private static void assertServed(Wire client) throws IOException {
-        var answer = client.ask(ApiKeys.API_VERSIONS, 0, Samples.request(ApiKeys.API_VERSIONS, 0));
-        assertEquals(ApiKeys.API_VERSIONS, answer.apiKey());
     }
 
     private static long usedBytes() {

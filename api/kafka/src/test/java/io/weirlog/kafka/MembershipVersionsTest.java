@@ -19,7 +19,7 @@ import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.JoinGroupResponse;
 import org.apache.kafka.common.requests.OffsetFetchResponse;
 import org.apache.kafka.common.requests.SyncGroupResponse;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -29,6 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class MembershipVersionsTest {
     private static final byte[] ASSIGNMENT = {3, 4, 5};
 
+    @AutoClose
     private static TestNode node;
 
     @BeforeAll
@@ -36,11 +37,6 @@ class MembershipVersionsTest {
         node = KafkaSetup.in(folder).start();
         node.create(Samples.TOPIC, 2);
         GroupSamples.make(node);
-    }
-
-    @AfterAll
-    static void stop() {
-        node.close();
     }
 
     /// An answer without an error, in that version or else in the newest one of the API.

@@ -43,7 +43,7 @@ class ProduceEdgesTest {
     private static PartitionProduceResponse produce(Wire client, String topic, MemoryRecords records)
             throws IOException {
         var answer = (ProduceResponse) client.ask(ApiKeys.PRODUCE, VERSION, Samples.produce(topic, -1, records));
-        return answer.data().responses().iterator().next().partitionResponses().getFirst();
+        return Samples.produced(answer);
     }
 
     private static Errors error(PartitionProduceResponse response) {

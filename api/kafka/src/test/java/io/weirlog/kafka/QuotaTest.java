@@ -27,7 +27,7 @@ import org.apache.kafka.common.Metric;
 import org.apache.kafka.common.MetricName;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.ThrottlingQuotaExceededException;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -38,17 +38,13 @@ import org.junit.jupiter.api.io.TempDir;
 class QuotaTest {
     private static final String VALUE = "v".repeat(100_000);
 
+    @AutoClose
     private static TestNode node;
 
     @BeforeAll
     static void start(@TempDir Path folder) throws NodeStartException {
         node = KafkaSetup.in(folder).start();
         node.create("orders", 1);
-    }
-
-    @AfterAll
-    static void stop() {
-        node.close();
     }
 
     private static void limit(String clientId, QuotaKey key, double value) {

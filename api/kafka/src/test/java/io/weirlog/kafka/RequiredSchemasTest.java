@@ -18,14 +18,11 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.InvalidRecordException;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.message.ProduceResponseData.BatchIndexAndErrorMessage;
-import org.apache.kafka.common.message.ProduceResponseData.PartitionProduceResponse;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.CompressionType;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
-import org.apache.kafka.common.requests.AbstractResponse;
-import org.apache.kafka.common.requests.ProduceResponse;
 import org.apache.kafka.common.requests.RequestHeader;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -59,16 +56,6 @@ class RequiredSchemasTest {
         return new SimpleRecord(1, key.getBytes(UTF_8), value.getBytes(UTF_8));
     }
 
-    private static PartitionProduceResponse only(AbstractResponse answer) {
-        return ((ProduceResponse) answer)
-                .data()
-                .responses()
-                .iterator()
-                .next()
-                .partitionResponses()
-                .getFirst();
-    }
-
     @Test
     void batchesOfEachCodecNameTheirWrongRecords() throws IOException {
         var topic = topic("codecs");
@@ -82,7 +69,8 @@ class RequiredSchemasTest {
                         record(key, key),
                         record(key, value),
                         record(value, value));
-                var answer = only(client.ask(ApiKeys.PRODUCE, VERSION, Samples.produce(topic, -1, records)));
+                var answer =
+                        Samples.produced(client.ask(ApiKeys.PRODUCE, VERSION, Samples.produce(topic, -1, records)));
                 assertEquals(Errors.INVALID_RECORD.code(), answer.errorCode(), answer::toString);
                 assertEquals(
                         List.of(1, 3),
@@ -107,7 +95,7 @@ class RequiredSchemasTest {
                 requests.add(client.send(ApiKeys.PRODUCE, VERSION, Samples.produce(topic, -1, records)));
             }
             for (int i = 0; i < requests.size(); i++) {
-                assertEquals(i, only(client.read(requests.get(i))).baseOffset());
+                assertEquals(i, Samples.produced(client.read(requests.get(i))).baseOffset());
             }
         }
     }

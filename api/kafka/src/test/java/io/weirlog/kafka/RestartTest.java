@@ -13,12 +13,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.message.ListOffsetsRequestData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.requests.FetchResponse;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
-import org.apache.kafka.common.requests.ListOffsetsResponse;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -56,8 +52,7 @@ class RestartTest {
         var request = Samples.fetch(TOPIC, 0);
         request.topics().getFirst().partitions().getFirst().setCurrentLeaderEpoch(0);
         try (var client = Wire.to(node)) {
-            var answer = (FetchResponse) client.ask(ApiKeys.FETCH, 12, request);
-            var partition = answer.data().responses().getFirst().partitions().getFirst();
+            var partition = Samples.fetched(client, 12, request);
             assertEquals(Errors.FENCED_LEADER_EPOCH.code(), partition.errorCode());
         }
     }
@@ -72,11 +67,6 @@ class RestartTest {
     }
 
     private static int listedEpoch(TestNode node, long timestamp) throws Exception {
-        var request = (ListOffsetsRequestData) Samples.request(ApiKeys.LIST_OFFSETS, 7);
-        request.topics().getFirst().setName(TOPIC).partitions().getFirst().setTimestamp(timestamp);
-        try (var client = Wire.to(node)) {
-            var answer = (ListOffsetsResponse) client.ask(ApiKeys.LIST_OFFSETS, 7, request);
-            return answer.data().topics().getFirst().partitions().getFirst().leaderEpoch();
-        }
+        return Samples.listed(node, TOPIC, timestamp).leaderEpoch();
     }
 }

@@ -29,7 +29,7 @@ import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -38,7 +38,9 @@ import org.junit.jupiter.api.io.TempDir;
 /// A user with a few rules, at a node that creates topics on demand.
 @Timeout(60)
 class RestrictedClientsTest {
+    @AutoClose
     private static TestNode node;
+
     private static String token;
 
     @BeforeAll
@@ -58,11 +60,6 @@ class RestrictedClientsTest {
                 AccessRule.allow("ann", ALL, GROUP, "app"),
                 AccessRule.allow("ann", WRITE, TRANSACTIONAL_ID, "app"));
         access.alterRules(List.of(), rules, true);
-    }
-
-    @AfterAll
-    static void stop() {
-        node.close();
     }
 
     private static MetadataResponseTopic lookUp(MetadataRequestTopic topic) throws IOException {

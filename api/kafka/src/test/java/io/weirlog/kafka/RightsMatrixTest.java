@@ -24,7 +24,7 @@ import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -36,7 +36,10 @@ class RightsMatrixTest {
             Set.of(ApiKeys.API_VERSIONS, ApiKeys.SASL_HANDSHAKE, ApiKeys.SASL_AUTHENTICATE);
 
     private static final SomeRights RIGHTS = new SomeRights();
+
+    @AutoClose
     private static TestNode node;
+
     private static String token;
     private static Uuid topic;
 
@@ -50,11 +53,6 @@ class RightsMatrixTest {
         access.createUser("ann", "secret".toCharArray());
         RIGHTS.give(everything());
         GroupSamples.make(node, Logged.scram("SCRAM-SHA-256", "ann", "secret"));
-    }
-
-    @AfterAll
-    static void stop() {
-        node.close();
     }
 
     @Test

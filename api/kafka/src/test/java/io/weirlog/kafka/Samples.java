@@ -1,7 +1,9 @@
 package io.weirlog.kafka;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.weirlog.server.fixture.TestNode;
 import java.io.IOException;
 import java.util.List;
 import java.util.stream.Stream;
@@ -18,6 +20,7 @@ import org.apache.kafka.common.message.InitProducerIdRequestData;
 import org.apache.kafka.common.message.ListOffsetsRequestData;
 import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsPartition;
 import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsTopic;
+import org.apache.kafka.common.message.ListOffsetsResponseData.ListOffsetsPartitionResponse;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataRequestData.MetadataRequestTopic;
 import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData;
@@ -26,12 +29,16 @@ import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData.OffsetFor
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
 import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
+import org.apache.kafka.common.message.ProduceResponseData.PartitionProduceResponse;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.Records;
 import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.FetchResponse;
+import org.apache.kafka.common.requests.ListOffsetsResponse;
+import org.apache.kafka.common.requests.ProduceResponse;
 
 /// A request for each API that is served, which a broker with the topic answers with all that the API tells.
 public final class Samples {
@@ -81,6 +88,11 @@ public final class Samples {
         };
     }
 
+    static void assertServed(Wire client) throws IOException {
+        var answer = client.ask(ApiKeys.API_VERSIONS, 0, request(ApiKeys.API_VERSIONS, 0));
+        assertEquals(ApiKeys.API_VERSIONS, answer.apiKey());
+    }
+
     /// One batch.
     static MemoryRecords records(String... values) {
         return MemoryRecords.withRecords(
@@ -103,6 +115,22 @@ public final class Samples {
                         .setName(topic)
                         .setPartitionData(List.of(new PartitionProduceData().setRecords(records))));
         return request;
+    }
+
+    /// The answer for the one partition of a produce request.
+    static PartitionProduceResponse produced(AbstractResponse answer) {
+        var topics = ((ProduceResponse) answer).data().responses();
+        return topics.iterator().next().partitionResponses().getFirst();
+    }
+
+    /// The offset of partition 0 at the time.
+    static ListOffsetsPartitionResponse listed(TestNode node, String topic, long timestamp) throws IOException {
+        var request = (ListOffsetsRequestData) request(ApiKeys.LIST_OFFSETS, 7);
+        request.topics().getFirst().setName(topic).partitions().getFirst().setTimestamp(timestamp);
+        try (var client = Wire.to(node)) {
+            var answer = (ListOffsetsResponse) client.ask(ApiKeys.LIST_OFFSETS, 7, request);
+            return answer.data().topics().getFirst().partitions().getFirst();
+        }
     }
 
     /// What partition 0 has.

@@ -24,7 +24,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.quota.ClientQuotaAlteration;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -39,7 +39,9 @@ class ShareAccessTest {
     private static final RequiredPermission.Some READ_TOPIC =
             new RequiredPermission.Some(Operation.READ, ResourceType.TOPIC);
 
+    @AutoClose
     private static TestNode node;
+
     private static QueueServiceGrpc.QueueServiceBlockingStub queues;
 
     @BeforeAll
@@ -47,11 +49,6 @@ class ShareAccessTest {
         node = KafkaSetup.guarded(folder, RIGHTS).start();
         queues = QueueServiceGrpc.newBlockingStub(node.channel);
         node.client().admin().access().createUser("ann", "secret".toCharArray());
-    }
-
-    @AfterAll
-    static void stop() {
-        node.close();
     }
 
     private static void giveAllBut(RequiredPermission.Some... missing) {

@@ -25,7 +25,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.tools.consumer.group.ShareGroupCommand;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -39,16 +39,12 @@ class ShareClusterTest {
     private static final int PARTITIONS = 6;
     private static final int ROUND = 600;
 
+    @AutoClose
     private static TestCluster cluster;
 
     @BeforeAll
     static void start(@TempDir Path folder) {
         cluster = new TestCluster(folder, 3, 3, KafkaSetup::in).startAll();
-    }
-
-    @AfterAll
-    static void stop() {
-        cluster.close();
     }
 
     /// Each node restarts in turn while members of both modes work.

@@ -34,7 +34,7 @@ import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.FetchResponse;
 import org.apache.kafka.common.requests.RequestHeader;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
@@ -52,6 +52,8 @@ class SharedConnectionsTest {
     private static final Shared<TestNode> NODE = KafkaSetup.sharedNode();
 
     private String topic;
+
+    @AutoClose
     private Wire shared;
 
     @BeforeEach
@@ -60,11 +62,6 @@ class SharedConnectionsTest {
         NODE.get().create(topic, 1, Map.of("durability", "page-cache"));
         shared = Wire.to(NODE.get());
         await(() -> Samples.fetched(shared, topic).errorCode() == Errors.NONE.code());
-    }
-
-    @AfterEach
-    void disconnect() throws IOException {
-        shared.close();
     }
 
     private FetchRequestData fetch(long offset, int waitMillis) {

@@ -26,7 +26,7 @@ import org.apache.kafka.tools.TopicCommand;
 import org.apache.kafka.tools.consumer.ConsoleConsumer;
 import org.apache.kafka.tools.consumer.group.ConsumerGroupCommand;
 import org.apache.kafka.tools.reassign.ReassignPartitionsCommand;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -38,16 +38,12 @@ class ShellCommandsTest {
     @TempDir
     private static Path folder;
 
+    @AutoClose
     private static TestCluster cluster;
 
     @BeforeAll
     static void start() throws NodeStartException {
         cluster = KafkaSetup.cluster(folder, 2).startAll();
-    }
-
-    @AfterAll
-    static void stop() {
-        cluster.close();
     }
 
     private static String run(ShellCommand.Main command, String... args) throws Exception {

@@ -3,13 +3,10 @@ package io.weirlog.kafka;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.weirlog.client.TlsOptions;
 import io.weirlog.server.NodeStartException;
-import io.weirlog.server.config.SecurityKeys;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.server.tls.DevelopmentCa;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -21,51 +18,24 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.protocol.ApiKeys;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A port that demands TLS, and certificates of its clients.
 class TlsPortTest {
+    @AutoClose
     private static TestNode node;
+
     private static Map<String, Object> security;
 
     @BeforeAll
     static void start(@TempDir Path folder) throws NodeStartException, IOException {
         var valid = new DevelopmentCa.Validity(Instant.now(), Duration.ofDays(1));
         var authority = DevelopmentCa.create("Test CA", valid);
-        var trusted = Files.writeString(folder.resolve("ca.crt"), authority.certificatePem());
-        var own = authority.node("node", List.of("127.0.0.1"), valid);
-        var certificate = Files.writeString(folder.resolve("node.crt"), own.certificatePem());
-        var key = Files.writeString(folder.resolve("node.key"), own.keyPem());
-        node = KafkaSetup.in(folder.resolve("data"))
-                .with(SecurityKeys.TLS_MODE, "on")
-                .with(SecurityKeys.TLS_CERTIFICATE, certificate.toString())
-                .with(SecurityKeys.TLS_KEY, key.toString())
-                .with(SecurityKeys.TLS_CLIENT_AUTH, "required")
-                .with(SecurityKeys.TLS_CA, trusted.toString())
-                .withClient(builder -> builder.tls(TlsOptions.trusting(trusted).withCertificate(certificate, key)))
-                .start();
-        var client = authority.client("client", valid);
-        security = Map.of(
-                "security.protocol",
-                "SSL",
-                "ssl.truststore.type",
-                "PEM",
-                "ssl.truststore.certificates",
-                authority.certificatePem(),
-                "ssl.keystore.type",
-                "PEM",
-                "ssl.keystore.certificate.chain",
-                client.certificatePem(),
-                "ssl.keystore.key",
-                client.keyPem());
-    }
-
-    @AfterAll
-    static void stop() {
-        node.close();
+        node = KafkaSetup.mutualTls(folder, authority, "node", valid).start();
+        security = Logged.certificate(authority, "client", valid);
     }
 
     /// Slices of logs go another way here than without TLS.

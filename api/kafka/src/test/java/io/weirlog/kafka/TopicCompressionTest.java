@@ -31,9 +31,7 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.record.internal.Records;
 import org.apache.kafka.common.record.internal.SimpleRecord;
-import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.InitProducerIdResponse;
-import org.apache.kafka.common.requests.ProduceResponse;
 import org.apache.kafka.common.requests.RequestHeader;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -67,14 +65,9 @@ class TopicCompressionTest {
                 .toArray(SimpleRecord[]::new);
     }
 
-    private static PartitionProduceResponse only(AbstractResponse answer) {
-        var topics = ((ProduceResponse) answer).data().responses();
-        return topics.iterator().next().partitionResponses().getFirst();
-    }
-
     private static PartitionProduceResponse produce(Wire client, String topic, MemoryRecords records)
             throws IOException {
-        return only(client.ask(ApiKeys.PRODUCE, VERSION, Samples.produce(topic, -1, records)));
+        return Samples.produced(client.ask(ApiKeys.PRODUCE, VERSION, Samples.produce(topic, -1, records)));
     }
 
     private static List<RecordBatch> stored(Wire client, String topic) throws IOException {
@@ -112,7 +105,9 @@ class TopicCompressionTest {
                 requests.add(client.send(ApiKeys.PRODUCE, VERSION, Samples.produce(topic, -1, records)));
             }
             for (int i = 0; i < requests.size(); i++) {
-                assertEquals(2_000L * i, only(client.read(requests.get(i))).baseOffset());
+                assertEquals(
+                        2_000L * i,
+                        Samples.produced(client.read(requests.get(i))).baseOffset());
             }
             var batches = stored(client, topic);
             assertEquals(Collections.nCopies(requests.size(), expected), compressions(batches));

@@ -20,23 +20,19 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.OffsetFetchResponse;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Topics that clients name by their ids (KIP-516).
 class TopicIdTest {
+    @AutoClose
     private static TestNode node;
 
     @BeforeAll
     static void start(@TempDir Path folder) throws Exception {
         node = KafkaSetup.in(folder).start();
-    }
-
-    @AfterAll
-    static void stop() {
-        node.close();
     }
 
     private static Set<Errors> errors(Wire client, ApiKeys key, ApiMessage request) throws IOException {

@@ -46,7 +46,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.quota.ClientQuotaAlteration;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.apache.kafka.common.quota.ClientQuotaFilter;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -61,7 +61,9 @@ class TopicQuotasTest {
     private static final int BROKERS = 3;
     private static final String VALUE = "v".repeat(100_000);
 
+    @AutoClose
     private static TestCluster cluster;
+
     private static TestNode node;
     private static io.weirlog.client.Admin admin;
 
@@ -72,11 +74,6 @@ class TopicQuotasTest {
                 .startAll();
         node = cluster.node(1);
         admin = node.client().admin();
-    }
-
-    @AfterAll
-    static void stop() {
-        cluster.close();
     }
 
     private static void limit(String prefix, CapacityKey key, long max) {

@@ -6,9 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.google.protobuf.ByteString;
 import io.grpc.Channel;
-import io.grpc.ClientInterceptors;
-import io.grpc.Metadata;
-import io.grpc.stub.MetadataUtils;
 import io.weirlog.client.AccessOperation;
 import io.weirlog.client.AccessRule;
 import io.weirlog.client.ResourceType;
@@ -78,9 +75,7 @@ class TrailOfAllPortsTest {
     }
 
     private Channel as(String user) {
-        var headers = new Metadata();
-        headers.put(Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER), "Bearer " + token(user));
-        return ClientInterceptors.intercept(node.channel, MetadataUtils.newAttachHeadersInterceptor(headers));
+        return Logged.withToken(node.channel, token(user));
     }
 
     private static ConsumeRequest reading(List<String> topics) {

@@ -13,19 +13,15 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.protocol.ApiKeys;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(60)
 class TrailOfKafkaClientsTest {
+    @AutoClose
     private final LogLines trail = LogLines.trail();
-
-    @AfterEach
-    void stopListening() {
-        trail.close();
-    }
 
     @Test
     void changesOfGroupsAreRecorded(@TempDir Path folder) throws Exception {

@@ -43,12 +43,6 @@ class TransactionTest {
 
     private final TestNode node = SHARED.get();
 
-    private Producer<String, String> producer(String transactionalId) {
-        var producer = KafkaClients.producer(node, Map.of("transactional.id", transactionalId));
-        producer.initTransactions();
-        return producer;
-    }
-
     private Consumer<String, String> reader(String topic) {
         var consumer = KafkaClients.consumer(node, Map.of("isolation.level", "read_committed"));
         consumer.assign(List.of(new TopicPartition(topic, 0), new TopicPartition(topic, 1)));
@@ -71,7 +65,7 @@ class TransactionTest {
     void readersSeeWhatIsCommittedAndNothingElse() {
         var topic = SHARED.name("outcomes");
         node.create(topic, 2);
-        try (var producer = producer(topic);
+        try (var producer = KafkaClients.transactional(node, topic);
                 var reader = reader(topic)) {
             for (var round = 0; round < 5; round++) {
                 producer.beginTransaction();
@@ -94,7 +88,7 @@ class TransactionTest {
         var topic = SHARED.name("counted");
         node.create(topic, 2);
         var read = new TopicPartition(topic, 0);
-        try (var producer = producer(SHARED.name("counters"));
+        try (var producer = KafkaClients.transactional(node, SHARED.name("counters"));
                 var consumer = KafkaClients.consumer(node, Map.of("group.id", SHARED.name("counters")))) {
             producer.beginTransaction();
             write(producer, topic, "first");
@@ -153,11 +147,11 @@ class TransactionTest {
     void aSecondInstanceEndsTheFirst() {
         var topic = SHARED.name("fenced");
         node.create(topic, 2);
-        try (var first = producer(SHARED.name("instance"));
+        try (var first = KafkaClients.transactional(node, SHARED.name("instance"));
                 var reader = reader(topic)) {
             first.beginTransaction();
             write(first, topic, "of the first");
-            try (var second = producer(SHARED.name("instance"))) {
+            try (var second = KafkaClients.transactional(node, SHARED.name("instance"))) {
                 second.beginTransaction();
                 write(second, topic, "of the second");
                 second.commitTransaction();

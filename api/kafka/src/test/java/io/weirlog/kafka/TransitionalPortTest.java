@@ -37,7 +37,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.SslAuthenticationException;
 import org.apache.kafka.common.errors.UnsupportedSaslMechanismException;
 import org.apache.kafka.common.protocol.Errors;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -50,7 +50,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("slow")
 @Timeout(120)
 class TransitionalPortTest {
+    @AutoClose
     private static TestNode node;
+
     private static DevelopmentCa authority;
     private static List<Integer> nodePorts;
 
@@ -76,30 +78,12 @@ class TransitionalPortTest {
                 .start();
     }
 
-    @AfterAll
-    static void stop() {
-        node.close();
-    }
-
     private static Map<String, Object> tls() {
         return tls(new DevelopmentCa.Validity(Instant.now(), Duration.ofDays(1)));
     }
 
     private static Map<String, Object> tls(DevelopmentCa.Validity validity) {
-        var own = authority.client("client", validity);
-        return Map.of(
-                "security.protocol",
-                "SSL",
-                "ssl.truststore.type",
-                "PEM",
-                "ssl.truststore.certificates",
-                authority.certificatePem(),
-                "ssl.keystore.type",
-                "PEM",
-                "ssl.keystore.certificate.chain",
-                own.certificatePem(),
-                "ssl.keystore.key",
-                own.keyPem());
+        return Logged.certificate(authority, "client", validity);
     }
 
     private static String address(String listener) {

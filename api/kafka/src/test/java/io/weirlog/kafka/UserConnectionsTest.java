@@ -8,9 +8,7 @@ import io.grpc.Channel;
 import io.grpc.Grpc;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
-import io.grpc.Metadata;
 import io.grpc.StatusRuntimeException;
-import io.grpc.stub.MetadataUtils;
 import io.weirlog.client.AccessOperation;
 import io.weirlog.client.AccessRule;
 import io.weirlog.client.CapacityKey;
@@ -105,10 +103,7 @@ class UserConnectionsTest {
     }
 
     private static void call(Channel channel, String token) {
-        var headers = new Metadata();
-        headers.put(Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER), "Bearer " + token);
-        var _ = AdminServiceGrpc.newBlockingStub(channel)
-                .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers))
+        var _ = AdminServiceGrpc.newBlockingStub(Logged.withToken(channel, token))
                 .listTopics(ListTopicsRequest.getDefaultInstance());
     }
 
