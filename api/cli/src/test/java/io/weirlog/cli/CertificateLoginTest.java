@@ -20,7 +20,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -32,6 +32,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 class CertificateLoginTest {
     private static TlsScene scene;
+
+    @AutoClose
     private static TestNode node;
 
     @BeforeAll
@@ -51,11 +53,6 @@ class CertificateLoginTest {
             var rule = AccessRule.allow("ann", AccessOperation.WRITE, ResourceType.TOPIC, "orders");
             access.alterRules(List.of(), List.of(rule), false);
         }
-    }
-
-    @AfterAll
-    static void stop() {
-        node.close();
     }
 
     private static WeirlogClient.Builder showing(String commonName) throws IOException {

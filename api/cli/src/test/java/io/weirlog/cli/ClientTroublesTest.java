@@ -23,7 +23,7 @@ import java.time.Instant;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
@@ -41,6 +41,7 @@ import org.slf4j.LoggerFactory;
 @Timeout(60)
 @Tag("slow")
 class ClientTroublesTest {
+    @AutoClose
     private TestCluster cluster;
 
     @BeforeAll
@@ -49,11 +50,6 @@ class ClientTroublesTest {
                 .with(TopicKeys.METRICS_GROUP_LAG_INTERVAL, "1s")
                 .with(1, NodeKeys.KAFKA_PORT, "0");
         cluster.start(1, 2);
-    }
-
-    @AfterAll
-    void stop() {
-        cluster.close();
     }
 
     private String done(int broker, String input, String line) {

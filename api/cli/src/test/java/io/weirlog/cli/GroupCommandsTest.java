@@ -13,12 +13,10 @@ import io.weirlog.v1.HeartbeatRequest;
 import io.weirlog.v1.MemberSubscription;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -29,12 +27,13 @@ import org.junit.jupiter.api.io.TempDir;
 /// Groups of one node; each test has groups of its own, all of them read one topic of two partitions, 50 records each.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(120)
-class GroupCommandsTest {
+class GroupCommandsTest extends CommandsBase {
     private static final Path DOCS = Path.of("../../docs/groups.md");
 
     @TempDir
     private static Path folder;
 
+    @AutoClose
     private TestNode node;
 
     @BeforeAll
@@ -50,27 +49,9 @@ class GroupCommandsTest {
         }
     }
 
-    @AfterAll
-    void stop() {
-        node.close();
-    }
-
-    private Console withInput(String input, String line) {
-        var arguments = Stream.concat(
-                        Arrays.stream(line.split(" ")),
-                        Stream.of("--bootstrap-server", "127.0.0.1:" + node.clientPort()))
-                .toArray(String[]::new);
-        return Console.runWithInput(input, arguments);
-    }
-
-    private Console run(String line) {
-        return withInput("", line);
-    }
-
-    private String done(String line) {
-        var console = run(line);
-        assertEquals(0, console.code(), line + ": " + console.err());
-        return console.out().strip();
+    @Override
+    protected String bootstrapServer() {
+        return "127.0.0.1:" + node.clientPort();
     }
 
     private JsonObject described(String group) {

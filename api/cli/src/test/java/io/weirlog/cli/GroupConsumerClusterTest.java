@@ -28,7 +28,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -44,7 +44,9 @@ class GroupConsumerClusterTest {
     @TempDir
     private Path folder;
 
+    @AutoClose
     private TestCluster nodes;
+
     private final List<String> told = new CopyOnWriteArrayList<>();
     private final List<String> written = new ArrayList<>();
     private final List<String> read = new ArrayList<>();
@@ -52,11 +54,6 @@ class GroupConsumerClusterTest {
     @BeforeEach
     void start() {
         nodes = new TestCluster(folder, 3, 3).startAll();
-    }
-
-    @AfterEach
-    void stop() {
-        nodes.close();
     }
 
     private final class Log implements RebalanceListener {

@@ -15,7 +15,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
@@ -28,6 +28,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(60)
 class HabitsTest {
+    @AutoClose
     private TestNode node;
 
     @BeforeAll
@@ -41,11 +42,6 @@ class HabitsTest {
                 Console.runWithInput(records, words("topic produce -t orders --format csv"))
                         .code());
         done("group seek --group billing -t orders --to 2020-01-31 --yes");
-    }
-
-    @AfterAll
-    void stop() {
-        node.close();
     }
 
     private String[] words(String line) {

@@ -18,7 +18,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -28,21 +28,17 @@ import org.junit.jupiter.api.io.TempDir;
 /// `balance.auto` replaces offline replicas, with nodes in this process. Node 1 is the only controller.
 @Tag("slow")
 @Timeout(120)
-class HealingClusterTest {
+class HealingClusterTest extends CommandsBase {
     @TempDir
     private Path folder;
 
+    @AutoClose
     private TestCluster cluster;
 
     @BeforeEach
     void prepare() {
         // The tests must not depend on how full this machine's disk is.
         cluster = new TestCluster(folder, 3, 1).with(StorageKeys.BALANCE_DISK_PERCENT, "100");
-    }
-
-    @AfterEach
-    void stop() {
-        cluster.close();
     }
 
     @Test
@@ -132,13 +128,8 @@ class HealingClusterTest {
         assertEquals("kept", done("consume " + topic + " --max-records 1"));
     }
 
-    private Console run(String command) {
-        return Console.runWithInput("", (command + " -b " + cluster.node(1).clientAddress()).split(" ", -1));
-    }
-
-    private String done(String command) {
-        var result = run(command);
-        assertEquals(0, result.code(), result.err());
-        return result.out().strip();
+    @Override
+    protected String bootstrapServer() {
+        return cluster.node(1).clientAddress();
     }
 }

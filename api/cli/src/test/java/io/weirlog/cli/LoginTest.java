@@ -24,7 +24,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -40,7 +40,9 @@ class LoginTest {
     @TempDir
     private static Path folder;
 
+    @AutoClose
     private TestNode node;
+
     private Path adminToken;
     private Path password;
     private final AtomicInteger shown = new AtomicInteger();
@@ -57,11 +59,6 @@ class LoginTest {
         done("user add ann --password-file " + password, "--token-file", adminToken.toString());
         done("topic create orders", "--token-file", adminToken.toString());
         done("acl add ann --read orders --write orders --group shop", "--token-file", adminToken.toString());
-    }
-
-    @AfterAll
-    void stop() {
-        node.close();
     }
 
     private Console run(String line, String... login) {

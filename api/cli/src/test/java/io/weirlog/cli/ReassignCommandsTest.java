@@ -12,12 +12,11 @@ import io.weirlog.server.fixture.TestNode;
 import io.weirlog.testing.Await;
 import io.weirlog.v1.DescribeClusterRequest;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -29,13 +28,14 @@ import org.junit.jupiter.api.io.TempDir;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(120)
 @Tag("slow")
-class ReassignCommandsTest {
+class ReassignCommandsTest extends CommandsBase {
     private static final List<String> LINES =
             IntStream.range(0, 200).mapToObj(i -> "line " + i).toList();
 
     @TempDir
     private static Path folder;
 
+    @AutoClose
     private TestCluster cluster;
 
     @BeforeAll
@@ -49,11 +49,6 @@ class ReassignCommandsTest {
     private TestNode start(int id) {
         cluster.start(id);
         return cluster.node(id);
-    }
-
-    @AfterAll
-    void stop() {
-        cluster.close();
     }
 
     @Test
@@ -186,20 +181,8 @@ class ReassignCommandsTest {
                 .anyMatch(broker -> broker.getBrokerId() == id && broker.getDraining());
     }
 
-    private Console run(String command) {
-        return withInput("", command);
-    }
-
-    private Console withInput(String input, String command) {
-        var arguments = Stream.concat(
-                Arrays.stream(command.split(" ")),
-                Stream.of("--bootstrap-server", cluster.node(1).clientAddress()));
-        return Console.runWithInput(input, arguments.toArray(String[]::new));
-    }
-
-    private String done(String command) {
-        var result = run(command);
-        assertEquals(0, result.code(), result.err());
-        return result.out().strip();
+    @Override
+    protected String bootstrapServer() {
+        return cluster.node(1).clientAddress();
     }
 }

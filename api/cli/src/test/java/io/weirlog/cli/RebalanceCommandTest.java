@@ -15,7 +15,7 @@ import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -25,23 +25,19 @@ import org.junit.jupiter.api.io.TempDir;
 /// `cluster rebalance` with nodes in this process. Node 1 is the only controller.
 @Tag("slow")
 @Timeout(120)
-class RebalanceCommandTest {
+class RebalanceCommandTest extends CommandsBase {
     private static final int RECORDS_PER_PARTITION = 8;
 
     @TempDir
     private Path folder;
 
+    @AutoClose
     private TestCluster cluster;
 
     @BeforeEach
     void prepare() {
         // The tests must not depend on how full this machine's disk is.
         cluster = new TestCluster(folder, 3, 1).with(StorageKeys.BALANCE_DISK_PERCENT, "100");
-    }
-
-    @AfterEach
-    void stop() {
-        cluster.close();
     }
 
     @Test
@@ -141,14 +137,9 @@ class RebalanceCommandTest {
         }
     }
 
-    private Console run(String command) {
-        return Console.runWithInput("", (command + " -b " + cluster.node(1).clientAddress()).split(" ", -1));
-    }
-
-    private String done(String command) {
-        var result = run(command);
-        assertEquals(0, result.code(), result.err());
-        return result.out().strip();
+    @Override
+    protected String bootstrapServer() {
+        return cluster.node(1).clientAddress();
     }
 
     private void refused(String command, String reason) {

@@ -20,10 +20,8 @@ import io.weirlog.v1.TransactionServiceGrpc;
 import io.weirlog.v1.WriteRequest;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -34,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Transactions that were left open at one node.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(120)
-class TransactionCommandsTest {
+class TransactionCommandsTest extends CommandsBase {
     private static final Path DOCS = Path.of("../../docs/transactions.md");
 
     @TempDir
@@ -58,18 +56,9 @@ class TransactionCommandsTest {
         node.close();
     }
 
-    private Console withInput(String input, String line) {
-        var arguments = Stream.concat(
-                        Arrays.stream(line.split(" ")),
-                        Stream.of("--bootstrap-server", "127.0.0.1:" + node.clientPort()))
-                .toArray(String[]::new);
-        return Console.runWithInput(input, arguments);
-    }
-
-    private String done(String line) {
-        var console = withInput("", line);
-        assertEquals(0, console.code(), line + ": " + console.err());
-        return console.out().strip();
+    @Override
+    protected String bootstrapServer() {
+        return "127.0.0.1:" + node.clientPort();
     }
 
     private InitTransactionsResponse init(String id) {
@@ -115,8 +104,8 @@ class TransactionCommandsTest {
                 .getAsJsonObject();
         assertEquals("operator", described.get("last_ended_by").getAsString());
         assertTrue(described.get("state").getAsString().startsWith("abort"), described.toString());
-        assertEquals(1, withInput("", "transaction abort forgotten --yes").code(), "none is open any more");
-        assertEquals(1, withInput("", "transaction describe nobody").code());
+        assertEquals(1, run("transaction abort forgotten --yes").code(), "none is open any more");
+        assertEquals(1, run("transaction describe nobody").code());
     }
 
     @Test
@@ -127,7 +116,7 @@ class TransactionCommandsTest {
         }
         assertEquals(1, withInput("n\n", "transaction delete sink-1").code());
         assertEquals("deleted the transactional id sink-1", done("transaction delete sink-1 --yes"));
-        assertEquals(1, withInput("", "transaction delete sink-1 --yes").code(), "it is gone");
+        assertEquals(1, run("transaction delete sink-1 --yes").code(), "it is gone");
         var all = withInput("y\n", "transaction delete --prefix sink-");
         assertEquals(1, all.code());
         assertTrue(all.out().contains("deleted 2 transactional ids"), all.out());
@@ -149,11 +138,11 @@ class TransactionCommandsTest {
         var live = withInput("y\n", abort + " --partition 1");
         assertEquals(1, live.code());
         assertTrue(live.err().contains("'alive' (producer " + producerId + ") is still open"), live.err());
-        var elsewhere = withInput("", abort + " --partition 0 --yes");
+        var elsewhere = run(abort + " --partition 0 --yes");
         assertTrue(elsewhere.err().contains("has no transaction left open in partition 0"), elsewhere.err());
-        assertEquals(2, withInput("", abort + " --yes").code(), "no partition");
-        assertEquals(2, withInput("", abort + " --partition 1 alive --yes").code(), "both forms");
-        assertEquals(2, withInput("", "transaction abort --yes").code(), "neither form");
+        assertEquals(2, run(abort + " --yes").code(), "no partition");
+        assertEquals(2, run(abort + " --partition 1 alive --yes").code(), "both forms");
+        assertEquals(2, run("transaction abort --yes").code(), "neither form");
         assertEquals("aborted the transaction of alive", done("transaction abort --yes alive"));
     }
 

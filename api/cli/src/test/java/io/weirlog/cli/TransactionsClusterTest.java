@@ -27,7 +27,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -47,6 +47,7 @@ class TransactionsClusterTest {
     /// Why transactions were run again.
     private final List<String> told = new CopyOnWriteArrayList<>();
 
+    @AutoClose
     private TestCluster nodes;
 
     @BeforeEach
@@ -57,11 +58,6 @@ class TransactionsClusterTest {
                 client.admin().createTopic(new NewTopic(topic, PARTITIONS, 3, Map.of("min.insync.replicas", "2")));
             }
         }
-    }
-
-    @AfterEach
-    void stop() {
-        nodes.close();
     }
 
     private static void write(WeirlogClient client, int from, int to) {

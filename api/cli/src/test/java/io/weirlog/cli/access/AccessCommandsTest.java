@@ -5,17 +5,15 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.gson.JsonParser;
-import io.weirlog.cli.Console;
+import io.weirlog.cli.CommandsBase;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.v1.AccessServiceGrpc;
 import io.weirlog.v1.AlterRulesRequest;
 import io.weirlog.v1.ListRulesRequest;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.List;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -26,10 +24,11 @@ import org.junit.jupiter.api.io.TempDir;
 /// Users, tokens, rules and quotas, from one node.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(120)
-class AccessCommandsTest {
+class AccessCommandsTest extends CommandsBase {
     @TempDir
     private static Path folder;
 
+    @AutoClose
     private TestNode node;
 
     @BeforeAll
@@ -37,26 +36,13 @@ class AccessCommandsTest {
         node = TestNode.start(folder.resolve("node"));
     }
 
-    @AfterAll
-    void stop() {
-        node.close();
-    }
-
-    private Console withInput(String input, String line) {
-        return Console.runWithInput(
-                input,
-                Stream.concat(Arrays.stream(line.split(" ")), Stream.of("--bootstrap-server", node.clientAddress()))
-                        .toArray(String[]::new));
-    }
-
-    private List<String> done(String line) {
-        var console = withInput("", line);
-        assertEquals(0, console.code(), line + ": " + console.err());
-        return console.lines();
+    @Override
+    protected String bootstrapServer() {
+        return node.clientAddress();
     }
 
     private void fails(String line, String message) {
-        var console = withInput("", line);
+        var console = run(line);
         assertTrue(console.code() != 0, line);
         assertTrue(console.err().contains(message), console.err());
     }
@@ -66,15 +52,15 @@ class AccessCommandsTest {
         var added = withInput("pen cil\nnot this\n", "user add ann --password-file -");
         assertEquals(List.of("added user ann"), added.lines(), added.err());
         var file = Files.writeString(folder.resolve("password"), "Bleistift-ü\r\n");
-        assertEquals(List.of("changed the password of user ann"), done("user password ann --password-file " + file));
-        assertEquals("ann    SCRAM-SHA-256, SCRAM-SHA-512", done("user list").get(1));
-        assertTrue(done("user list --ages").get(2).matches("ann +SCRAM-SHA-512 +\\d{4}-.*Z"));
+        assertEquals(List.of("changed the password of user ann"), lines("user password ann --password-file " + file));
+        assertEquals("ann    SCRAM-SHA-256, SCRAM-SHA-512", lines("user list").get(1));
+        assertTrue(lines("user list --ages").get(2).matches("ann +SCRAM-SHA-512 +\\d{4}-.*Z"));
         fails("user add ann --password-file " + file, "there is a user ann already");
         fails("user password bob --password-file " + file, "there is no user bob");
         fails("user add bob --password-file -", "the password is empty");
         fails("user add bob", "there is no terminal for the password prompt");
         done("acl add ann --read orders");
-        assertEquals(List.of("deleted user ann; access rules that remain for that name: 1"), done("user delete ann"));
+        assertEquals(List.of("deleted user ann; access rules that remain for that name: 1"), lines("user delete ann"));
         fails("user delete ann", "there is no user ann");
         done("acl remove ann --all");
     }
@@ -85,10 +71,10 @@ class AccessCommandsTest {
         var file = Files.writeString(folder.resolve("own-password"), "secret");
         done("user add sue --password-file " + file);
         var login = " --login sue --login-password-file " + file;
-        assertEquals(List.of("sue", "no roles"), done("user whoami" + login));
+        assertEquals(List.of("sue", "no roles"), lines("user whoami" + login));
         done("token create" + login);
-        var id = done("token list --own" + login).get(1).split(" ", 2)[0];
-        assertEquals(List.of("revoked token " + id), done("token revoke --own " + id + login));
+        var id = lines("token list --own" + login).get(1).split(" ", 2)[0];
+        assertEquals(List.of("revoked token " + id), lines("token revoke --own " + id + login));
         var changed = withInput("new\n", "user password --password-file -" + login);
         assertEquals(List.of("changed the password of user sue"), changed.lines(), changed.err());
         fails("user whoami" + login, "the password is wrong");
@@ -98,15 +84,15 @@ class AccessCommandsTest {
 
     @Test
     void aTokenIsShownOnce() {
-        var created = withInput("", "token create ci --expires-in 12h --description builds");
+        var created = run("token create ci --expires-in 12h --description builds");
         assertEquals(0, created.code(), created.err());
         var text = created.out().strip();
         assertTrue(text.matches("wlt_[\\w-]{43}"), text);
-        var listed = done("token list");
+        var listed = lines("token list");
         assertTrue(listed.get(1).matches("[0-9a-f]{16}   ci +\\S+Z +builds"), listed::toString);
         assertFalse(String.join("", listed).contains(text));
         var id = listed.get(1).split(" ", 2)[0];
-        assertEquals(List.of("revoked token " + id), done("token revoke " + id));
+        assertEquals(List.of("revoked token " + id), lines("token revoke " + id));
         fails("token revoke " + id, "there is no token " + id);
         fails("token create ci --expires-in 4000d", "at most 10 years");
     }
@@ -115,46 +101,46 @@ class AccessCommandsTest {
     void rulesAreExplainedWithWhatWouldHaveToChange() {
         assertEquals(
                 List.of("denied: no rule allows it", "to allow it:", "  weirlog acl add eve --write orders-eu"),
-                done("acl explain eve --write orders-eu"));
+                lines("acl explain eve --write orders-eu"));
         assertEquals(
                 List.of("eve may write topic orders-*", "eve may read group shop-*"),
-                done("acl add eve --write orders-* --group shop-*"));
-        assertEquals(List.of("allowed: eve may write topic orders-*"), done("acl explain eve --write orders-eu"));
+                lines("acl add eve --write orders-* --group shop-*"));
+        assertEquals(List.of("allowed: eve may write topic orders-*"), lines("acl explain eve --write orders-eu"));
         assertEquals(
                 List.of("everybody may not write topic orders-eu from 10.0.0.0/8"),
-                done("acl add * --write orders-eu --deny --host 10.0.0.0/8"));
+                lines("acl add * --write orders-eu --deny --host 10.0.0.0/8"));
         assertEquals(
                 List.of(
                         "allowed: eve may write topic orders-*",
                         "allowed from another host: everybody may not write topic orders-eu from 10.0.0.0/8"),
-                done("acl explain eve --write orders-eu"));
+                lines("acl explain eve --write orders-eu"));
         assertEquals(
                 List.of(
                         "denied: everybody may not write topic orders-eu from 10.0.0.0/8",
                         "to allow it:",
                         "  weirlog acl remove '*' --write orders-eu --host 10.0.0.0/8 --deny"),
-                done("acl explain eve --write orders-eu --host 10.1.1.1"));
+                lines("acl explain eve --write orders-eu --host 10.1.1.1"));
         done("acl remove * --write orders-eu --host 10.0.0.0/8 --deny");
         assertEquals(
                 List.of("denied: no rule can allow it, only auth.super.users"),
-                done("acl explain eve --read __offsets"));
+                lines("acl explain eve --read __offsets"));
         fails("acl remove eve --write orders", "there is no such rule: eve may write topic orders");
-        assertEquals("removed 2 rules:", done("acl remove eve --all").getFirst());
+        assertEquals("removed 2 rules:", lines("acl remove eve --all").getFirst());
     }
 
     @Test
     void aPatternThatMatchesNoTopicIsAddedWithANotice() {
         node.create("bills-eu", 1);
-        var matching = withInput("", "acl add tom --read bills-eu --write bills-* --read * --group later");
+        var matching = run("acl add tom --read bills-eu --write bills-* --read * --group later");
         assertEquals(0, matching.code());
         assertEquals("", matching.err());
-        var mistyped = withInput("", "acl add tom --read bils-* --write bils-* --write bills");
+        var mistyped = run("acl add tom --read bils-* --write bils-* --write bills");
         assertEquals(0, mistyped.code());
         var rest = " matches no topic that is visible to you; the rule also applies to future topics";
         assertEquals(
                 List.of("notice: 'bils-*'" + rest, "notice: 'bills'" + rest),
                 mistyped.err().lines().toList());
-        assertEquals("removed 7 rules:", done("acl remove tom --all").getFirst());
+        assertEquals("removed 7 rules:", lines("acl remove tom --all").getFirst());
     }
 
     @Test
@@ -163,7 +149,7 @@ class AccessCommandsTest {
             done("acl add ipv6 --read orders --host " + host);
             assertEquals(
                     "removed 1 rule:",
-                    done("acl remove ipv6 --read orders --host " + host).getFirst());
+                    lines("acl remove ipv6 --read orders --host " + host).getFirst());
         }
         fails("acl add ipv6 --read orders --host 2001:db8::1::2", "write an address such as 10.0.0.1");
     }
@@ -171,7 +157,7 @@ class AccessCommandsTest {
     @Test
     void anyOperationCanBeNamed() {
         done("acl add op --operation alter:cluster --operation describe-configs:topic:*");
-        var listed = JsonParser.parseString(done("acl list op --output json").getFirst())
+        var listed = JsonParser.parseString(lines("acl list op --output json").getFirst())
                 .getAsJsonArray();
         assertEquals(2, listed.size());
         assertEquals(
@@ -184,7 +170,7 @@ class AccessCommandsTest {
         fails("acl add op --read a --host example.org", "write an address such as 10.0.0.1");
         fails("acl add op", "nothing to add");
         done("acl remove op --all");
-        assertEquals(1, done("acl list op").size());
+        assertEquals(1, lines("acl list op").size());
     }
 
     /// Kafka's tools store such a name.
@@ -201,10 +187,10 @@ class AccessCommandsTest {
                 .build());
 
         done("acl remove star --read orders*");
-        var listed = done("acl list star");
+        var listed = lines("acl list star");
         done("acl remove star --read orders*");
         assertTrue(listed.getLast().contains("orders* (literal)"), listed.toString());
-        assertEquals(1, done("acl list star").size());
+        assertEquals(1, lines("acl list star").size());
     }
 
     @Test
@@ -218,59 +204,59 @@ class AccessCommandsTest {
                 "role delete shop")) {
             fails(line, "there is no role shop");
         }
-        assertEquals(List.of("created role shop"), done("role create shop"));
+        assertEquals(List.of("created role shop"), lines("role create shop"));
         fails("role create shop", "there is a role shop already");
-        assertEquals(List.of("role shop may read topic sales-*"), done("acl add --role shop --read sales-*"));
-        assertEquals(List.of("granted role shop to user amy"), done("role grant shop amy"));
-        assertEquals(List.of("NAME   USERS   RULES", "shop       1       1"), done("role list --user amy"));
-        assertEquals(1, done("role list --user bob").size());
-        assertEquals(List.of("GRANTED TO", "amy", "", "role shop may read topic sales-*"), done("role describe shop"));
-        assertTrue(done("acl list --role shop").get(1).startsWith("role shop   allow"));
-        assertEquals(1, done("acl list shop").size());
+        assertEquals(List.of("role shop may read topic sales-*"), lines("acl add --role shop --read sales-*"));
+        assertEquals(List.of("granted role shop to user amy"), lines("role grant shop amy"));
+        assertEquals(List.of("NAME   USERS   RULES", "shop       1       1"), lines("role list --user amy"));
+        assertEquals(1, lines("role list --user bob").size());
+        assertEquals(List.of("GRANTED TO", "amy", "", "role shop may read topic sales-*"), lines("role describe shop"));
+        assertTrue(lines("acl list --role shop").get(1).startsWith("role shop   allow"));
+        assertEquals(1, lines("acl list shop").size());
 
         var allowed = List.of("allowed: role shop may read topic sales-*");
-        assertEquals(allowed, done("acl explain amy --read sales-eu"));
-        assertEquals(allowed, done("acl explain bob --role shop --read sales-eu"));
+        assertEquals(allowed, lines("acl explain amy --read sales-eu"));
+        assertEquals(allowed, lines("acl explain bob --role shop --read sales-eu"));
         assertEquals(
                 "denied: no rule allows it",
-                done("acl explain shop --read sales-eu").getFirst());
+                lines("acl explain shop --read sales-eu").getFirst());
         assertEquals(
                 "  weirlog acl add --role=shop --write sales-eu",
-                done("acl explain --role shop --write sales-eu").getLast());
+                lines("acl explain --role shop --write sales-eu").getLast());
         done("acl add --role shop --read sales-eu --deny");
         assertEquals(
                 List.of(
                         "denied: role shop may not read topic sales-eu",
                         "to allow it:",
                         "  weirlog acl remove --role=shop --read sales-eu --deny"),
-                done("acl explain amy --read sales-eu"));
-        assertTrue(withInput("", "explain user amy --read sales-eu")
+                lines("acl explain amy --read sales-eu"));
+        assertTrue(run("explain user amy --read sales-eu")
                 .out()
                 .contains("weirlog acl remove --role=shop --read sales-eu --deny"));
         assertEquals(
                 "removed 1 rule:",
-                done("acl remove --role=shop --read sales-eu --deny").getFirst());
+                lines("acl remove --role=shop --read sales-eu --deny").getFirst());
 
         fails("acl add amy --role shop --read a", "either USER or one --role");
         fails("acl remove --all", "either USER or one --role");
         fails("role revoke shop any", "user any was not granted the role shop");
-        assertEquals(List.of("revoked role shop from user amy"), done("role revoke shop amy"));
-        assertEquals(List.of("deleted role shop"), done("role delete shop"));
-        assertEquals(1, done("role list").size());
+        assertEquals(List.of("revoked role shop from user amy"), lines("role revoke shop amy"));
+        assertEquals(List.of("deleted role shop"), lines("role delete shop"));
+        assertEquals(1, lines("role list").size());
     }
 
     @Test
     void aQuotaIsForAUserAClientOrBoth() {
         assertEquals(
                 List.of("limited user ann, each client id to 10.0 MiB/s written, 5 requests/s"),
-                done("quota set --user ann --default-client-id --write 10MiB --requests 5"));
+                lines("quota set --user ann --default-client-id --write 10MiB --requests 5"));
         done("quota set --client-id app --partitions 0.5");
         assertEquals(
                 List.of(
                         "SUBJECT                    LIMITS",
                         "client id app              0.5 partitions/min",
                         "user ann, each client id   10.0 MiB/s written, 5 requests/s"),
-                done("quota list"));
+                lines("quota list"));
         fails("quota set --write 1MB", "specify --user, --client-id, or both");
         fails("quota set --user ann --requests 0", "a limit is a number above 0");
         done("quota delete --user ann --default-client-id");
@@ -282,7 +268,7 @@ class AccessCommandsTest {
     void aQuotaLimitsConnectionsPartitionsAndStoredBytes() {
         assertEquals(
                 List.of("limited topics shop-* of user ann to 2 partitions, 1.0 GiB stored"),
-                done("quota set --user ann --topics shop-* --partitions 2 --stored 1GiB"));
+                lines("quota set --user ann --topics shop-* --partitions 2 --stored 1GiB"));
         done("quota set --user ann --connections 5 --requests 9");
         done("quota set --user ANONYMOUS --connections 1000");
         done("quota delete --user ANONYMOUS");
@@ -291,7 +277,7 @@ class AccessCommandsTest {
                         "SUBJECT                     LIMITS",
                         "user ann                    9 requests/s, 0 of 5 connections",
                         "topics shop-* of user ann   0 of 2 partitions, 0 B of 1.0 GiB stored"),
-                done("quota list"));
+                lines("quota list"));
         fails("topic create shop-a --partitions 3", "the topics shop-* have 0 of the 2 partitions");
         fails("quota set --topics shop- --stored 1GB", "a prefix that ends with *");
         fails("quota set --topics a/b* --stored 1GB", "no topic can have this prefix");

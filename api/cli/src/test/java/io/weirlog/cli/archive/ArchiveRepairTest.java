@@ -13,7 +13,7 @@ import java.nio.file.Path;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -28,6 +28,7 @@ class ArchiveRepairTest {
     @TempDir
     private Path folder;
 
+    @AutoClose
     private TestCluster cluster;
 
     @BeforeEach
@@ -36,11 +37,6 @@ class ArchiveRepairTest {
                 .with(ArchiveKeys.ARCHIVE_URL, folder.resolve("store").toString())
                 .with(ArchiveKeys.ARCHIVE_INTERVAL_MS, "50");
         cluster.start(1);
-    }
-
-    @AfterEach
-    void stop() {
-        cluster.close();
     }
 
     private Console run(String command, String input) {

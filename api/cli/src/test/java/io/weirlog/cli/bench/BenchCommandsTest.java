@@ -14,7 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -25,16 +25,12 @@ class BenchCommandsTest {
     @TempDir
     private static Path folder;
 
+    @AutoClose
     private static TestNode node;
 
     @BeforeAll
     static void start() throws Exception {
         node = TestNode.start(folder.resolve("node"));
-    }
-
-    @AfterAll
-    static void stop() {
-        node.close();
     }
 
     private static Console bench(String line, String... more) {

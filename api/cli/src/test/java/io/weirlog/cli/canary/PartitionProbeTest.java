@@ -14,7 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 class PartitionProbeTest {
@@ -23,7 +23,10 @@ class PartitionProbeTest {
 
     private final AtomicLong nanos = new AtomicLong();
     private Instant wallAtStart = Instant.EPOCH;
+
+    @AutoClose
     private final RunningClock clock = new RunningClock(nanos::get, () -> wallAtStart.plusNanos(nanos.get()));
+
     private final MemoryPartition partition = new MemoryPartition(new PartitionRef(TOPIC, 0));
     private final MeterRegistry registry = new SimpleMeterRegistry();
     private final List<String> log = new ArrayList<>();
@@ -32,11 +35,6 @@ class PartitionProbeTest {
     private final PartitionProbe probe =
             new PartitionProbe(partition::consumer, partition, options, 0, new Findings(registry, log::add), registry);
     private final LogEndProbe end = new LogEndProbe(probe, partition::lookUp, options);
-
-    @AfterEach
-    void stopClock() {
-        clock.close();
-    }
 
     private void run(Duration length) {
         for (long steps = length.dividedBy(INTERVAL); steps > 0; steps--) {

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.weirlog.cli.Console;
+import io.weirlog.cli.CommandsBase;
 import io.weirlog.client.ProducerRecord;
 import io.weirlog.server.config.NodeKeys;
 import io.weirlog.server.config.StorageKeys;
@@ -16,7 +16,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -26,8 +26,10 @@ import org.junit.jupiter.api.io.TempDir;
 /// Cordons, moves between disks and changes of the replication factor, on two brokers. Broker 2 has two disks.
 @Tag("slow")
 @Timeout(100)
-class DiskCommandsTest {
+class DiskCommandsTest extends CommandsBase {
+    @AutoClose
     private TestCluster cluster;
+
     private Path first;
     private Path second;
 
@@ -41,19 +43,9 @@ class DiskCommandsTest {
                 .startAll();
     }
 
-    @AfterEach
-    void stop() {
-        cluster.close();
-    }
-
-    private Console run(String command) {
-        return Console.runWithInput("", (command + " -b " + cluster.node(1).clientAddress()).split(" "));
-    }
-
-    private String done(String command) {
-        var result = run(command);
-        assertEquals(0, result.code(), result.err());
-        return result.out().strip();
+    @Override
+    protected String bootstrapServer() {
+        return cluster.node(1).clientAddress();
     }
 
     private void refused(String command, String part) {

@@ -4,19 +4,17 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.gson.JsonParser;
-import io.weirlog.cli.Console;
+import io.weirlog.cli.CommandsBase;
 import io.weirlog.client.Explanation;
 import io.weirlog.client.Finding;
 import io.weirlog.server.fixture.TestNode;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
@@ -26,7 +24,8 @@ import org.junit.jupiter.api.io.TempDir;
 /// Questions to one node, and how the answers look.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(120)
-class ExplainCommandsTest {
+class ExplainCommandsTest extends CommandsBase {
+    @AutoClose
     private TestNode node;
 
     @BeforeAll
@@ -36,35 +35,22 @@ class ExplainCommandsTest {
         node.write("orders", 1, 0, 3);
     }
 
-    @AfterAll
-    void stop() {
-        node.close();
-    }
-
-    private Console run(String line) {
-        return Console.runWithInput(
-                "",
-                Stream.concat(Arrays.stream(line.split(" ")), Stream.of("--bootstrap-server", node.clientAddress()))
-                        .toArray(String[]::new));
-    }
-
-    private List<String> done(String line) {
-        var console = run(line);
-        assertEquals(0, console.code(), line + ": " + console.err());
-        return console.lines();
+    @Override
+    protected String bootstrapServer() {
+        return node.clientAddress();
     }
 
     @Test
     void eachQuestionHasAnAnswer() {
         assertEquals(
                 List.of("Partition orders-0 is led by broker 1; 1 of 1 replica in sync.", "no problems found"),
-                done("explain partition orders 0"));
+                lines("explain partition orders 0"));
         assertEquals(
                 "Topic orders has 2 partitions: 2 with a leader, 2 with all replicas in sync.",
-                done("explain topic orders").getFirst());
-        assertTrue(done("explain append orders 1").stream().anyMatch(line -> line.contains("replicate ")));
-        assertTrue(done("explain cluster").getFirst().contains("1 broker"));
-        assertTrue(done("explain broker 1").getFirst().startsWith("Broker 1 is online"));
+                lines("explain topic orders").getFirst());
+        assertTrue(lines("explain append orders 1").stream().anyMatch(line -> line.contains("replicate ")));
+        assertTrue(lines("explain cluster").getFirst().contains("1 broker"));
+        assertTrue(lines("explain broker 1").getFirst().startsWith("Broker 1 is online"));
         assertTrue(run("explain group nobody").err().contains("nobody"));
         assertTrue(run("explain transaction none").err().contains("none"));
         assertTrue(run("explain partition orders 2").err().contains("partition 2"));
@@ -72,14 +58,14 @@ class ExplainCommandsTest {
 
     @Test
     void aUserIsToldWhichRuleIsMissing() {
-        assertTrue(done("explain user eve --write orders").contains("    weirlog acl add eve --write orders"));
+        assertTrue(lines("explain user eve --write orders").contains("    weirlog acl add eve --write orders"));
         assertEquals(
                 "User eve has no password and 0 rules of its own.",
-                done("explain user eve").getFirst());
+                lines("explain user eve").getFirst());
         assertTrue(
                 run("explain user eve --write orders --read orders").err().contains("specify exactly one operation"));
         var json = JsonParser.parseString(
-                        done("explain user eve --write orders -o json").getFirst())
+                        lines("explain user eve --write orders -o json").getFirst())
                 .getAsJsonObject();
         var finding = json.getAsJsonArray("findings").get(0).getAsJsonObject();
         assertEquals("ACCESS_RULE_MISSING", finding.get("kind").getAsString());

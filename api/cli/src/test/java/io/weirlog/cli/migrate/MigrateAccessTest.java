@@ -18,9 +18,6 @@ import io.weirlog.client.AccessRule;
 import io.weirlog.client.Quota;
 import io.weirlog.client.QuotaSubject;
 import io.weirlog.client.QuotaSubject.Part;
-import io.weirlog.kafka.KafkaPort;
-import io.weirlog.server.config.NodeKeys;
-import io.weirlog.server.fixture.NodeSetup;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.testing.FreePorts;
 import java.nio.file.Path;
@@ -53,10 +50,7 @@ class MigrateAccessTest {
 
     @BeforeEach
     void start(@TempDir Path folder) throws Exception {
-        source = NodeSetup.in(folder.resolve("source"))
-                .with(NodeKeys.KAFKA_PORT, Integer.toString(kafkaPort))
-                .serving(KafkaPort::new)
-                .start();
+        source = TwoClusters.servingKafka(folder.resolve("source"), kafkaPort).start();
         target = TestNode.start(folder.resolve("target"));
         original = source.client().admin().access();
         copy = target.client().admin().access();

@@ -12,8 +12,6 @@ import io.weirlog.client.NewTopic;
 import io.weirlog.client.PartitionRef;
 import io.weirlog.client.ProducerRecord;
 import io.weirlog.client.WeirlogClient;
-import io.weirlog.kafka.KafkaPort;
-import io.weirlog.server.config.NodeKeys;
 import io.weirlog.server.fixture.NodeSetup;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.testing.FreePorts;
@@ -52,10 +50,7 @@ class MigrateCommandTest {
 
     @BeforeAll
     void start() throws Exception {
-        source = NodeSetup.in(folder.resolve("source"))
-                .with(NodeKeys.KAFKA_PORT, Integer.toString(KAFKA_PORT))
-                .serving(KafkaPort::new)
-                .start();
+        source = TwoClusters.servingKafka(folder.resolve("source"), KAFKA_PORT).start();
         target = NodeSetup.in(folder.resolve("target"))
                 .withVariable("WEIRLOG_TOPIC_DEFAULTS_SEGMENT_MS", "3600000")
                 .start();

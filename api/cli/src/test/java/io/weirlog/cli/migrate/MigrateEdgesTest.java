@@ -9,8 +9,6 @@ import io.weirlog.client.GroupListing;
 import io.weirlog.client.GroupPosition;
 import io.weirlog.client.PartitionRef;
 import io.weirlog.client.TopicConfig;
-import io.weirlog.kafka.KafkaPort;
-import io.weirlog.server.config.NodeKeys;
 import io.weirlog.server.fixture.NodeSetup;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.testing.FreePorts;
@@ -63,10 +61,7 @@ class MigrateEdgesTest {
 
     @BeforeAll
     void start(@TempDir Path folder) throws Exception {
-        source = NodeSetup.in(folder.resolve("source"))
-                .with(NodeKeys.KAFKA_PORT, Integer.toString(kafkaPort))
-                .serving(KafkaPort::new)
-                .start();
+        source = TwoClusters.servingKafka(folder.resolve("source"), kafkaPort).start();
         target = NodeSetup.in(folder.resolve("target")).start();
         kafka = Admin.create(Map.of("bootstrap.servers", from));
     }

@@ -27,7 +27,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import org.apache.kafka.common.config.ConfigResource;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -50,7 +50,9 @@ class MigrateProofTest {
             "delete.retention.ms",
             "0");
 
+    @AutoClose
     private TwoClusters clusters;
+
     private WeirlogClient original;
     private WeirlogClient copy;
 
@@ -59,11 +61,6 @@ class MigrateProofTest {
         clusters = new TwoClusters(folder);
         original = clusters.source.client();
         copy = clusters.target.client();
-    }
-
-    @AfterAll
-    void stop() {
-        clusters.close();
     }
 
     @Test

@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -29,7 +29,9 @@ import org.junit.jupiter.api.io.TempDir;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(120)
 class MigrateRacesTest {
+    @AutoClose
     private TwoClusters clusters;
+
     private WeirlogClient original;
     private WeirlogClient copy;
 
@@ -38,11 +40,6 @@ class MigrateRacesTest {
         clusters = new TwoClusters(folder);
         original = clusters.source.client();
         copy = clusters.target.client();
-    }
-
-    @AfterAll
-    void stop() {
-        clusters.close();
     }
 
     @Test

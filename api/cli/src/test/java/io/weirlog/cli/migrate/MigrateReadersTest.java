@@ -31,7 +31,7 @@ import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -44,7 +44,9 @@ import org.junit.jupiter.api.io.TempDir;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(120)
 class MigrateReadersTest {
+    @AutoClose
     private TwoClusters clusters;
+
     private WeirlogClient original;
     private WeirlogClient copy;
 
@@ -53,11 +55,6 @@ class MigrateReadersTest {
         clusters = new TwoClusters(folder);
         original = clusters.source.client();
         copy = clusters.target.client();
-    }
-
-    @AfterAll
-    void stop() {
-        clusters.close();
     }
 
     @Test

@@ -39,15 +39,19 @@ final class TwoClusters implements AutoCloseable {
         targetAdmin = Admin.create(Map.of("bootstrap.servers", "127.0.0.1:" + targetPort));
     }
 
-    private static TestNode start(Path folder, int kafkaPort) throws Exception {
-        var node = NodeSetup.in(folder.resolve("data"))
+    static NodeSetup servingKafka(Path folder, int kafkaPort) {
+        return NodeSetup.in(folder)
                 .with(NodeKeys.KAFKA_PORT, Integer.toString(kafkaPort))
+                .serving(KafkaPort::new);
+    }
+
+    private static TestNode start(Path folder, int kafkaPort) throws Exception {
+        var node = servingKafka(folder.resolve("data"), kafkaPort)
                 .withVariable(
                         "WEIRLOG_ARCHIVE_URL",
                         Files.createDirectories(folder.resolve("store")).toString())
                 .withVariable("WEIRLOG_ARCHIVE_INTERVAL_MS", "50")
                 .withVariable("WEIRLOG_LOG_CLEANER_BACKOFF_MS", "20")
-                .serving(KafkaPort::new)
                 .start();
         Await.await(
                 "the archive is claimed",

@@ -29,7 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
@@ -42,7 +42,9 @@ import org.junit.jupiter.api.io.TempDir;
 abstract class QueueNode {
     static final Duration WAIT = Duration.ofSeconds(30);
 
+    @AutoClose
     TestNode node;
+
     WeirlogClient client;
     Queues queues;
 
@@ -56,11 +58,6 @@ abstract class QueueNode {
                 .start();
         client = node.client();
         queues = client.queues();
-    }
-
-    @AfterAll
-    void stop() {
-        node.close();
     }
 
     /// Creates a queue that tries each job twice, without a wait.

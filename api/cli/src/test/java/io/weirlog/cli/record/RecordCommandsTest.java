@@ -11,7 +11,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
@@ -25,16 +25,12 @@ class RecordCommandsTest {
     @TempDir
     private static Path folder;
 
+    @AutoClose
     private TestNode node;
 
     @BeforeAll
     void start() throws Exception {
         node = TestNode.start(folder);
-    }
-
-    @AfterAll
-    void stop() {
-        node.close();
     }
 
     private Console run(String input, String line) {

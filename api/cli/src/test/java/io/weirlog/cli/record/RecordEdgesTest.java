@@ -32,7 +32,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -49,17 +49,14 @@ class RecordEdgesTest {
     @TempDir
     private static Path folder;
 
+    @AutoClose
     private TestNode node;
+
     private String topic = "";
 
     @BeforeAll
     void start() throws Exception {
         node = TestNode.start(folder.resolve("node"));
-    }
-
-    @AfterAll
-    void stop() {
-        node.close();
     }
 
     @BeforeEach

@@ -20,7 +20,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.OptionalInt;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
@@ -44,16 +44,12 @@ class SchemaCommandsTest {
     @TempDir
     private static Path folder;
 
+    @AutoClose
     private TestNode node;
 
     @BeforeAll
     void start() throws Exception {
         node = NodeSetup.in(folder.resolve("data")).withSchemas().start();
-    }
-
-    @AfterAll
-    void stop() {
-        node.close();
     }
 
     private String[] words(String line) {
