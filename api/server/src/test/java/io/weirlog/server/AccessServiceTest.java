@@ -1,19 +1,18 @@
 package io.weirlog.server;
 
+import static io.weirlog.server.fixture.Refusals.problemOf;
+import static io.weirlog.server.fixture.SomeRequests.quotaRequest;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Duration;
-import io.grpc.StatusRuntimeException;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.v1.AccessServiceGrpc;
 import io.weirlog.v1.AclOperation;
 import io.weirlog.v1.AclResourceType;
 import io.weirlog.v1.AclRule;
-import io.weirlog.v1.AlterQuotaRequest;
 import io.weirlog.v1.AlterRulesRequest;
 import io.weirlog.v1.CreateTokenRequest;
 import io.weirlog.v1.CreateUserRequest;
@@ -25,13 +24,12 @@ import io.weirlog.v1.ListUsersRequest;
 import io.weirlog.v1.PasswordMechanism;
 import io.weirlog.v1.PasswordVerifier;
 import io.weirlog.v1.QuotaSubject;
-import io.weirlog.wire.Problems;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
@@ -46,16 +44,12 @@ class AccessServiceTest {
     @TempDir
     private static Path folder;
 
+    @AutoClose
     private TestNode node;
 
     @BeforeAll
     void start() throws Exception {
         node = TestNode.start(folder);
-    }
-
-    @AfterAll
-    void stop() {
-        node.close();
     }
 
     private AccessServiceGrpc.AccessServiceBlockingStub access() {
@@ -82,7 +76,7 @@ class AccessServiceTest {
     }
 
     private static void refused(ErrorReason reason, Executable call) {
-        var problem = Problems.fromThrowable(assertThrows(StatusRuntimeException.class, call));
+        var problem = problemOf(call);
         assertEquals(reason, problem.getReason(), problem::getMessage);
     }
 
@@ -122,10 +116,7 @@ class AccessServiceTest {
         } while (!request.getPageToken().isEmpty());
         assertEquals(names, seen);
         for (var user : List.of("a", "b", "c")) {
-            access().alterQuota(AlterQuotaRequest.newBuilder()
-                    .setSubject(QuotaSubject.newBuilder().setUser(user))
-                    .putSetLimits("requests_per_second", 1)
-                    .build());
+            access().alterQuota(quotaRequest(QuotaSubject.newBuilder().setUser(user), "requests_per_second", 1));
         }
         var first = access().listQuotas(
                         ListQuotasRequest.newBuilder().setPageSize(2).build());
@@ -172,10 +163,7 @@ class AccessServiceTest {
                 () -> access().explainAccess(ExplainAccessRequest.getDefaultInstance()));
         refused(
                 ErrorReason.ERROR_REASON_INVALID_QUOTA,
-                () -> access().alterQuota(AlterQuotaRequest.newBuilder()
-                        .setSubject(QuotaSubject.newBuilder().setUser("x"))
-                        .putSetLimits("beers", 1)
-                        .build()));
+                () -> access().alterQuota(quotaRequest(QuotaSubject.newBuilder().setUser("x"), "beers", 1)));
         refused(
                 ErrorReason.ERROR_REASON_INVALID_REQUEST,
                 () -> access().listRules(

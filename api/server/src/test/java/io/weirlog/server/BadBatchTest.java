@@ -1,5 +1,8 @@
 package io.weirlog.server;
 
+import static io.weirlog.server.fixture.SomeRequests.appendRequest;
+import static io.weirlog.server.fixture.SomeRequests.batchAppend;
+import static io.weirlog.server.fixture.SomeRequests.listOf;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -10,13 +13,11 @@ import io.weirlog.record.Compression;
 import io.weirlog.record.RecordBatch;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.v1.AppendOutcome;
-import io.weirlog.v1.AppendRequest;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.FetchPartition;
 import io.weirlog.v1.FetchRequest;
 import io.weirlog.v1.Record;
 import io.weirlog.v1.RecordForm;
-import io.weirlog.v1.RecordList;
 import io.weirlog.wire.Problems;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -73,12 +74,7 @@ class BadBatchTest extends BadInput {
         var large = "x".repeat(10 * MESSAGE_BYTES_MAX);
 
         node.append("packed", 0, large);
-        node.producer()
-                .append(AppendRequest.newBuilder()
-                        .setTopic("packed")
-                        .setPartition(0)
-                        .setBatch(bytes(TestNode.batch(Compression.GZIP, large)))
-                        .build());
+        node.producer().append(batchAppend("packed", 0, bytes(TestNode.batch(Compression.GZIP, large))));
 
         assertEquals(List.of(large, large), node.values("packed", 0));
     }
@@ -129,16 +125,8 @@ class BadBatchTest extends BadInput {
     @Test
     void recordsWithoutAKeyInACompactedTopic() {
         node.createTopic("latest", 1, Map.of("cleanup.policy", "compact"));
-        var encoded = AppendRequest.newBuilder()
-                .setTopic("latest")
-                .setPartition(0)
-                .setBatch(bytes(TestNode.batch(Compression.NONE, "a value")))
-                .build();
-        var plain = AppendRequest.newBuilder()
-                .setTopic("latest")
-                .setPartition(0)
-                .setRecords(TestNode.records("a value"))
-                .build();
+        var encoded = batchAppend("latest", 0, bytes(TestNode.batch(Compression.NONE, "a value")));
+        var plain = appendRequest("latest", 0, TestNode.records("a value"));
         for (var request : List.of(encoded, plain)) {
             assertReason(
                     refused(() -> node.producer().append(request)),
@@ -152,18 +140,11 @@ class BadBatchTest extends BadInput {
     void timesThatTheTopicDoesNotTake() {
         node.createTopic("punctual", 1, Map.of("message.timestamp.before.max.ms", "60000"));
         var batch = TestNode.batch(Compression.NONE, "from 1970");
-        var encoded = AppendRequest.newBuilder()
-                .setTopic("punctual")
-                .setPartition(0)
-                .setBatch(bytes(batch))
-                .build();
-        var plain = AppendRequest.newBuilder()
-                .setTopic("punctual")
-                .setPartition(0)
-                .setRecords(RecordList.newBuilder()
-                        .addRecords(Record.newBuilder()
-                                .setTimestamp(Timestamp.newBuilder().setSeconds(1))))
-                .build();
+        var encoded = batchAppend("punctual", 0, bytes(batch));
+        var plain = appendRequest(
+                "punctual",
+                0,
+                listOf(Record.newBuilder().setTimestamp(Timestamp.newBuilder().setSeconds(1))));
         for (var request : List.of(encoded, plain)) {
             assertReason(
                     refused(() -> node.producer().append(request)),
@@ -181,12 +162,7 @@ class BadBatchTest extends BadInput {
         node.createTopic("corrected", 1, Map.of());
         for (var stated : new long[] {BatchFormat.NO_TIMESTAMP, 999, 1_001}) {
             var batch = mutated(one -> one.putLong(BatchFormat.MAX_TIMESTAMP_AT, stated));
-            node.producer()
-                    .append(AppendRequest.newBuilder()
-                            .setTopic("corrected")
-                            .setPartition(0)
-                            .setBatch(bytes(batch))
-                            .build());
+            node.producer().append(batchAppend("corrected", 0, bytes(batch)));
         }
         var fetched = node.consumer()
                 .fetch(FetchRequest.newBuilder()
@@ -205,11 +181,7 @@ class BadBatchTest extends BadInput {
     }
 
     private void assertBatchRefused(ByteBuffer batch, ErrorReason reason) {
-        var request = AppendRequest.newBuilder()
-                .setTopic(TOPIC)
-                .setPartition(0)
-                .setBatch(bytes(batch))
-                .build();
+        var request = batchAppend(TOPIC, 0, bytes(batch));
         var problem = refused(() -> node.producer().append(request));
         assertReason(problem, Status.Code.INVALID_ARGUMENT, reason, "");
         assertEquals(

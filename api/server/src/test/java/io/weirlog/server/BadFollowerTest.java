@@ -1,11 +1,11 @@
 package io.weirlog.server;
 
+import static io.weirlog.server.fixture.SomeRequests.topicRequestOn;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import io.grpc.ManagedChannel;
-import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.StreamObserver;
 import io.weirlog.internal.v1.Caller;
 import io.weirlog.internal.v1.FollowAck;
@@ -18,10 +18,9 @@ import io.weirlog.internal.v1.FollowRequest;
 import io.weirlog.internal.v1.FollowResponse;
 import io.weirlog.internal.v1.ReplicationServiceGrpc;
 import io.weirlog.server.config.NodeKeys;
+import io.weirlog.server.fixture.Loopback;
 import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.testing.Await;
-import io.weirlog.v1.CreateTopicRequest;
-import io.weirlog.v1.Replicas;
 import io.weirlog.v1.Topic;
 import java.nio.file.Path;
 import java.util.List;
@@ -81,19 +80,13 @@ class BadFollowerTest {
             cluster.start(1, 2);
             var topic = cluster.node(1)
                     .admin()
-                    .createTopic(CreateTopicRequest.newBuilder()
-                            .setName("t")
-                            .addReplicas(Replicas.newBuilder().addAllBrokerIds(List.of(1, 2)))
-                            .build())
+                    .createTopic(topicRequestOn("t", 1, 2))
                     .getTopic();
             append(cluster);
             // From now on this test is broker 2.
             cluster.stop(2);
             append(cluster);
-            var channel = NettyChannelBuilder.forAddress(
-                            "127.0.0.1", cluster.config(1).network().internalPort())
-                    .usePlaintext()
-                    .build();
+            var channel = Loopback.channel(cluster.config(1).network().internalPort());
             try {
                 strangers(channel);
                 assertEquals(3, refused(cluster, "stream"), "broker 99 may just have registered");

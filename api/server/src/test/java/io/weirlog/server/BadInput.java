@@ -1,21 +1,19 @@
 package io.weirlog.server;
 
+import static io.weirlog.server.fixture.Refusals.problemOf;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.Problem;
-import io.weirlog.wire.Problems;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Map;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -26,6 +24,7 @@ abstract class BadInput {
     static final String TOPIC = "orders";
     static final int MESSAGE_BYTES_MAX = 4096;
 
+    @AutoClose
     TestNode node;
 
     @BeforeAll
@@ -33,11 +32,6 @@ abstract class BadInput {
         node = TestNode.start(dataDir);
         node.createTopic(TOPIC, 2, Map.of("max.message.bytes", Integer.toString(MESSAGE_BYTES_MAX)));
         node.append(TOPIC, 0, "kept");
-    }
-
-    @AfterAll
-    void stop() {
-        node.close();
     }
 
     @AfterEach
@@ -48,7 +42,7 @@ abstract class BadInput {
     }
 
     static Problem refused(Runnable call) {
-        return Problems.fromThrowable(assertThrows(StatusRuntimeException.class, call::run));
+        return problemOf(call::run);
     }
 
     static void assertReason(Problem problem, Status.Code code, ErrorReason reason, String part) {

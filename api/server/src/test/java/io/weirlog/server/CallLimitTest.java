@@ -1,5 +1,7 @@
 package io.weirlog.server;
 
+import static io.weirlog.server.fixture.Refusals.problemOf;
+import static io.weirlog.server.fixture.SomeRequests.openProduce;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -18,8 +20,6 @@ import io.weirlog.testing.RawHttp2;
 import io.weirlog.v1.DescribeClusterRequest;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.Problem;
-import io.weirlog.v1.ProduceInitial;
-import io.weirlog.v1.ProduceRequest;
 import io.weirlog.v1.ProduceResponse;
 import io.weirlog.v1.ProducerServiceGrpc;
 import io.weirlog.wire.Problems;
@@ -44,9 +44,7 @@ class CallLimitTest {
             var node = cluster.node(1);
             var responses = new StreamProbe<ProduceResponse>();
             var stream = ProducerServiceGrpc.newStub(node.channel).produce(responses);
-            stream.onNext(ProduceRequest.newBuilder()
-                    .setInitial(ProduceInitial.getDefaultInstance())
-                    .build());
+            stream.onNext(openProduce());
             assertTrue(responses.next().hasInitial());
             var refusal = assertThrows(StatusRuntimeException.class, () -> describe(node));
             var problem = Problems.fromThrowable(refusal);
@@ -64,8 +62,7 @@ class CallLimitTest {
 
     private static Problem refusalOfHealth(TestNode node) {
         var health = HealthGrpc.newBlockingStub(node.channel);
-        return Problems.fromThrowable(assertThrows(
-                StatusRuntimeException.class, () -> health.check(HealthCheckRequest.getDefaultInstance())));
+        return problemOf(() -> health.check(HealthCheckRequest.getDefaultInstance()));
     }
 
     private static Problem refusalOfReflection(TestNode node) throws InterruptedException {

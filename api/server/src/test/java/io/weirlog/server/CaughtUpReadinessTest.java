@@ -1,11 +1,11 @@
 package io.weirlog.server;
 
+import static io.weirlog.server.fixture.SomeRequests.topicRequest;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.weirlog.server.config.NodeKeys;
 import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.testing.Await;
-import io.weirlog.v1.CreateTopicRequest;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -33,13 +33,7 @@ class CaughtUpReadinessTest {
         try (var cluster = new TestCluster(folder, 2, 1).with(NodeKeys.HTTP_PORT, "0");
                 var client = HttpClient.newHttpClient()) {
             cluster.start(1, 2);
-            var _ = cluster.node(1)
-                    .admin()
-                    .createTopic(CreateTopicRequest.newBuilder()
-                            .setName(TOPIC)
-                            .setPartitions(PARTITIONS)
-                            .setReplicationFactor(2)
-                            .build());
+            var _ = cluster.node(1).admin().createTopic(topicRequest(TOPIC, PARTITIONS, 2));
             cluster.stop(2);
             var value = "x".repeat(500_000);
             for (int i = 0; i < MISSED; i++) {

@@ -1,5 +1,8 @@
 package io.weirlog.server;
 
+import static io.weirlog.server.fixture.Refusals.problemOf;
+import static io.weirlog.server.fixture.SomeRequests.partitionsRequest;
+import static io.weirlog.server.fixture.SomeRequests.topicRequest;
 import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -13,8 +16,6 @@ import io.weirlog.server.fixture.Shared;
 import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.server.node.Node;
-import io.weirlog.v1.CreatePartitionsRequest;
-import io.weirlog.v1.CreateTopicRequest;
 import io.weirlog.v1.DeleteTopicRequest;
 import io.weirlog.v1.DescribeClusterRequest;
 import io.weirlog.v1.ErrorReason;
@@ -25,7 +26,6 @@ import io.weirlog.v1.Problem;
 import io.weirlog.v1.RemoveControllerRequest;
 import io.weirlog.v1.Topic;
 import io.weirlog.v1.TopicSummary;
-import io.weirlog.wire.Problems;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
@@ -191,10 +191,7 @@ class ClusterTest {
         for (int count = 4; count <= 16; count += 4) {
             var grown = cluster.node(1 + count % 3)
                     .admin()
-                    .createPartitions(CreatePartitionsRequest.newBuilder()
-                            .setName(growing)
-                            .setPartitions(count)
-                            .build())
+                    .createPartitions(partitionsRequest(growing, count))
                     .getTopic();
             assertEquals(count, grown.getPartitionsCount());
             writeToAll(cluster, grown, "one");
@@ -250,12 +247,7 @@ class ClusterTest {
     }
 
     private static void create(TestNode node, String topic, int partitions, int replicationFactor) {
-        node.admin()
-                .createTopic(CreateTopicRequest.newBuilder()
-                        .setName(topic)
-                        .setPartitions(partitions)
-                        .setReplicationFactor(replicationFactor)
-                        .build());
+        node.admin().createTopic(topicRequest(topic, partitions, replicationFactor));
     }
 
     /// A node gets another port at each start.
@@ -283,8 +275,7 @@ class ClusterTest {
     }
 
     private static Problem refused(TestNode node, String topic, int partition) {
-        return Problems.fromThrowable(
-                assertThrows(StatusRuntimeException.class, () -> node.appendToLeader(topic, partition, "one")));
+        return problemOf(() -> node.appendToLeader(topic, partition, "one"));
     }
 
     private static List<String> names(TestNode node) {

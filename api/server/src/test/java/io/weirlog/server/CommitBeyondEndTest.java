@@ -1,5 +1,8 @@
 package io.weirlog.server;
 
+import static io.weirlog.server.fixture.SomeRequests.creditOf;
+import static io.weirlog.server.fixture.SomeRequests.memberOf;
+import static io.weirlog.server.fixture.SomeRequests.openConsume;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -13,15 +16,12 @@ import io.weirlog.v1.CommitOffsetsRequest;
 import io.weirlog.v1.CommitOffsetsResponse;
 import io.weirlog.v1.CommitPosition;
 import io.weirlog.v1.CommittedOffset;
-import io.weirlog.v1.ConsumeInitial;
 import io.weirlog.v1.ConsumeRequest;
 import io.weirlog.v1.ConsumeResponse;
 import io.weirlog.v1.ConsumerServiceGrpc;
 import io.weirlog.v1.CreateTopicRequest;
-import io.weirlog.v1.Credit;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.FetchOffsetsRequest;
-import io.weirlog.v1.GroupSubscription;
 import io.weirlog.v1.OffsetCommit;
 import io.weirlog.v1.Problem;
 import io.weirlog.v1.Replicas;
@@ -162,13 +162,7 @@ class CommitBeyondEndTest {
             var responses = new StreamProbe<ConsumeResponse>();
             var requests =
                     ConsumerServiceGrpc.newStub(cluster.node(broker).channel).consume(responses);
-            requests.onNext(ConsumeRequest.newBuilder()
-                    .setInitial(ConsumeInitial.newBuilder()
-                            .setGroup(GroupSubscription.newBuilder()
-                                    .setGroupId(group)
-                                    .addTopics(parcels))
-                            .setCredit(Credit.newBuilder().setRecords(1_000).setBytes(1 << 20)))
-                    .build());
+            requests.onNext(openConsume(memberOf(group, parcels).setCredit(creditOf(1_000, 1 << 20))));
             var assignments = readAll(responses);
             var all = Commit.newBuilder().setCommitId(1);
             assignments.forEach((_, assignment) -> all.addPositions(position(assignment, END)));
@@ -202,13 +196,8 @@ class CommitBeyondEndTest {
             var responses = new StreamProbe<ConsumeResponse>();
             var requests =
                     ConsumerServiceGrpc.newStub(cluster.node(broker).channel).consume(responses);
-            requests.onNext(ConsumeRequest.newBuilder()
-                    .setInitial(ConsumeInitial.newBuilder()
-                            .setGroup(GroupSubscription.newBuilder()
-                                    .setGroupId(SHARED.name("seekers-" + broker))
-                                    .addTopics(parcels))
-                            .setCredit(Credit.newBuilder().setRecords(1_000).setBytes(1 << 20)))
-                    .build());
+            requests.onNext(openConsume(
+                    memberOf(SHARED.name("seekers-" + broker), parcels).setCredit(creditOf(1_000, 1 << 20))));
             var assignments = readAll(responses);
             for (int partition = 0; partition < BROKERS; partition++) {
                 int assignment = Objects.requireNonNull(assignments.get(partition));

@@ -1,31 +1,28 @@
 package io.weirlog.server;
 
+import static io.weirlog.server.fixture.SomeRequests.creditOf;
+import static io.weirlog.server.fixture.SomeRequests.openConsume;
+import static io.weirlog.server.fixture.SomeRequests.readerOf;
+import static io.weirlog.server.fixture.SomeRequests.topicRequestOn;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import com.google.protobuf.ByteString;
 import io.grpc.ManagedChannel;
-import io.grpc.netty.NettyChannelBuilder;
 import io.weirlog.server.config.RequestKeys;
+import io.weirlog.server.fixture.Loopback;
 import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.v1.AppendRequest;
 import io.weirlog.v1.Compression;
-import io.weirlog.v1.ConsumeInitial;
-import io.weirlog.v1.ConsumeRequest;
 import io.weirlog.v1.ConsumeResponse;
 import io.weirlog.v1.ConsumerServiceGrpc;
-import io.weirlog.v1.CreateTopicRequest;
-import io.weirlog.v1.Credit;
-import io.weirlog.v1.ExplicitPartition;
-import io.weirlog.v1.ExplicitPartitions;
 import io.weirlog.v1.FetchPartition;
 import io.weirlog.v1.FetchRequest;
 import io.weirlog.v1.Record;
 import io.weirlog.v1.RecordList;
-import io.weirlog.v1.Replicas;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestInstance;
@@ -44,18 +41,14 @@ class CompressedReadTest {
     private static final int RECORDS = 12;
     private static final int RECORD_BYTES = 800_000;
 
+    @AutoClose
     private TestCluster cluster;
 
     @BeforeAll
     void write(@TempDir Path folder) {
         cluster = new TestCluster(folder, 2, 1).with(RequestKeys.MAX_REQUEST_BYTES, "16MiB");
         cluster.start(1, 2);
-        cluster.node(1)
-                .admin()
-                .createTopic(CreateTopicRequest.newBuilder()
-                        .setName(TOPIC)
-                        .addReplicas(Replicas.newBuilder().addBrokerIds(2))
-                        .build());
+        cluster.node(1).admin().createTopic(topicRequestOn(TOPIC, 2));
         var records = RecordList.newBuilder();
         for (int i = 0; i < RECORDS; i++) {
             records.addRecords(Record.newBuilder().setValue(ByteString.copyFrom(new byte[RECORD_BYTES])));
@@ -70,16 +63,8 @@ class CompressedReadTest {
                         .build());
     }
 
-    @AfterAll
-    void stop() {
-        cluster.close();
-    }
-
     private ManagedChannel channel(int node) {
-        return NettyChannelBuilder.forAddress(
-                        "127.0.0.1", cluster.node(node).node.clientPort())
-                .usePlaintext()
-                .build();
+        return Loopback.channel(cluster.node(node).node.clientPort());
     }
 
     @ParameterizedTest
@@ -115,15 +100,7 @@ class CompressedReadTest {
             var responses = new StreamProbe<ConsumeResponse>();
             ConsumerServiceGrpc.newStub(channel)
                     .consume(responses)
-                    .onNext(ConsumeRequest.newBuilder()
-                            .setInitial(ConsumeInitial.newBuilder()
-                                    .setPartitions(ExplicitPartitions.newBuilder()
-                                            .addPartitions(ExplicitPartition.newBuilder()
-                                                    .setTopic(TOPIC)))
-                                    .setCredit(Credit.newBuilder()
-                                            .setRecords(1_000)
-                                            .setBytes(1 << 30)))
-                            .build());
+                    .onNext(openConsume(readerOf(TOPIC).setCredit(creditOf(1_000, 1 << 30))));
             long offset = 0;
             while (offset < RECORDS) {
                 var batch = responses.next(ConsumeResponse::hasBatch).getBatch();

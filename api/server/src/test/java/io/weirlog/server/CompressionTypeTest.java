@@ -13,7 +13,7 @@ import io.weirlog.v1.RecordForm;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Map;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -30,6 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class CompressionTypeTest {
     private static final int OFFSET_AND_EPOCH_BYTES = 16;
 
+    @AutoClose
     private TestNode node;
 
     @BeforeAll
@@ -38,11 +39,6 @@ class CompressionTypeTest {
         for (var type : new String[] {"producer", "uncompressed", "gzip", "snappy", "lz4", "zstd"}) {
             node.createTopic(type, 1, Map.of("compression.type", type));
         }
-    }
-
-    @AfterAll
-    void stop() {
-        node.close();
     }
 
     /// The batch at an offset, as it lies in the log.

@@ -1,5 +1,8 @@
 package io.weirlog.server;
 
+import static io.weirlog.server.fixture.SomeRequests.creditOf;
+import static io.weirlog.server.fixture.SomeRequests.memberOf;
+import static io.weirlog.server.fixture.SomeRequests.readerOf;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -19,7 +22,6 @@ import io.weirlog.v1.DeleteTopicRequest;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.ExplicitPartition;
 import io.weirlog.v1.ExplicitPartitions;
-import io.weirlog.v1.GroupSubscription;
 import io.weirlog.v1.Pause;
 import io.weirlog.v1.RecordForm;
 import io.weirlog.v1.Resume;
@@ -32,7 +34,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
@@ -43,21 +45,17 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ConsumeStreamTest {
-    private static final Credit PLENTY =
-            Credit.newBuilder().setRecords(1_000_000).setBytes(1 << 30).build();
+    private static final Credit PLENTY = creditOf(1_000_000, 1 << 30).build();
 
+    @AutoClose
     private TestNode node;
+
     private Path dataDir;
 
     @BeforeAll
     void start(@TempDir Path dataDir) throws NodeStartException {
         this.dataDir = dataDir;
         node = TestNode.start(dataDir);
-    }
-
-    @AfterAll
-    void stop() {
-        node.close();
     }
 
     private final class Stream {
@@ -81,12 +79,6 @@ class ConsumeStreamTest {
         return name;
     }
 
-    private static ConsumeInitial.Builder of(String topic) {
-        return ConsumeInitial.newBuilder()
-                .setPartitions(ExplicitPartitions.newBuilder()
-                        .addPartitions(ExplicitPartition.newBuilder().setTopic(topic)));
-    }
-
     private static List<String> values(Batch batch) {
         return batch.getRecords().getRecordsList().stream()
                 .map(record -> record.getValue().toStringUtf8())
@@ -99,7 +91,7 @@ class ConsumeStreamTest {
         for (var partition = 0; partition < 3; partition++) {
             node.append(topic, partition, "old" + partition);
         }
-        var stream = new Stream().initial(of(topic).setCredit(PLENTY));
+        var stream = new Stream().initial(readerOf(topic).setCredit(PLENTY));
         assertEquals(1, stream.responses.next().getInitial().getBrokerId());
         var assigned = stream.responses.next().getAssigned();
         assertEquals(3, assigned.getPartitionsCount());
@@ -135,7 +127,7 @@ class ConsumeStreamTest {
     void sendsNoMoreThanTheCreditAllows(TestInfo test) throws InterruptedException {
         var topic = topic(test, 1);
         node.append(topic, 0, IntStream.range(0, 10).mapToObj(i -> "v" + i).toArray(String[]::new));
-        var stream = new Stream().initial(of(topic));
+        var stream = new Stream().initial(readerOf(topic));
         assertTrue(stream.responses.next().hasInitial());
         assertTrue(stream.responses.next().hasAssigned());
         assertTrue(stream.responses.isSilentFor(200));
@@ -162,7 +154,7 @@ class ConsumeStreamTest {
             file.write('x');
         }
         var stream = new Stream()
-                .initial(of(topic)
+                .initial(readerOf(topic)
                         .setForm(RecordForm.RECORD_FORM_BATCHES)
                         .setSeeksOnDamage(seeks)
                         .setCredit(PLENTY));
@@ -183,7 +175,7 @@ class ConsumeStreamTest {
         node.append(topic, 0, "a", "b");
         node.append(topic, 0, "c");
         var stream = new Stream()
-                .initial(of(topic).setForm(RecordForm.RECORD_FORM_BATCHES).setCredit(PLENTY));
+                .initial(readerOf(topic).setForm(RecordForm.RECORD_FORM_BATCHES).setCredit(PLENTY));
         var batch = stream.batch();
         var bytes = batch.getBatches().asReadOnlyByteBuffer();
         var first = RecordBatch.at(bytes, 0);
@@ -206,7 +198,7 @@ class ConsumeStreamTest {
                         StartPosition.newBuilder()
                                 .setTimestamp(Timestamp.newBuilder().setSeconds(1))));
         var latest = new Stream()
-                .initial(of(topic)
+                .initial(readerOf(topic)
                         .setStart(StartPosition.newBuilder().setLatest(StartPosition.Latest.getDefaultInstance()))
                         .setCredit(PLENTY));
         assertEquals(
@@ -221,7 +213,7 @@ class ConsumeStreamTest {
 
     private List<String> first(String topic, StartPosition.Builder start) throws InterruptedException {
         return values(new Stream()
-                .initial(of(topic).setStart(start).setCredit(PLENTY))
+                .initial(readerOf(topic).setStart(start).setCredit(PLENTY))
                 .batch());
     }
 
@@ -229,7 +221,7 @@ class ConsumeStreamTest {
     void seeksPausesAndResumes(TestInfo test) throws InterruptedException {
         var topic = topic(test, 1);
         node.append(topic, 0, "a", "b", "c");
-        var stream = new Stream().initial(of(topic).setCredit(PLENTY));
+        var stream = new Stream().initial(readerOf(topic).setCredit(PLENTY));
         assertEquals(List.of("a", "b", "c"), values(stream.batch()));
         assertTrue(stream.responses.next().hasEndOfPartition());
         stream.requests.onNext(seek(5, StartPosition.newBuilder().setOffset(2)));
@@ -258,7 +250,7 @@ class ConsumeStreamTest {
     @Test
     void aResumeRepeatsAFailedSeek(TestInfo test) throws InterruptedException {
         var topic = topic(test, 1);
-        var stream = new Stream().initial(of(topic).setCredit(PLENTY));
+        var stream = new Stream().initial(readerOf(topic).setCredit(PLENTY));
         stream.responses.next(ConsumeResponse::hasEndOfPartition);
         var resume = ConsumeRequest.newBuilder()
                 .setResume(Resume.newBuilder().addAssignments(1))
@@ -300,22 +292,19 @@ class ConsumeStreamTest {
     @Test
     void unknownTopicsPartitionsAndGroupsAreRefused(TestInfo test) throws InterruptedException {
         var topic = topic(test, 1);
-        assertRefused(of("nowhere"), ErrorReason.ERROR_REASON_UNKNOWN_TOPIC);
+        assertRefused(readerOf("nowhere"), ErrorReason.ERROR_REASON_UNKNOWN_TOPIC);
         var partition = ExplicitPartition.newBuilder().setTopic(topic).setPartition(3);
         assertRefused(
                 ConsumeInitial.newBuilder()
                         .setPartitions(ExplicitPartitions.newBuilder().addPartitions(partition)),
                 ErrorReason.ERROR_REASON_UNKNOWN_PARTITION);
-        assertRefused(
-                ConsumeInitial.newBuilder()
-                        .setGroup(
-                                GroupSubscription.newBuilder().setGroupId("\t").addTopics(topic)),
-                ErrorReason.ERROR_REASON_INVALID_GROUP);
+        assertRefused(memberOf("\t", topic), ErrorReason.ERROR_REASON_INVALID_GROUP);
         assertRefused(ConsumeInitial.newBuilder(), ErrorReason.ERROR_REASON_INVALID_REQUEST);
         assertRefused(
-                of(topic).setCredit(Credit.newBuilder().setRecords(-1)), ErrorReason.ERROR_REASON_CREDIT_EXCEEDED);
+                readerOf(topic).setCredit(Credit.newBuilder().setRecords(-1)),
+                ErrorReason.ERROR_REASON_CREDIT_EXCEEDED);
         assertRefused(
-                of(topic).setCredit(Credit.newBuilder().setBytes(Long.MAX_VALUE)),
+                readerOf(topic).setCredit(Credit.newBuilder().setBytes(Long.MAX_VALUE)),
                 ErrorReason.ERROR_REASON_CREDIT_EXCEEDED);
     }
 
@@ -335,7 +324,7 @@ class ConsumeStreamTest {
     @Test
     void aDeletedTopicIsToldOf(TestInfo test) throws InterruptedException {
         var topic = topic(test, 1);
-        var stream = new Stream().initial(of(topic).setCredit(PLENTY));
+        var stream = new Stream().initial(readerOf(topic).setCredit(PLENTY));
         stream.responses.next(ConsumeResponse::hasEndOfPartition);
         var _ = node.admin()
                 .deleteTopic(DeleteTopicRequest.newBuilder().setName(topic).build());
@@ -349,9 +338,7 @@ class ConsumeStreamTest {
     }
 
     private static ConsumeRequest credit(long records, long bytes) {
-        return ConsumeRequest.newBuilder()
-                .setCredit(Credit.newBuilder().setRecords(records).setBytes(bytes))
-                .build();
+        return ConsumeRequest.newBuilder().setCredit(creditOf(records, bytes)).build();
     }
 
     private static ConsumeRequest seek(long id, StartPosition.Builder position) {

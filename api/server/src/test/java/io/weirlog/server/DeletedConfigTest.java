@@ -15,7 +15,7 @@ import io.weirlog.wire.Problems;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.stream.Collectors;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -32,6 +32,7 @@ class DeletedConfigTest {
     private static final String BUILT_IN = "retention.ms";
     private static final String MIN_IN_SYNC = "min.insync.replicas";
 
+    @AutoClose
     private TestNode node;
 
     @BeforeAll
@@ -40,11 +41,6 @@ class DeletedConfigTest {
                 .withVariable("WEIRLOG_TOPIC_DEFAULTS_MAX_MESSAGE_BYTES", "500000")
                 .withVariable("WEIRLOG_TOPIC_DEFAULTS_MIN_INSYNC_REPLICAS", "2")
                 .start();
-    }
-
-    @AfterAll
-    void stop() {
-        node.close();
     }
 
     @Test

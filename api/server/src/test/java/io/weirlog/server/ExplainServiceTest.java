@@ -1,20 +1,21 @@
 package io.weirlog.server;
 
+import static io.weirlog.server.fixture.Refusals.problemOf;
+import static io.weirlog.server.fixture.Refusals.refusal;
+import static io.weirlog.server.fixture.SomeRequests.batchAppend;
+import static io.weirlog.server.fixture.SomeRequests.commitRequest;
+import static io.weirlog.server.fixture.SomeRequests.transactionalAppend;
 import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Duration;
-import io.grpc.StatusRuntimeException;
 import io.weirlog.record.Compression;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.v1.AclOperation;
 import io.weirlog.v1.AclResourceType;
-import io.weirlog.v1.AppendRequest;
 import io.weirlog.v1.ClusterSubject;
-import io.weirlog.v1.CommitOffsetsRequest;
 import io.weirlog.v1.DescribeClusterRequest;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.ExplainRequest;
@@ -26,11 +27,8 @@ import io.weirlog.v1.HeartbeatRequest;
 import io.weirlog.v1.HeartbeatResponse;
 import io.weirlog.v1.InitTransactionsRequest;
 import io.weirlog.v1.MemberSubscription;
-import io.weirlog.v1.OffsetCommit;
 import io.weirlog.v1.PartitionSubject;
-import io.weirlog.v1.ProducerSequence;
 import io.weirlog.v1.UserSubject;
-import io.weirlog.wire.Problems;
 import java.nio.file.Path;
 import java.util.EnumSet;
 import java.util.List;
@@ -38,7 +36,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
@@ -49,16 +47,12 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(60)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ExplainServiceTest {
+    @AutoClose
     private TestNode node;
 
     @BeforeAll
     void start(@TempDir Path folder) throws NodeStartException {
         node = TestNode.start(folder);
-    }
-
-    @AfterAll
-    void stop() {
-        node.close();
     }
 
     private ExplainResponse explain(ExplainRequest.Builder request) {
@@ -85,16 +79,7 @@ class ExplainServiceTest {
                         .setTransactionalId("billing")
                         .setTimeout(Duration.newBuilder().setSeconds(600))
                         .build());
-        var appended = node.producer()
-                .append(AppendRequest.newBuilder()
-                        .setTopic("bills")
-                        .setPartition(0)
-                        .setRecords(TestNode.records("a"))
-                        .setTransactionalId("billing")
-                        .setProducer(ProducerSequence.newBuilder()
-                                .setProducerId(producer.getProducerId())
-                                .setProducerEpoch(producer.getProducerEpoch()))
-                        .build());
+        var appended = node.producer().append(transactionalAppend("bills", TestNode.records("a"), "billing", producer));
         assertTrue(appended.getResults(0).hasAppended(), appended::toString);
 
         var open = first(
@@ -148,11 +133,7 @@ class ExplainServiceTest {
     void nobodyReadsForAGroup() {
         node.createTopic("mails", 1, Map.of());
         node.append("mails", 0, "a", "b", "c");
-        node.groups()
-                .commitOffsets(CommitOffsetsRequest.newBuilder()
-                        .setGroupId("postmen")
-                        .addOffsets(OffsetCommit.newBuilder().setTopic("mails").setNextOffset(1))
-                        .build());
+        node.groups().commitOffsets(commitRequest("postmen", "mails", 1));
         var finding = first(
                 explain(ExplainRequest.newBuilder().setGroupId("postmen")),
                 FindingKind.FINDING_KIND_GROUP_WITHOUT_MEMBERS);
@@ -163,13 +144,8 @@ class ExplainServiceTest {
     void anAppendWasRefused() {
         node.createTopic("small", 1, Map.of("max.message.bytes", "100"));
         var batch = ByteString.copyFrom(TestNode.batch(Compression.NONE, "a".repeat(200)));
-        var request = AppendRequest.newBuilder()
-                .setTopic("small")
-                .setPartition(0)
-                .setBatch(batch)
-                .build();
-        var problem = Problems.fromThrowable(
-                assertThrows(StatusRuntimeException.class, () -> node.producer().append(request)));
+        var request = batchAppend("small", 0, batch);
+        var problem = problemOf(() -> node.producer().append(request));
         node.append("small", 0, "a");
 
         var explained = explain(ExplainRequest.newBuilder().setAppend(partition("small")));
@@ -247,7 +223,6 @@ class ExplainServiceTest {
     }
 
     private ErrorReason reason(ExplainRequest.Builder request) {
-        return Problems.fromThrowable(assertThrows(StatusRuntimeException.class, () -> explain(request)))
-                .getReason();
+        return refusal(() -> explain(request));
     }
 }

@@ -22,7 +22,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -37,7 +37,9 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(120)
 @Tag("slow")
 class FollowerReadsTest {
+    @AutoClose
     private TestCluster cluster;
+
     private String topic;
 
     @BeforeAll
@@ -46,11 +48,6 @@ class FollowerReadsTest {
         cluster.with(ControllerKeys.BROKER_RACK, "a").start(1);
         cluster.with(ControllerKeys.BROKER_RACK, "b").start(2);
         cluster.with(ControllerKeys.BROKER_RACK, "c").start(3);
-    }
-
-    @AfterAll
-    void stop() {
-        cluster.close();
     }
 
     @BeforeEach

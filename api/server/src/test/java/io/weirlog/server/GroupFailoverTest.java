@@ -1,5 +1,7 @@
 package io.weirlog.server;
 
+import static io.weirlog.server.fixture.SomeRequests.commitRequest;
+import static io.weirlog.server.fixture.SomeRequests.configRequest;
 import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -7,14 +9,11 @@ import io.grpc.StatusRuntimeException;
 import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.server.group.OffsetsTopic;
-import io.weirlog.v1.AlterTopicRequest;
-import io.weirlog.v1.CommitOffsetsRequest;
 import io.weirlog.v1.ElectLeadersRequest;
 import io.weirlog.v1.ElectionKind;
 import io.weirlog.v1.FetchOffsetsRequest;
 import io.weirlog.v1.HeartbeatRequest;
 import io.weirlog.v1.MemberSubscription;
-import io.weirlog.v1.OffsetCommit;
 import io.weirlog.v1.PartitionRef;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
@@ -35,11 +34,7 @@ class GroupFailoverTest {
 
     private static void commit(TestNode node) {
         for (int group = 0; group < GROUPS; group++) {
-            var committed = node.groups()
-                    .commitOffsets(CommitOffsetsRequest.newBuilder()
-                            .setGroupId("group-" + group)
-                            .addOffsets(OffsetCommit.newBuilder().setTopic(TOPIC))
-                            .build());
+            var committed = node.groups().commitOffsets(commitRequest("group-" + group, TOPIC));
             assertEquals(
                     0,
                     committed.getResultsList().stream()
@@ -96,10 +91,7 @@ class GroupFailoverTest {
             for (int change = 1; change <= 3; change++) {
                 var _ = cluster.node(1)
                         .admin()
-                        .alterTopic(AlterTopicRequest.newBuilder()
-                                .setName(TOPIC)
-                                .putSetConfigs("retention.ms", Integer.toString(change * 1_000_000))
-                                .build());
+                        .alterTopic(configRequest(TOPIC, "retention.ms", Integer.toString(change * 1_000_000)));
             }
             cluster.start(3);
             await(() -> {

@@ -1,5 +1,10 @@
 package io.weirlog.server;
 
+import static io.weirlog.server.fixture.SomeRequests.appendRequest;
+import static io.weirlog.server.fixture.SomeRequests.creditOf;
+import static io.weirlog.server.fixture.SomeRequests.listOf;
+import static io.weirlog.server.fixture.SomeRequests.memberOf;
+import static io.weirlog.server.fixture.SomeRequests.openConsume;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -11,28 +16,23 @@ import io.weirlog.server.config.TopicKeys;
 import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.testing.Await;
-import io.weirlog.v1.AppendRequest;
 import io.weirlog.v1.Commit;
 import io.weirlog.v1.CommitOffsetsRequest;
 import io.weirlog.v1.CommitPosition;
-import io.weirlog.v1.ConsumeInitial;
 import io.weirlog.v1.ConsumeRequest;
 import io.weirlog.v1.ConsumeResponse;
 import io.weirlog.v1.ConsumerServiceGrpc;
-import io.weirlog.v1.Credit;
 import io.weirlog.v1.DeleteRecordsPartition;
 import io.weirlog.v1.DeleteRecordsRequest;
 import io.weirlog.v1.DescribeGroupRequest;
 import io.weirlog.v1.GroupOffset;
-import io.weirlog.v1.GroupSubscription;
 import io.weirlog.v1.OffsetCommit;
 import io.weirlog.v1.Record;
-import io.weirlog.v1.RecordList;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -48,7 +48,9 @@ class GroupLagTest {
     private static final long HOUR_SECONDS = 3600;
     private static final long SLACK_SECONDS = 300;
 
+    @AutoClose
     private TestCluster cluster;
+
     private TestNode node;
 
     @BeforeAll
@@ -60,22 +62,12 @@ class GroupLagTest {
         node = cluster.node(2);
     }
 
-    @AfterAll
-    void stop() {
-        cluster.close();
-    }
-
     /// One batch with one record, which was made so many hours ago.
     private void append(String topic, int partition, int hours) {
         var record = Record.newBuilder()
                 .setValue(ByteString.copyFromUtf8(hours + " h old"))
                 .setTimestamp(Timestamp.newBuilder().setSeconds(Instant.now().getEpochSecond() - hours * HOUR_SECONDS));
-        node.producer()
-                .append(AppendRequest.newBuilder()
-                        .setTopic(topic)
-                        .setPartition(partition)
-                        .setRecords(RecordList.newBuilder().addRecords(record))
-                        .build());
+        node.producer().append(appendRequest(topic, partition, listOf(record)));
     }
 
     private void commit(String group, String topic, int partition, long offset) {
@@ -182,14 +174,7 @@ class GroupLagTest {
         var leader = cluster.node(described("cards"));
         var responses = new StreamProbe<ConsumeResponse>();
         var requests = ConsumerServiceGrpc.newStub(leader.channel).consume(responses);
-        requests.onNext(ConsumeRequest.newBuilder()
-                .setInitial(ConsumeInitial.newBuilder()
-                        .setGroup(GroupSubscription.newBuilder()
-                                .setGroupId("slow")
-                                .addTopics("cards"))
-                        .setWithLag(true)
-                        .setCredit(Credit.newBuilder().setRecords(1).setBytes(1 << 20)))
-                .build());
+        requests.onNext(openConsume(memberOf("slow", "cards").setWithLag(true).setCredit(creditOf(1, 1 << 20))));
         var batch = responses.next(ConsumeResponse::hasBatch).getBatch();
         assertEquals(1, batch.getRecordCount());
         var lag = responses.next(ConsumeResponse::hasLag).getLag().getPartitions(0);
@@ -216,12 +201,7 @@ class GroupLagTest {
         node.createTopic("forms", 3, Map.of());
         var responses = new StreamProbe<ConsumeResponse>();
         var requests = ConsumerServiceGrpc.newStub(node.channel).consume(responses);
-        requests.onNext(ConsumeRequest.newBuilder()
-                .setInitial(ConsumeInitial.newBuilder()
-                        .setGroup(GroupSubscription.newBuilder()
-                                .setGroupId("clerks")
-                                .addTopics("forms")))
-                .build());
+        requests.onNext(openConsume(memberOf("clerks", "forms")));
         var assigned = responses.next(ConsumeResponse::hasAssigned).getAssigned();
         assertEquals(3, assigned.getPartitionsCount());
         var commit = Commit.newBuilder().setCommitId(7);

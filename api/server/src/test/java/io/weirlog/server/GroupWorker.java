@@ -1,5 +1,7 @@
 package io.weirlog.server;
 
+import static io.weirlog.server.fixture.SomeRequests.creditOf;
+import static io.weirlog.server.fixture.SomeRequests.openConsume;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.Duration;
@@ -13,7 +15,6 @@ import io.weirlog.v1.ConsumeInitial;
 import io.weirlog.v1.ConsumeRequest;
 import io.weirlog.v1.ConsumeResponse;
 import io.weirlog.v1.ConsumerServiceGrpc;
-import io.weirlog.v1.Credit;
 import io.weirlog.v1.GroupSubscription;
 import io.weirlog.v1.Resume;
 import io.weirlog.v1.Revoked;
@@ -91,14 +92,12 @@ final class GroupWorker implements StreamObserver<ConsumeResponse> {
     GroupWorker(TestNode node, String topic, Ledger ledger) {
         this.ledger = ledger;
         requests = ConsumerServiceGrpc.newStub(node.channel).consume(this);
-        requests.onNext(ConsumeRequest.newBuilder()
-                .setInitial(ConsumeInitial.newBuilder()
-                        .setGroup(GroupSubscription.newBuilder()
-                                .setGroupId(ledger.group)
-                                .addTopics(topic)
-                                .setSessionTimeout(Duration.newBuilder().setSeconds(3)))
-                        .setCredit(Credit.newBuilder().setRecords(10_000_000).setBytes(1L << 40)))
-                .build());
+        requests.onNext(openConsume(ConsumeInitial.newBuilder()
+                .setGroup(GroupSubscription.newBuilder()
+                        .setGroupId(ledger.group)
+                        .addTopics(topic)
+                        .setSessionTimeout(Duration.newBuilder().setSeconds(3)))
+                .setCredit(creditOf(10_000_000, 1L << 40))));
     }
 
     boolean hasEnded() {

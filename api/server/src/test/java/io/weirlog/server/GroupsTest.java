@@ -1,5 +1,7 @@
 package io.weirlog.server;
 
+import static io.weirlog.server.fixture.Refusals.refusal;
+import static io.weirlog.server.fixture.SomeRequests.partitionsRequest;
 import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -13,7 +15,6 @@ import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.v1.AlterTopicRequest;
 import io.weirlog.v1.CommitOffsetsRequest;
-import io.weirlog.v1.CreatePartitionsRequest;
 import io.weirlog.v1.DeleteGroupRequest;
 import io.weirlog.v1.DeleteTopicRequest;
 import io.weirlog.v1.DescribeGroupRequest;
@@ -241,18 +242,18 @@ class GroupsTest {
         var groups = cluster.node(1).groups().withDeadlineAfter(60, TimeUnit.SECONDS);
         assertEquals(
                 ErrorReason.ERROR_REASON_INVALID_GROUP,
-                reason(() -> groups.heartbeat(HeartbeatRequest.newBuilder()
+                refusal(() -> groups.heartbeat(HeartbeatRequest.newBuilder()
                         .setGroupId("")
                         .setSubscription(MemberSubscription.newBuilder().addTopics(topicName))
                         .build())));
         assertEquals(
                 ErrorReason.ERROR_REASON_INVALID_REQUEST,
-                reason(() -> groups.heartbeat(
+                refusal(() -> groups.heartbeat(
                         HeartbeatRequest.newBuilder().setGroupId(groupId).build())));
         var member = settled(List.of(new Member(cluster.node(2)))).getFirst();
         assertEquals(
                 ErrorReason.ERROR_REASON_GROUP_NOT_EMPTY,
-                reason(() -> groups.deleteGroup(
+                refusal(() -> groups.deleteGroup(
                         DeleteGroupRequest.newBuilder().setGroupId(groupId).build())));
         var stale = commit(member, 0, 1).setMemberEpoch(member.last.getMemberEpoch() + 1);
         var unknown = commit(member, 0, 1).setMemberId("nobody");
@@ -265,25 +266,20 @@ class GroupsTest {
         }
         assertEquals(
                 ErrorReason.ERROR_REASON_POLICY_VIOLATION,
-                reason(() -> cluster.node(3).append(InternalTopics.OFFSETS, 0, "mischief")));
+                refusal(() -> cluster.node(3).append(InternalTopics.OFFSETS, 0, "mischief")));
         assertEquals(
                 ErrorReason.ERROR_REASON_POLICY_VIOLATION,
-                reason(() -> cluster.node(3)
+                refusal(() -> cluster.node(3)
                         .admin()
                         .deleteTopic(DeleteTopicRequest.newBuilder()
                                 .setName(InternalTopics.OFFSETS)
                                 .build())));
         assertEquals(
                 ErrorReason.ERROR_REASON_POLICY_VIOLATION,
-                reason(() -> cluster.node(3)
-                        .admin()
-                        .createPartitions(CreatePartitionsRequest.newBuilder()
-                                .setName(InternalTopics.OFFSETS)
-                                .setPartitions(32)
-                                .build())));
+                refusal(() -> cluster.node(3).admin().createPartitions(partitionsRequest(InternalTopics.OFFSETS, 32))));
         assertEquals(
                 ErrorReason.ERROR_REASON_POLICY_VIOLATION,
-                reason(() -> cluster.node(3)
+                refusal(() -> cluster.node(3)
                         .admin()
                         .alterTopic(AlterTopicRequest.newBuilder()
                                 .setName(InternalTopics.OFFSETS)
@@ -330,10 +326,5 @@ class GroupsTest {
         } catch (StatusRuntimeException e) {
             return Problems.fromThrowable(e).getReason();
         }
-    }
-
-    private static ErrorReason reason(Runnable call) {
-        return Problems.fromThrowable(assertThrows(StatusRuntimeException.class, call::run))
-                .getReason();
     }
 }

@@ -1,5 +1,6 @@
 package io.weirlog.server;
 
+import static io.weirlog.server.fixture.SomeRequests.initRequest;
 import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -12,7 +13,6 @@ import io.weirlog.v1.CommitOffsetsRequest;
 import io.weirlog.v1.FetchOffsetsRequest;
 import io.weirlog.v1.HealthProblem;
 import io.weirlog.v1.HealthProblemKind;
-import io.weirlog.v1.InitTransactionsRequest;
 import io.weirlog.v1.ListReassignmentsRequest;
 import io.weirlog.v1.OffsetCommit;
 import io.weirlog.v1.PlanReassignmentRequest;
@@ -53,10 +53,7 @@ class GrowingClusterTest {
                     .addOffsets(OffsetCommit.newBuilder().setTopic("orders").setNote("kept"));
             assertFalse(
                     first.groups().commitOffsets(commit.build()).getResults(0).hasProblem());
-            var _ = first.transactions()
-                    .initTransactions(InitTransactionsRequest.newBuilder()
-                            .setTransactionalId("billing")
-                            .build());
+            var _ = first.transactions().initTransactions(initRequest("billing"));
             assertEquals(List.of(), problems(first));
 
             cluster.start(2, 3);

@@ -1,5 +1,8 @@
 package io.weirlog.server;
 
+import static io.weirlog.server.fixture.SomeRequests.creditOf;
+import static io.weirlog.server.fixture.SomeRequests.openConsume;
+import static io.weirlog.server.fixture.SomeRequests.readerOf;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -16,8 +19,6 @@ import io.weirlog.v1.ConsumeResponse;
 import io.weirlog.v1.ConsumerServiceGrpc;
 import io.weirlog.v1.Credit;
 import io.weirlog.v1.ErrorReason;
-import io.weirlog.v1.ExplicitPartition;
-import io.weirlog.v1.ExplicitPartitions;
 import io.weirlog.v1.GroupSubscription;
 import io.weirlog.v1.Pause;
 import java.lang.management.BufferPoolMXBean;
@@ -28,7 +29,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -42,8 +43,7 @@ import org.junit.jupiter.api.io.TempDir;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("slow")
 class HostileConsumersTest {
-    private static final Credit PLENTY =
-            Credit.newBuilder().setRecords(1_000_000).setBytes(1 << 30).build();
+    private static final Credit PLENTY = creditOf(1_000_000, 1 << 30).build();
     private static final long CREDIT_MAX = 1L << 50;
     private static final String LARGE = "large";
     private static final int BATCHES = 16;
@@ -51,6 +51,7 @@ class HostileConsumersTest {
     /// 5,000 by hand.
     private static final int IDLE_STREAMS = Integer.getInteger("weirlog.idle.streams", 400);
 
+    @AutoClose
     private TestNode node;
 
     @BeforeAll
@@ -64,11 +65,6 @@ class HostileConsumersTest {
         }
     }
 
-    @AfterAll
-    void stop() {
-        node.close();
-    }
-
     private final class Stream {
         final StreamProbe<ConsumeResponse> responses = new StreamProbe<>();
         final StreamObserver<ConsumeRequest> requests =
@@ -80,15 +76,9 @@ class HostileConsumersTest {
 
         void credit(long records, long bytes) {
             requests.onNext(ConsumeRequest.newBuilder()
-                    .setCredit(Credit.newBuilder().setRecords(records).setBytes(bytes))
+                    .setCredit(creditOf(records, bytes))
                     .build());
         }
-    }
-
-    private static ConsumeInitial.Builder of(String topic) {
-        return ConsumeInitial.newBuilder()
-                .setPartitions(ExplicitPartitions.newBuilder()
-                        .addPartitions(ExplicitPartition.newBuilder().setTopic(topic)));
     }
 
     private static GroupSubscription.Builder member(String group, String topic) {
@@ -100,7 +90,7 @@ class HostileConsumersTest {
     }
 
     private void readEverything() throws InterruptedException {
-        var good = new Stream(of(LARGE).setCredit(PLENTY));
+        var good = new Stream(readerOf(LARGE).setCredit(PLENTY));
         var bytes = 0L;
         while (bytes < (long) BATCHES * (BATCH_BYTES - 200)) {
             var batch = good.responses.next(ConsumeResponse::hasBatch).getBatch();
@@ -130,9 +120,7 @@ class HostileConsumersTest {
         for (int i = 0; i < count; i++) {
             var call = node.channel.newCall(ConsumerServiceGrpc.getConsumeMethod(), CallOptions.DEFAULT);
             call.start(new ClientCall.Listener<>() {}, new Metadata());
-            call.sendMessage(ConsumeRequest.newBuilder()
-                    .setInitial(of(LARGE).setCredit(PLENTY))
-                    .build());
+            call.sendMessage(openConsume(readerOf(LARGE).setCredit(PLENTY)));
             calls.add(call);
         }
         try {
@@ -150,7 +138,7 @@ class HostileConsumersTest {
     /// Each would be told of by itself.
     @Test
     void oneThatPausesFarMoreThanItHas() throws Exception {
-        var stream = new Stream(of(LARGE));
+        var stream = new Stream(readerOf(LARGE));
         assertTrue(stream.responses.next().hasInitial());
         assertTrue(stream.responses.next().hasAssigned());
         stream.requests.onNext(ConsumeRequest.newBuilder()
@@ -193,7 +181,7 @@ class HostileConsumersTest {
     void creditsThatMakeNoSense() throws Exception {
         node.createTopic("credits", 1, Map.of());
         node.append("credits", 0, "one");
-        var none = new Stream(of("credits"));
+        var none = new Stream(readerOf("credits"));
         none.responses.next(ConsumeResponse::hasAssigned);
         none.credit(0, 0);
         none.credit(1, 0);
@@ -202,11 +190,10 @@ class HostileConsumersTest {
                 1, none.responses.next(ConsumeResponse::hasBatch).getBatch().getRecordCount());
         none.requests.onCompleted();
         for (var credit : List.of(
-                Credit.newBuilder().setRecords(Long.MAX_VALUE).setBytes(Long.MAX_VALUE),
+                creditOf(Long.MAX_VALUE, Long.MAX_VALUE),
                 Credit.newBuilder().setRecords(Long.MIN_VALUE),
-                Credit.newBuilder().setRecords(CREDIT_MAX).setBytes(1))) {
-            var greedy = new Stream(
-                    of("credits").setCredit(Credit.newBuilder().setRecords(1).setBytes(1)));
+                creditOf(CREDIT_MAX, 1))) {
+            var greedy = new Stream(readerOf("credits").setCredit(creditOf(1, 1)));
             greedy.requests.onNext(ConsumeRequest.newBuilder().setCredit(credit).build());
             greedy.credit(CREDIT_MAX, 1);
             assertEquals(
@@ -281,7 +268,7 @@ class HostileConsumersTest {
                 @Override
                 public void onCompleted() {}
             });
-            requests.onNext(ConsumeRequest.newBuilder().setInitial(of(LARGE)).build());
+            requests.onNext(openConsume(readerOf(LARGE)));
             streams.add(requests);
         }
         Await.await("all streams are assigned", () -> assigned.get() >= IDLE_STREAMS || failed.get() > 0);

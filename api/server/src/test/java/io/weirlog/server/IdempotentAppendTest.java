@@ -1,5 +1,6 @@
 package io.weirlog.server;
 
+import static io.weirlog.server.fixture.SomeRequests.openProduce;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -19,7 +20,6 @@ import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.InitProducerRequest;
 import io.weirlog.v1.Problem;
 import io.weirlog.v1.ProduceAppend;
-import io.weirlog.v1.ProduceInitial;
 import io.weirlog.v1.ProduceRequest;
 import io.weirlog.v1.ProduceResponse;
 import io.weirlog.v1.ProducerSequence;
@@ -31,7 +31,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -45,16 +45,12 @@ class IdempotentAppendTest {
     /// More than two blocks of ids.
     private static final int PRODUCERS = 2_100;
 
+    @AutoClose
     private TestNode node;
 
     @BeforeAll
     void start(@TempDir Path dataDir) throws NodeStartException {
         node = TestNode.start(dataDir);
-    }
-
-    @AfterAll
-    void stop() {
-        node.close();
     }
 
     private String topic(TestInfo test) {
@@ -238,9 +234,7 @@ class IdempotentAppendTest {
         var id = newId();
         var responses = new StreamProbe<ProduceResponse>();
         var requests = ProducerServiceGrpc.newStub(node.channel).produce(responses);
-        requests.onNext(ProduceRequest.newBuilder()
-                .setInitial(ProduceInitial.getDefaultInstance())
-                .build());
+        requests.onNext(openProduce());
         // All at once, so that they share turns.
         for (var i = 0; i < 300; i++) {
             requests.onNext(ProduceRequest.newBuilder()

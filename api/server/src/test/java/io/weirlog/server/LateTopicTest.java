@@ -1,13 +1,13 @@
 package io.weirlog.server;
 
+import static io.weirlog.server.fixture.SomeRequests.creditOf;
+import static io.weirlog.server.fixture.SomeRequests.openConsume;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.NettyServerBuilder;
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.TopicId;
-import io.weirlog.log.CleanerConfig;
 import io.weirlog.log.storage.FileStorage;
 import io.weirlog.metadata.LocalFeed;
 import io.weirlog.metadata.command.MetadataEvent;
@@ -15,15 +15,12 @@ import io.weirlog.metadata.core.MetadataState;
 import io.weirlog.metadata.image.PartitionImage;
 import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.replication.ReplicaManager;
-import io.weirlog.replication.ReplicaManagerConfig;
-import io.weirlog.replication.directory.AbsentDirectories;
-import io.weirlog.replication.directory.DataDirectory;
-import io.weirlog.replication.directory.DiskSpace;
 import io.weirlog.replication.execution.ReplicationClock;
 import io.weirlog.replication.link.ReplicaTransport;
 import io.weirlog.replication.partition.IsrController;
-import io.weirlog.replication.sync.SyncConfig;
 import io.weirlog.server.config.NodeConfig;
+import io.weirlog.server.fixture.LedPartition;
+import io.weirlog.server.fixture.Loopback;
 import io.weirlog.server.group.GroupPort;
 import io.weirlog.server.grpc.OpenStreams;
 import io.weirlog.server.grpc.consume.ConsumerApi;
@@ -33,10 +30,8 @@ import io.weirlog.v1.AssignedPartition;
 import io.weirlog.v1.CommitOffsetsRequest;
 import io.weirlog.v1.CommitOffsetsResponse;
 import io.weirlog.v1.ConsumeInitial;
-import io.weirlog.v1.ConsumeRequest;
 import io.weirlog.v1.ConsumeResponse;
 import io.weirlog.v1.ConsumerServiceGrpc;
-import io.weirlog.v1.Credit;
 import io.weirlog.v1.FetchOffsetsRequest;
 import io.weirlog.v1.FetchOffsetsResponse;
 import io.weirlog.v1.GroupSubscription;
@@ -50,15 +45,13 @@ import io.weirlog.wire.DataPlane;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -70,16 +63,13 @@ class LateTopicTest {
     private static final TopicId KNOWN = new TopicId(new UUID(1, 1));
     private static final TopicId LATE = new TopicId(new UUID(1, 2));
 
+    @AutoClose
     private final LocalFeed feed = new LocalFeed();
+
     private MetadataState metadata = MetadataState.EMPTY;
 
     @TempDir
     private Path folder;
-
-    @AfterEach
-    void close() {
-        feed.close();
-    }
 
     /// Assigns both topics to whoever asks, and has nothing new afterwards.
     private static final class Coordinator implements GroupPort {
@@ -127,20 +117,7 @@ class LateTopicTest {
         return new ReplicaManager(
                 SELF,
                 new FileStorage(),
-                new ReplicaManagerConfig(
-                        List.of(DataDirectory.of(folder)),
-                        AbsentDirectories.NONE,
-                        1,
-                        1024,
-                        new SyncConfig(1, true),
-                        1,
-                        Duration.ofMinutes(1),
-                        Duration.ofMinutes(1),
-                        Duration.ofSeconds(30),
-                        Duration.ofSeconds(1),
-                        CleanerConfig.DEFAULTS,
-                        OptionalLong.empty(),
-                        DiskSpace.UNKNOWN),
+                LedPartition.replicasIn(folder),
                 ReplicationClock.SYSTEM,
                 ReplicaTransport.NONE,
                 IsrController.NONE);
@@ -172,19 +149,15 @@ class LateTopicTest {
                     .addService(consumer.definition(Optional.of(new Coordinator())))
                     .build()
                     .start();
-            var channel = NettyChannelBuilder.forAddress("127.0.0.1", server.getPort())
-                    .usePlaintext()
-                    .build();
+            var channel = Loopback.channel(server.getPort());
             try {
                 var responses = new StreamProbe<ConsumeResponse>();
                 var requests = ConsumerServiceGrpc.newStub(channel).consume(responses);
-                requests.onNext(ConsumeRequest.newBuilder()
-                        .setInitial(ConsumeInitial.newBuilder()
-                                .setGroup(GroupSubscription.newBuilder()
-                                        .setGroupId("readers")
-                                        .setTopicPattern(".*"))
-                                .setCredit(Credit.newBuilder().setRecords(1).setBytes(1)))
-                        .build());
+                requests.onNext(openConsume(ConsumeInitial.newBuilder()
+                        .setGroup(GroupSubscription.newBuilder()
+                                .setGroupId("readers")
+                                .setTopicPattern(".*"))
+                        .setCredit(creditOf(1, 1))));
                 assertEquals(List.of("known"), topics(responses.next(ConsumeResponse::hasAssigned)));
                 learn("late", LATE);
                 assertEquals(List.of("late"), topics(responses.next(ConsumeResponse::hasAssigned)));

@@ -1,5 +1,15 @@
 package io.weirlog.server;
 
+import static io.weirlog.server.fixture.SomeRequests.appendRequest;
+import static io.weirlog.server.fixture.SomeRequests.creditOf;
+import static io.weirlog.server.fixture.SomeRequests.openConsume;
+import static io.weirlog.server.fixture.SomeRequests.openProduce;
+import static io.weirlog.server.fixture.SomeRequests.partitionsRequest;
+import static io.weirlog.server.fixture.SomeRequests.produceRequest;
+import static io.weirlog.server.fixture.SomeRequests.quotaRequest;
+import static io.weirlog.server.fixture.SomeRequests.readerOf;
+import static io.weirlog.server.fixture.SomeRequests.recordOfSize;
+import static io.weirlog.server.fixture.SomeRequests.topicRequest;
 import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -7,7 +17,6 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.google.protobuf.ByteString;
 import io.grpc.Channel;
 import io.grpc.ClientInterceptors;
 import io.grpc.Metadata;
@@ -21,29 +30,18 @@ import io.weirlog.server.fixture.TestNode;
 import io.weirlog.v1.AccessServiceGrpc;
 import io.weirlog.v1.AdminServiceGrpc;
 import io.weirlog.v1.AlterQuotaRequest;
-import io.weirlog.v1.AppendRequest;
-import io.weirlog.v1.ConsumeInitial;
-import io.weirlog.v1.ConsumeRequest;
 import io.weirlog.v1.ConsumeResponse;
 import io.weirlog.v1.ConsumerServiceGrpc;
-import io.weirlog.v1.CreatePartitionsRequest;
-import io.weirlog.v1.CreateTopicRequest;
-import io.weirlog.v1.Credit;
 import io.weirlog.v1.ErrorReason;
-import io.weirlog.v1.ExplicitPartition;
-import io.weirlog.v1.ExplicitPartitions;
 import io.weirlog.v1.FetchPartition;
 import io.weirlog.v1.FetchRequest;
 import io.weirlog.v1.ListQuotasRequest;
 import io.weirlog.v1.ListTopicsRequest;
 import io.weirlog.v1.ProduceAppend;
-import io.weirlog.v1.ProduceInitial;
 import io.weirlog.v1.ProduceRequest;
 import io.weirlog.v1.ProduceResponse;
 import io.weirlog.v1.ProducerServiceGrpc;
 import io.weirlog.v1.QuotaSubject;
-import io.weirlog.v1.Record;
-import io.weirlog.v1.RecordList;
 import io.weirlog.wire.Problems;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -55,7 +53,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -75,7 +73,9 @@ class LimitedClientsTest {
             Metadata.Key.of("weirlog-throttle-ms", Metadata.ASCII_STRING_MARSHALLER);
     private static final String TOPIC = "orders";
 
+    @AutoClose
     private TestCluster cluster;
+
     private TestNode leader;
     private TestNode other;
 
@@ -84,28 +84,14 @@ class LimitedClientsTest {
         cluster =
                 new TestCluster(folder, 2, 1).with(NodeKeys.HTTP_PORT, "0").with(NodeKeys.HTTP_RECORDS_ENABLE, "true");
         cluster.start(1, 2);
-        var created = cluster.node(1)
-                .admin()
-                .createTopic(CreateTopicRequest.newBuilder()
-                        .setName(TOPIC)
-                        .setPartitions(1)
-                        .setReplicationFactor(1)
-                        .build());
+        var created = cluster.node(1).admin().createTopic(topicRequest(TOPIC, 1, 1));
         var leads = created.getTopic().getPartitions(0).getLeader().getBrokerId();
         leader = cluster.node(leads);
         other = cluster.node(3 - leads);
     }
 
-    @AfterAll
-    void stop() {
-        cluster.close();
-    }
-
     private void limit(String clientId, String key, double value) {
-        alter(AlterQuotaRequest.newBuilder()
-                .setSubject(QuotaSubject.newBuilder().setClientId(clientId))
-                .putSetLimits(key, value)
-                .build());
+        alter(quotaRequest(QuotaSubject.newBuilder().setClientId(clientId), key, value));
     }
 
     /// Both nodes know it when this returns.
@@ -144,11 +130,7 @@ class LimitedClientsTest {
 
         void append(int bytes, long deadlineMillis) {
             var results = within(ProducerServiceGrpc.newBlockingStub(channel), deadlineMillis)
-                    .append(AppendRequest.newBuilder()
-                            .setTopic(TOPIC)
-                            .setPartition(0)
-                            .setRecords(records(bytes))
-                            .build())
+                    .append(appendRequest(TOPIC, 0, recordOfSize(bytes)))
                     .getResultsList();
             assertTrue(results.getFirst().hasAppended(), results::toString);
         }
@@ -157,12 +139,6 @@ class LimitedClientsTest {
             var told = trailers.get().get(THROTTLE);
             return told == null ? 0 : Long.parseLong(told);
         }
-    }
-
-    private static RecordList records(int bytes) {
-        return RecordList.newBuilder()
-                .addRecords(Record.newBuilder().setValue(ByteString.copyFrom(new byte[bytes])))
-                .build();
     }
 
     private static StatusRuntimeException refused(Executable call) {
@@ -249,19 +225,13 @@ class LimitedClientsTest {
     private int noticesDuring48Appends() throws InterruptedException {
         var responses = new StreamProbe<ProduceResponse>();
         var requests = ProducerServiceGrpc.newStub(leader.channel).produce(responses);
-        requests.onNext(initial("producer"));
+        requests.onNext(openProduce("producer"));
         var inFlightMax = responses.next().getInitial().getMaxInFlightAppends();
         assertEquals(16, inFlightMax);
         var begunNanos = System.nanoTime();
         var appends = 3 * inFlightMax;
         for (int i = 1; i <= appends; i++) {
-            requests.onNext(ProduceRequest.newBuilder()
-                    .setAppend(ProduceAppend.newBuilder()
-                            .setCorrelationId(i)
-                            .setTopic(TOPIC)
-                            .setPartition(0)
-                            .setRecords(records(50_000)))
-                    .build());
+            requests.onNext(produceRequest(i, TOPIC, 0, recordOfSize(50_000)));
         }
         requests.onCompleted();
         var answered = 0;
@@ -281,19 +251,13 @@ class LimitedClientsTest {
         return notices;
     }
 
-    private static ProduceRequest initial(String clientId) {
-        return ProduceRequest.newBuilder()
-                .setInitial(ProduceInitial.newBuilder().setClientId(clientId))
-                .build();
-    }
-
     @Test
     void aProduceStreamOpensWhateverItsClientOwes() throws InterruptedException {
         limit("debtor", "bytes_written_per_second", 10_000);
         new Caller(leader, "debtor").append(500_000, 20_000);
         var responses = new StreamProbe<ProduceResponse>();
         var requests = ProducerServiceGrpc.newStub(leader.channel).produce(responses);
-        requests.onNext(initial("debtor"));
+        requests.onNext(openProduce("debtor"));
         assertTrue(responses.next().hasInitial());
         assertTrue(responses.next().hasThrottled());
         requests.onError(new IllegalStateException("the test is over"));
@@ -305,10 +269,10 @@ class LimitedClientsTest {
         limit("mistaken", "bytes_written_per_second", 100_000);
         var responses = new StreamProbe<ProduceResponse>();
         var requests = ProducerServiceGrpc.newStub(leader.channel).produce(responses);
-        requests.onNext(initial("mistaken"));
+        requests.onNext(openProduce("mistaken"));
         assertTrue(responses.next().hasInitial());
         requests.onNext(ProduceRequest.newBuilder()
-                .setAppend(ProduceAppend.newBuilder().setTopicAlias(7).setRecords(records(150_000)))
+                .setAppend(ProduceAppend.newBuilder().setTopicAlias(7).setRecords(recordOfSize(150_000)))
                 .build());
         assertTrue(responses.next().hasThrottled());
         assertTrue(responses.next().getResult().hasFailure());
@@ -326,14 +290,10 @@ class LimitedClientsTest {
         // The other broker passes on what the leader has.
         var requests = ConsumerServiceGrpc.newStub(other.channel).consume(responses);
         var begunNanos = System.nanoTime();
-        requests.onNext(ConsumeRequest.newBuilder()
-                .setInitial(ConsumeInitial.newBuilder()
-                        .setClientId("reader")
-                        .setMaxBatchBytes(100_000)
-                        .setCredit(Credit.newBuilder().setRecords(1_000_000).setBytes(1 << 30))
-                        .setPartitions(ExplicitPartitions.newBuilder()
-                                .addPartitions(ExplicitPartition.newBuilder().setTopic(TOPIC))))
-                .build());
+        requests.onNext(openConsume(readerOf(TOPIC)
+                .setClientId("reader")
+                .setMaxBatchBytes(100_000)
+                .setCredit(creditOf(1_000_000, 1 << 30))));
         assertTrue(responses
                 .next(ConsumeResponse::hasThrottled)
                 .getThrottled()
@@ -399,15 +359,9 @@ class LimitedClientsTest {
         limit("creator", "partitions_created_per_minute", 10);
         var caller = new Caller(leader, "creator");
         var admin = caller.within(AdminServiceGrpc.newBlockingStub(caller.channel), 20_000);
-        var first = CreateTopicRequest.newBuilder()
-                .setName("first")
-                .setPartitions(12)
-                .build();
+        var first = topicRequest("first", 12);
         assertFalse(admin.createTopic(first).getTopic().getTopicId().isEmpty());
-        var more = CreatePartitionsRequest.newBuilder()
-                .setName("first")
-                .setPartitions(13)
-                .build();
+        var more = partitionsRequest("first", 13);
         for (var call : Map.<String, Executable>of(
                         "topic",
                                 () -> admin.createTopic(

@@ -1,13 +1,14 @@
 package io.weirlog.server;
 
+import static io.weirlog.server.fixture.Refusals.problemOf;
+import static io.weirlog.server.fixture.SomeRequests.initRequest;
+import static io.weirlog.server.fixture.SomeRequests.writeRequest;
 import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
-import io.grpc.StatusRuntimeException;
 import io.weirlog.coordinator.transaction.Producer;
 import io.weirlog.coordinator.transaction.TransactionRequest;
 import io.weirlog.coordinator.transaction.TransactionalId;
@@ -25,17 +26,13 @@ import io.weirlog.v1.EndTransactionRequest;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.FetchPartition;
 import io.weirlog.v1.FetchRequest;
-import io.weirlog.v1.InitTransactionsRequest;
 import io.weirlog.v1.Isolation;
 import io.weirlog.v1.ListTransactionsRequest;
 import io.weirlog.v1.Problem;
 import io.weirlog.v1.ProducerSequence;
 import io.weirlog.v1.Replicas;
-import io.weirlog.v1.TopicRecords;
 import io.weirlog.v1.TransactionOutcome;
 import io.weirlog.v1.TransactionSummary;
-import io.weirlog.v1.WriteRequest;
-import io.weirlog.wire.Problems;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -95,20 +92,11 @@ class LostMarkerTest {
     }
 
     private void init(String id) {
-        var _ = node().transactions()
-                .initTransactions(InitTransactionsRequest.newBuilder()
-                        .setTransactionalId(id)
-                        .build());
+        var _ = node().transactions().initTransactions(initRequest(id));
     }
 
     private void write(String value) {
-        var _ = node().transactions()
-                .write(WriteRequest.newBuilder()
-                        .setRequestId(ByteString.copyFrom(new byte[16]))
-                        .addRecords(TopicRecords.newBuilder()
-                                .setTopic(TOPIC)
-                                .addAllRecords(TestNode.records(value).getRecordsList()))
-                        .build());
+        var _ = node().transactions().write(writeRequest(ByteString.copyFrom(new byte[16]), TOPIC, value));
     }
 
     private List<TransactionSummary> ids() {
@@ -181,7 +169,7 @@ class LostMarkerTest {
     }
 
     private static Problem assertRefused(ErrorReason reason, Executable call) {
-        var problem = Problems.fromThrowable(assertThrows(StatusRuntimeException.class, call));
+        var problem = problemOf(call);
         assertEquals(reason, problem.getReason(), problem.getMessage());
         return problem;
     }

@@ -1,5 +1,8 @@
 package io.weirlog.server;
 
+import static io.weirlog.server.fixture.SomeRequests.appendRequest;
+import static io.weirlog.server.fixture.SomeRequests.listOf;
+import static io.weirlog.server.fixture.SomeRequests.topicRequestOn;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -7,26 +10,20 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.common.util.concurrent.ListenableFuture;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Timestamp;
-import io.grpc.Attributes;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
-import io.grpc.netty.NettyChannelBuilder;
 import io.weirlog.server.config.RequestKeys;
+import io.weirlog.server.fixture.Loopback;
 import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.testing.Await;
-import io.weirlog.v1.AppendRequest;
 import io.weirlog.v1.AppendResponse;
-import io.weirlog.v1.CreateTopicRequest;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.Problem;
 import io.weirlog.v1.ProducerServiceGrpc;
 import io.weirlog.v1.Record;
-import io.weirlog.v1.RecordList;
-import io.weirlog.v1.Replicas;
 import io.weirlog.wire.Problems;
-import java.net.InetSocketAddress;
-import java.net.SocketAddress;
+import java.net.InetAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -116,23 +113,11 @@ class MemoryHogTest {
     }
 
     private static void create(TestNode node, String topic, int broker) {
-        node.admin()
-                .createTopic(CreateTopicRequest.newBuilder()
-                        .setName(topic)
-                        .addReplicas(Replicas.newBuilder().addBrokerIds(broker))
-                        .build());
+        node.admin().createTopic(topicRequestOn(topic, broker));
     }
 
     private static ManagedChannel channel(TestNode node, String from) {
-        return NettyChannelBuilder.forAddress("127.0.0.1", node.node.clientPort())
-                .localSocketPicker(new NettyChannelBuilder.LocalSocketPicker() {
-                    @Override
-                    public SocketAddress createSocketAddress(SocketAddress remote, Attributes attributes) {
-                        return new InetSocketAddress(from, 0);
-                    }
-                })
-                .usePlaintext()
-                .build();
+        return Loopback.channel(node.clientPort(), InetAddress.ofLiteral(from));
     }
 
     private static Record.Builder record() {
@@ -147,11 +132,7 @@ class MemoryHogTest {
             ManagedChannel channel, String topic, Record.Builder record) {
         return ProducerServiceGrpc.newFutureStub(channel)
                 .withDeadlineAfter(30, TimeUnit.SECONDS)
-                .append(AppendRequest.newBuilder()
-                        .setTopic(topic)
-                        .setPartition(0)
-                        .setRecords(RecordList.newBuilder().addRecords(record))
-                        .build());
+                .append(appendRequest(topic, 0, listOf(record)));
     }
 
     /// @return the place of the first one that is answered

@@ -12,7 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -23,7 +23,9 @@ import org.junit.jupiter.api.io.TempDir;
 class MissingDirectoryTest {
     private static final BrokerId TWO = new BrokerId(2);
 
+    @AutoClose
     private TestCluster cluster;
+
     private Path first;
     private Path second;
 
@@ -45,11 +47,6 @@ class MissingDirectoryTest {
                     Map.of(), moves.start(Map.of(new PartitionRef("t", partition), List.of(TWO, new BrokerId(3)))));
         }
         await(() -> moves.ongoing().isEmpty());
-    }
-
-    @AfterEach
-    void stop() {
-        cluster.close();
     }
 
     private void restartWith(String directories) {

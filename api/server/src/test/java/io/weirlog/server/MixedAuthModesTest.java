@@ -1,12 +1,17 @@
 package io.weirlog.server;
 
+import static io.weirlog.server.fixture.Refusals.refusal;
+import static io.weirlog.server.fixture.SomeRequests.batchAppend;
+import static io.weirlog.server.fixture.SomeRequests.creditOf;
+import static io.weirlog.server.fixture.SomeRequests.openConsume;
+import static io.weirlog.server.fixture.SomeRequests.readerOf;
+import static io.weirlog.server.fixture.SomeRequests.tokenRequest;
+import static io.weirlog.server.fixture.SomeRequests.topicRequest;
 import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.Duration;
 import io.grpc.Channel;
 import io.grpc.ClientInterceptors;
 import io.grpc.Metadata;
@@ -27,17 +32,10 @@ import io.weirlog.v1.AdminServiceGrpc;
 import io.weirlog.v1.AlterRulesRequest;
 import io.weirlog.v1.AppendRequest;
 import io.weirlog.v1.Appended;
-import io.weirlog.v1.ConsumeInitial;
-import io.weirlog.v1.ConsumeRequest;
 import io.weirlog.v1.ConsumeResponse;
 import io.weirlog.v1.ConsumerServiceGrpc;
-import io.weirlog.v1.CreateTokenRequest;
-import io.weirlog.v1.CreateTopicRequest;
-import io.weirlog.v1.Credit;
 import io.weirlog.v1.DeleteUserRequest;
 import io.weirlog.v1.ErrorReason;
-import io.weirlog.v1.ExplicitPartition;
-import io.weirlog.v1.ExplicitPartitions;
 import io.weirlog.v1.FetchPartition;
 import io.weirlog.v1.FetchRequest;
 import io.weirlog.v1.InitProducerRequest;
@@ -55,7 +53,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -75,6 +73,7 @@ class MixedAuthModesTest {
     private static final List<Integer> NODES = List.of(OFF, OBSERVE, ON);
     private static final int PARTITIONS = 3;
 
+    @AutoClose
     private TestCluster cluster;
 
     @BeforeAll
@@ -83,21 +82,10 @@ class MixedAuthModesTest {
                 .with(OBSERVE, SecurityKeys.AUTH_MODE, "observe")
                 .with(ON, SecurityKeys.AUTH_MODE, "on");
         cluster.start(OFF, OBSERVE, ON);
-        var _ = cluster.node(OFF)
-                .admin()
-                .createTopic(CreateTopicRequest.newBuilder()
-                        .setName("orders")
-                        .setPartitions(PARTITIONS)
-                        .setReplicationFactor(1)
-                        .build());
+        var _ = cluster.node(OFF).admin().createTopic(topicRequest("orders", PARTITIONS, 1));
         for (var user : List.of("ann", "bob", "eva")) {
             add(user);
         }
-    }
-
-    @AfterAll
-    void stop() {
-        cluster.close();
     }
 
     private AccessServiceGrpc.AccessServiceBlockingStub access() {
@@ -119,11 +107,7 @@ class MixedAuthModesTest {
                 .addAdd(rule(user, AclResourceType.ACL_RESOURCE_TYPE_TOPIC, "orders"))
                 .build());
         var hash = MessageDigest.getInstance("SHA-256").digest(("wlt_" + user).getBytes(StandardCharsets.UTF_8));
-        var _ = access().createToken(CreateTokenRequest.newBuilder()
-                .setUser(user)
-                .setSha256(ByteString.copyFrom(hash))
-                .setLifetime(Duration.newBuilder().setSeconds(3600))
-                .build());
+        var _ = access().createToken(tokenRequest(user, hash));
         await(() -> isServed(() ->
                 AdminServiceGrpc.newBlockingStub(as(user, ON)).listTopics(ListTopicsRequest.getDefaultInstance())));
     }
@@ -177,10 +161,7 @@ class MixedAuthModesTest {
     }
 
     private static void assertNotAllowed(Executable call) {
-        assertEquals(
-                ErrorReason.ERROR_REASON_NOT_ALLOWED,
-                Problems.fromThrowable(assertThrows(StatusRuntimeException.class, call))
-                        .getReason());
+        assertEquals(ErrorReason.ERROR_REASON_NOT_ALLOWED, refusal(call));
     }
 
     @Test
@@ -201,11 +182,7 @@ class MixedAuthModesTest {
         var batch = new RecordBatchBuilder(Compression.NONE, 256);
         batch.producer(id, (short) 1, 0);
         batch.append(1_000, null, new byte[1], List.of());
-        var encoded = AppendRequest.newBuilder()
-                .setTopic("orders")
-                .setPartition(0)
-                .setBatch(ByteString.copyFrom(batch.build()))
-                .build();
+        var encoded = batchAppend("orders", 0, ByteString.copyFrom(batch.build()));
         assertNotAllowed(() -> producer("bob", ON).append(encoded));
         for (int partition = 0; partition < PARTITIONS; partition++) {
             var fencing = append(partition, id, 1, 0);
@@ -296,13 +273,7 @@ class MixedAuthModesTest {
                     @Override
                     public void onCompleted() {}
                 })
-                .onNext(ConsumeRequest.newBuilder()
-                        .setInitial(ConsumeInitial.newBuilder()
-                                .setCredit(Credit.newBuilder().setRecords(1_000).setBytes(1 << 20))
-                                .setPartitions(ExplicitPartitions.newBuilder()
-                                        .addPartitions(
-                                                ExplicitPartition.newBuilder().setTopic("orders"))))
-                        .build());
+                .onNext(openConsume(readerOf("orders").setCredit(creditOf(1_000, 1 << 20))));
         await(() -> read.size() == PARTITIONS);
         assertFalse(end.isDone());
         var _ = access().deleteUser(

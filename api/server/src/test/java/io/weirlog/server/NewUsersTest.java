@@ -1,7 +1,7 @@
 package io.weirlog.server;
 
-import com.google.protobuf.ByteString;
-import com.google.protobuf.Duration;
+import static io.weirlog.server.fixture.SomeRequests.tokenRequest;
+
 import io.grpc.Metadata;
 import io.grpc.stub.MetadataUtils;
 import io.weirlog.server.config.SecurityKeys;
@@ -9,7 +9,6 @@ import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.v1.AccessServiceGrpc;
 import io.weirlog.v1.AdminServiceGrpc;
-import io.weirlog.v1.CreateTokenRequest;
 import io.weirlog.v1.ListTopicsRequest;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -44,12 +43,7 @@ class NewUsersTest {
     private static String createToken(TestNode node, String user) throws Exception {
         var token = "wlt_" + user;
         var hash = MessageDigest.getInstance("SHA-256").digest(token.getBytes(StandardCharsets.UTF_8));
-        var _ = AccessServiceGrpc.newBlockingStub(node.channel)
-                .createToken(CreateTokenRequest.newBuilder()
-                        .setUser(user)
-                        .setSha256(ByteString.copyFrom(hash))
-                        .setLifetime(Duration.newBuilder().setSeconds(3600))
-                        .build());
+        var _ = AccessServiceGrpc.newBlockingStub(node.channel).createToken(tokenRequest(user, hash));
         return token;
     }
 

@@ -1,5 +1,6 @@
 package io.weirlog.server;
 
+import static io.weirlog.server.fixture.SomeRequests.openConsume;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -10,7 +11,6 @@ import io.grpc.Metadata;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
-import io.weirlog.v1.ConsumeRequest;
 import io.weirlog.v1.ConsumeResponse;
 import io.weirlog.v1.ConsumerServiceGrpc;
 import io.weirlog.v1.DescribeClusterRequest;
@@ -83,9 +83,7 @@ class PlainReadersTest extends StreamRelay {
         var responses = new StreamProbe<ConsumeResponse>();
         var requests = ClientCalls.asyncBidiStreamingCall(
                 cluster.node(1).channel.newCall(ConsumerServiceGrpc.getConsumeMethod(), counting), responses);
-        requests.onNext(ConsumeRequest.newBuilder()
-                .setInitial(whole().setForm(form).setColumns(true).setGzip(true))
-                .build());
+        requests.onNext(openConsume(whole().setForm(form).setColumns(true).setGzip(true)));
         var batch = responses.next(ConsumeResponse::hasBatch).getBatch();
         requests.onCompleted();
         assertTrue(batch.getBatches().toStringUtf8().contains(value));

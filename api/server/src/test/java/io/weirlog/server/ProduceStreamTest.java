@@ -1,5 +1,6 @@
 package io.weirlog.server;
 
+import static io.weirlog.server.fixture.SomeRequests.openProduce;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
@@ -29,7 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
@@ -38,16 +39,12 @@ import org.junit.jupiter.api.io.TempDir;
 
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ProduceStreamTest {
+    @AutoClose
     private TestNode node;
 
     @BeforeAll
     void start(@TempDir Path dataDir) throws NodeStartException {
         node = TestNode.start(dataDir);
-    }
-
-    @AfterAll
-    void stop() {
-        node.close();
     }
 
     private final class Stream {
@@ -56,9 +53,7 @@ class ProduceStreamTest {
                 ProducerServiceGrpc.newStub(node.channel).produce(responses);
 
         Stream initial() throws InterruptedException {
-            requests.onNext(ProduceRequest.newBuilder()
-                    .setInitial(ProduceInitial.newBuilder().setClientId("test"))
-                    .build());
+            requests.onNext(openProduce("test"));
             assertEquals(node.node.clusterId(), responses.next().getInitial().getClusterId());
             return this;
         }
@@ -246,9 +241,7 @@ class ProduceStreamTest {
                 ErrorReason.ERROR_REASON_INITIAL_EXPECTED,
                 "must be `initial`");
         var twice = new Stream().initial();
-        twice.requests.onNext(ProduceRequest.newBuilder()
-                .setInitial(ProduceInitial.getDefaultInstance())
-                .build());
+        twice.requests.onNext(openProduce());
         assertEquals(
                 ErrorReason.ERROR_REASON_INITIAL_EXPECTED,
                 twice.responses.failure().getReason());

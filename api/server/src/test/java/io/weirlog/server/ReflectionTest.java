@@ -19,7 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -36,18 +36,15 @@ class ReflectionTest {
     private static final Pattern COMMAND =
             Pattern.compile("grpcurl -plaintext (?:-d '(.*)' )?127\\.0\\.0\\.1:7171 (\\S+)(?: (\\S+))?");
 
+    @AutoClose
     private TestNode node;
+
     private ReflectedClient client;
 
     @BeforeAll
     void start(@TempDir Path dataDir) throws NodeStartException {
         node = TestNode.start(dataDir);
         client = new ReflectedClient(node.channel);
-    }
-
-    @AfterAll
-    void stop() {
-        node.close();
     }
 
     /// Every `grpcurl` command of the page, in its order.

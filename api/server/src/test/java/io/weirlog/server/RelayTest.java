@@ -1,5 +1,7 @@
 package io.weirlog.server;
 
+import static io.weirlog.server.fixture.Refusals.problemOf;
+import static io.weirlog.server.fixture.SomeRequests.batchAppend;
 import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -13,10 +15,10 @@ import io.grpc.ClientInterceptors;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.StatusRuntimeException;
-import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.MetadataUtils;
 import io.weirlog.internal.v1.Caller;
 import io.weirlog.record.Compression;
+import io.weirlog.server.fixture.Loopback;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.v1.AppendOutcome;
 import io.weirlog.v1.AppendRequest;
@@ -143,11 +145,7 @@ class RelayTest extends StreamRelay {
         var batch = TestNode.batch(Compression.ZSTD, "one", "two");
         var result = cluster.node(1)
                 .producer()
-                .append(AppendRequest.newBuilder()
-                        .setTopic(orders)
-                        .setPartition(1)
-                        .setBatch(ByteString.copyFrom(batch.duplicate()))
-                        .build())
+                .append(batchAppend(orders, 1, ByteString.copyFrom(batch.duplicate())))
                 .getResults(0);
         assertEquals(2, result.getAppended().getRecordCount(), result::toString);
         var request = FetchRequest.newBuilder()
@@ -168,8 +166,7 @@ class RelayTest extends StreamRelay {
                 .setExpectedBaseOffset(7)
                 .setRecords(TestNode.records("x"))
                 .build();
-        var problem = Problems.fromThrowable(assertThrows(
-                StatusRuntimeException.class, () -> cluster.node(1).producer().append(unexpected)));
+        var problem = problemOf(() -> cluster.node(1).producer().append(unexpected));
         assertEquals(ErrorReason.ERROR_REASON_UNEXPECTED_OFFSET, problem.getReason(), problem::toString);
         assertEquals("1", problem.getMetadataOrThrow("log_end_offset"));
         assertEquals("NOT_APPENDED", problem.getMetadataOrThrow(Problems.OUTCOME_KEY));
@@ -190,8 +187,7 @@ class RelayTest extends StreamRelay {
     void whoAsksLeadersOnlyIsSentToThem() {
         for (int partition = 1; partition < PARTITIONS; partition++) {
             int number = partition;
-            var refused = Problems.fromThrowable(assertThrows(
-                    StatusRuntimeException.class, () -> cluster.node(1).appendToLeader(orders, number, "x")));
+            var refused = problemOf(() -> cluster.node(1).appendToLeader(orders, number, "x"));
             assertNotLeader(refused, partition);
         }
         var fetched = fetch(1, fetchAll().setRouting(Routing.ROUTING_LEADER_ONLY));
@@ -358,8 +354,7 @@ class RelayTest extends StreamRelay {
     @Test
     void noRequestIsPassedOnTwice() {
         int port = cluster.config(1).network().internalPort();
-        var channel =
-                NettyChannelBuilder.forAddress("127.0.0.1", port).usePlaintext().build();
+        var channel = Loopback.channel(port);
         try {
             var request = AppendRequest.newBuilder()
                     .setTopic(orders)
@@ -386,9 +381,7 @@ class RelayTest extends StreamRelay {
     }
 
     private static Problem append(Channel channel, AppendRequest request) {
-        return Problems.fromThrowable(assertThrows(
-                StatusRuntimeException.class,
-                () -> ProducerServiceGrpc.newBlockingStub(channel).append(request)));
+        return problemOf(() -> ProducerServiceGrpc.newBlockingStub(channel).append(request));
     }
 
     private static Channel called(ManagedChannel channel, int node) {

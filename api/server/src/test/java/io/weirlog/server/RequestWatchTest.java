@@ -1,5 +1,9 @@
 package io.weirlog.server;
 
+import static io.weirlog.server.fixture.SomeRequests.listOf;
+import static io.weirlog.server.fixture.SomeRequests.openProduce;
+import static io.weirlog.server.fixture.SomeRequests.produceRequest;
+import static io.weirlog.server.fixture.SomeRequests.topicRequestOn;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -7,29 +11,21 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
 import com.google.protobuf.ByteString;
-import io.grpc.Attributes;
 import io.grpc.Channel;
 import io.grpc.ClientInterceptors;
 import io.grpc.Metadata;
-import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.MetadataUtils;
 import io.weirlog.server.config.NodeKeys;
 import io.weirlog.server.config.RequestKeys;
+import io.weirlog.server.fixture.Loopback;
 import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.testing.Await;
-import io.weirlog.v1.CreateTopicRequest;
 import io.weirlog.v1.Header;
-import io.weirlog.v1.ProduceAppend;
-import io.weirlog.v1.ProduceInitial;
-import io.weirlog.v1.ProduceRequest;
 import io.weirlog.v1.ProduceResponse;
 import io.weirlog.v1.ProducerServiceGrpc;
 import io.weirlog.v1.Record;
-import io.weirlog.v1.RecordList;
-import io.weirlog.v1.Replicas;
-import java.net.InetSocketAddress;
-import java.net.SocketAddress;
+import java.net.InetAddress;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Queue;
@@ -86,12 +82,7 @@ class RequestWatchTest {
         try (var cluster =
                 new TestCluster(folder, 2, 1).with(NodeKeys.HTTP_PORT, "0").with(RequestKeys.SLOW_REQUEST_MS, "1")) {
             cluster.start(1, 2);
-            cluster.node(1)
-                    .admin()
-                    .createTopic(CreateTopicRequest.newBuilder()
-                            .setName("orders")
-                            .addReplicas(Replicas.newBuilder().addBrokerIds(2))
-                            .build());
+            cluster.node(1).admin().createTopic(topicRequestOn("orders", 2));
             var sent = appendUntil(cluster.node(1), this::isTold);
             var told = logged.stream()
                     .filter(RequestWatchTest::isOfTheAppend)
@@ -131,15 +122,7 @@ class RequestWatchTest {
     private static int appendUntil(TestNode node, BooleanSupplier told) throws InterruptedException {
         var headers = new Metadata();
         headers.put(Metadata.Key.of("traceparent", Metadata.ASCII_STRING_MARSHALLER), TRACE);
-        var connection = NettyChannelBuilder.forAddress("127.0.0.1", node.node.clientPort())
-                .localSocketPicker(new NettyChannelBuilder.LocalSocketPicker() {
-                    @Override
-                    public SocketAddress createSocketAddress(SocketAddress remote, Attributes attributes) {
-                        return new InetSocketAddress(CLIENT, 0);
-                    }
-                })
-                .usePlaintext()
-                .build();
+        var connection = Loopback.channel(node.clientPort(), InetAddress.ofLiteral(CLIENT));
         try {
             var channel = ClientInterceptors.intercept(connection, MetadataUtils.newAttachHeadersInterceptor(headers));
             return appendUntil(channel, told);
@@ -151,21 +134,13 @@ class RequestWatchTest {
     private static int appendUntil(Channel channel, BooleanSupplier told) throws InterruptedException {
         var responses = new StreamProbe<ProduceResponse>();
         var requests = ProducerServiceGrpc.newStub(channel).produce(responses);
-        requests.onNext(ProduceRequest.newBuilder()
-                .setInitial(ProduceInitial.newBuilder().setClientId("shop"))
-                .build());
+        requests.onNext(openProduce("shop"));
         var record = Record.newBuilder()
                 .setValue(ByteString.copyFrom(new byte[900_000]))
                 .addHeaders(HEADER);
         var sent = new AtomicInteger();
         Await.await("a slow append", () -> {
-            requests.onNext(ProduceRequest.newBuilder()
-                    .setAppend(ProduceAppend.newBuilder()
-                            .setCorrelationId(sent.incrementAndGet())
-                            .setTopic("orders")
-                            .setPartition(0)
-                            .setRecords(RecordList.newBuilder().addRecords(record)))
-                    .build());
+            requests.onNext(produceRequest(sent.incrementAndGet(), "orders", 0, listOf(record)));
             var result = responses.next(ProduceResponse::hasResult).getResult();
             assertTrue(result.hasAppended(), result::toString);
             return told.getAsBoolean();

@@ -39,8 +39,8 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -55,17 +55,14 @@ import org.junit.jupiter.params.provider.MethodSource;
 class StartingBrokerTest {
     private static final Duration STEP = Duration.ofMillis(50);
 
+    @AutoClose
     private static TestCluster cluster;
+
     private final List<Server> refusing = new ArrayList<>();
 
     @BeforeAll
     static void start(@TempDir Path folder) {
         cluster = new TestCluster(folder, 1, 1).withFixedClientPorts().startAll();
-    }
-
-    @AfterAll
-    static void stop() {
-        cluster.close();
     }
 
     @AfterEach

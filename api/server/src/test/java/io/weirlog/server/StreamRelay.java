@@ -1,5 +1,9 @@
 package io.weirlog.server;
 
+import static io.weirlog.server.fixture.SomeRequests.creditOf;
+import static io.weirlog.server.fixture.SomeRequests.openProduce;
+import static io.weirlog.server.fixture.SomeRequests.produceRequest;
+import static io.weirlog.server.fixture.SomeRequests.readerOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.Timestamp;
@@ -18,9 +22,6 @@ import io.weirlog.v1.ConsumerServiceGrpc;
 import io.weirlog.v1.CreateTopicRequest;
 import io.weirlog.v1.Credit;
 import io.weirlog.v1.ExplicitPartition;
-import io.weirlog.v1.ExplicitPartitions;
-import io.weirlog.v1.ProduceAppend;
-import io.weirlog.v1.ProduceInitial;
 import io.weirlog.v1.ProduceRequest;
 import io.weirlog.v1.ProduceResponse;
 import io.weirlog.v1.ProducerServiceGrpc;
@@ -44,8 +45,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @Timeout(120)
 abstract class StreamRelay {
     static final int PARTITIONS = 3;
-    static final Credit PLENTY =
-            Credit.newBuilder().setRecords(1_000_000).setBytes(1 << 30).build();
+    static final Credit PLENTY = creditOf(1_000_000, 1 << 30).build();
 
     @RegisterExtension
     static final Shared<TestCluster> SHARED = Shared.cluster("relay", StreamRelay::startCluster);
@@ -106,20 +106,12 @@ abstract class StreamRelay {
         Producing(int node) throws InterruptedException {
             requests = ProducerServiceGrpc.newStub(cluster.node(node).channel).produce(responses);
             streams.add(requests);
-            requests.onNext(ProduceRequest.newBuilder()
-                    .setInitial(ProduceInitial.getDefaultInstance())
-                    .build());
+            requests.onNext(openProduce());
             assertTrue(responses.next().hasInitial());
         }
 
         void append(long id, int partition, String... values) {
-            requests.onNext(ProduceRequest.newBuilder()
-                    .setAppend(ProduceAppend.newBuilder()
-                            .setCorrelationId(id)
-                            .setTopic(orders)
-                            .setPartition(partition)
-                            .setRecords(TestNode.records(values)))
-                    .build());
+            requests.onNext(produceRequest(id, orders, partition, TestNode.records(values)));
         }
     }
 
@@ -179,10 +171,7 @@ abstract class StreamRelay {
     }
 
     ConsumeInitial.Builder whole() {
-        return ConsumeInitial.newBuilder()
-                .setPartitions(ExplicitPartitions.newBuilder()
-                        .addPartitions(ExplicitPartition.newBuilder().setTopic(orders)))
-                .setCredit(PLENTY);
+        return readerOf(orders).setCredit(PLENTY);
     }
 
     static List<String> numbered(String prefix, int count) {
@@ -199,8 +188,7 @@ abstract class StreamRelay {
     }
 
     static ConsumeRequest.Builder credit(long records, long bytes) {
-        return ConsumeRequest.newBuilder()
-                .setCredit(Credit.newBuilder().setRecords(records).setBytes(bytes));
+        return ConsumeRequest.newBuilder().setCredit(creditOf(records, bytes));
     }
 
     static ConsumeRequest.Builder seek(int assignment, long id, StartPosition.Builder position) {

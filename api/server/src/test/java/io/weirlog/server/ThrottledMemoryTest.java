@@ -1,26 +1,24 @@
 package io.weirlog.server;
 
+import static io.weirlog.server.fixture.SomeRequests.openProduce;
+import static io.weirlog.server.fixture.SomeRequests.quotaRequest;
+import static io.weirlog.server.fixture.SomeRequests.recordOfSize;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.google.protobuf.ByteString;
 import io.grpc.stub.StreamObserver;
 import io.weirlog.server.config.RequestKeys;
 import io.weirlog.server.fixture.NodeSetup;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.testing.Await;
 import io.weirlog.v1.AccessServiceGrpc;
-import io.weirlog.v1.AlterQuotaRequest;
 import io.weirlog.v1.AppendRequest;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.ProduceAppend;
-import io.weirlog.v1.ProduceInitial;
 import io.weirlog.v1.ProduceRequest;
 import io.weirlog.v1.ProduceResponse;
 import io.weirlog.v1.ProducerServiceGrpc;
 import io.weirlog.v1.QuotaSubject;
-import io.weirlog.v1.Record;
-import io.weirlog.v1.RecordList;
 import io.weirlog.wire.Problems;
 import java.nio.file.Path;
 import java.util.Queue;
@@ -45,10 +43,8 @@ class ThrottledMemoryTest {
                 .start()) {
             node.create("orders", 1);
             AccessServiceGrpc.newBlockingStub(node.channel)
-                    .alterQuota(AlterQuotaRequest.newBuilder()
-                            .setSubject(QuotaSubject.newBuilder().setClientId("slow"))
-                            .putSetLimits("bytes_written_per_second", 100)
-                            .build());
+                    .alterQuota(quotaRequest(
+                            QuotaSubject.newBuilder().setClientId("slow"), "bytes_written_per_second", 100));
             var ends = new LinkedBlockingQueue<ErrorReason>();
             for (int i = 0; i < 5; i++) {
                 produce(node, ends);
@@ -56,7 +52,7 @@ class ThrottledMemoryTest {
             for (int i = 0; i < 4; i++) {
                 assertEquals(ErrorReason.ERROR_REASON_QUOTA_EXCEEDED, Await.next(ends));
             }
-            var request = AppendRequest.newBuilder().setTopic("orders").setRecords(records(RECORD_BYTES));
+            var request = AppendRequest.newBuilder().setTopic("orders").setRecords(recordOfSize(RECORD_BYTES));
             assertTrue(node.producer().append(request.build()).getResults(0).hasAppended());
         }
     }
@@ -80,9 +76,7 @@ class ThrottledMemoryTest {
             @Override
             public void onCompleted() {}
         });
-        requests.onNext(ProduceRequest.newBuilder()
-                .setInitial(ProduceInitial.newBuilder().setClientId("slow"))
-                .build());
+        requests.onNext(openProduce("slow"));
         requests.onNext(append(50_000));
         Await.await("the stream is held", () -> held.getCount() == 0);
         requests.onNext(append(RECORD_BYTES));
@@ -90,13 +84,7 @@ class ThrottledMemoryTest {
 
     private static ProduceRequest append(int bytes) {
         return ProduceRequest.newBuilder()
-                .setAppend(ProduceAppend.newBuilder().setTopic("orders").setRecords(records(bytes)))
-                .build();
-    }
-
-    private static RecordList records(int bytes) {
-        return RecordList.newBuilder()
-                .addRecords(Record.newBuilder().setValue(ByteString.copyFrom(new byte[bytes])))
+                .setAppend(ProduceAppend.newBuilder().setTopic("orders").setRecords(recordOfSize(bytes)))
                 .build();
     }
 }

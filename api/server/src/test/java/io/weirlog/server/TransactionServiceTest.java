@@ -1,12 +1,12 @@
 package io.weirlog.server;
 
+import static io.weirlog.server.fixture.Refusals.refusal;
+import static io.weirlog.server.fixture.SomeRequests.initRequest;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Duration;
-import io.grpc.StatusRuntimeException;
 import io.weirlog.server.fixture.Shared;
 import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.v1.AbortTransactionRequest;
@@ -20,7 +20,6 @@ import io.weirlog.v1.ListTransactionsRequest;
 import io.weirlog.v1.TransactionOutcome;
 import io.weirlog.v1.TransactionState;
 import io.weirlog.v1.TransactionSummary;
-import io.weirlog.wire.Problems;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -34,12 +33,7 @@ class TransactionServiceTest {
     static final Shared<TestCluster> SHARED = Shared.cluster();
 
     private static InitTransactionsResponse init(int node, String id) {
-        return SHARED.get()
-                .node(node)
-                .transactions()
-                .initTransactions(InitTransactionsRequest.newBuilder()
-                        .setTransactionalId(id)
-                        .build());
+        return SHARED.get().node(node).transactions().initTransactions(initRequest(id));
     }
 
     private static EndTransactionResponse commit(int node, String id, InitTransactionsResponse producer) {
@@ -54,11 +48,6 @@ class TransactionServiceTest {
                         .build());
     }
 
-    private static ErrorReason reason(Runnable call) {
-        return Problems.fromThrowable(assertThrows(StatusRuntimeException.class, call::run))
-                .getReason();
-    }
-
     @Test
     void anyBrokerAnswersForEachId() {
         for (var id : List.of(SHARED.name("a"), SHARED.name("b"), SHARED.name("c"), SHARED.name("d"))) {
@@ -67,7 +56,7 @@ class TransactionServiceTest {
             assertEquals(first.getProducerId(), second.getProducerId());
             assertEquals(first.getProducerEpoch() + 1, second.getProducerEpoch());
             assertEquals(first.getCoordinator(), second.getCoordinator());
-            assertEquals(ErrorReason.ERROR_REASON_PRODUCER_FENCED, reason(() -> commit(3, id, first)));
+            assertEquals(ErrorReason.ERROR_REASON_PRODUCER_FENCED, refusal(() -> commit(3, id, first)));
             assertEquals(second.getProducerEpoch() + 1, commit(3, id, second).getProducerEpoch());
         }
     }
@@ -116,7 +105,7 @@ class TransactionServiceTest {
         assertEquals(60, described.getTimeout().getSeconds());
         assertEquals(
                 ErrorReason.ERROR_REASON_TRANSACTION_NOT_OPEN,
-                reason(() -> SHARED.get()
+                refusal(() -> SHARED.get()
                         .node(1)
                         .transactions()
                         .abortTransaction(AbortTransactionRequest.newBuilder()
@@ -139,18 +128,18 @@ class TransactionServiceTest {
         var stranger = InitTransactionsResponse.newBuilder().setProducerId(7).build();
         assertEquals(
                 ErrorReason.ERROR_REASON_UNKNOWN_TRANSACTIONAL_ID,
-                reason(() -> commit(1, SHARED.name("never made"), stranger)));
-        assertEquals(ErrorReason.ERROR_REASON_INVALID_TRANSACTIONAL_ID, reason(() -> init(1, "")));
-        assertEquals(ErrorReason.ERROR_REASON_INVALID_TRANSACTIONAL_ID, reason(() -> init(1, "__write-1")));
+                refusal(() -> commit(1, SHARED.name("never made"), stranger)));
+        assertEquals(ErrorReason.ERROR_REASON_INVALID_TRANSACTIONAL_ID, refusal(() -> init(1, "")));
+        assertEquals(ErrorReason.ERROR_REASON_INVALID_TRANSACTIONAL_ID, refusal(() -> init(1, "__write-1")));
         var slow = InitTransactionsRequest.newBuilder()
                 .setTransactionalId(SHARED.name("slow"))
                 .setTimeout(Duration.newBuilder().setSeconds(Long.MAX_VALUE));
         assertEquals(
                 ErrorReason.ERROR_REASON_INVALID_REQUEST,
-                reason(() -> SHARED.get().node(1).transactions().initTransactions(slow.build())));
+                refusal(() -> SHARED.get().node(1).transactions().initTransactions(slow.build())));
         assertEquals(
                 ErrorReason.ERROR_REASON_INVALID_REQUEST,
-                reason(() -> SHARED.get()
+                refusal(() -> SHARED.get()
                         .node(1)
                         .transactions()
                         .endTransaction(EndTransactionRequest.newBuilder()

@@ -1,16 +1,17 @@
 package io.weirlog.server;
 
+import static io.weirlog.server.fixture.Refusals.problemOf;
+import static io.weirlog.server.fixture.SomeRequests.creditOf;
+import static io.weirlog.server.fixture.SomeRequests.openConsume;
+import static io.weirlog.server.fixture.SomeRequests.readerOf;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Duration;
 import io.grpc.ManagedChannel;
 import io.grpc.Server;
-import io.grpc.StatusRuntimeException;
-import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.NettyServerBuilder;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.weirlog.metadata.MetadataClient;
@@ -18,6 +19,7 @@ import io.weirlog.record.TransactionMarker;
 import io.weirlog.replication.append.MarkerAppendResult;
 import io.weirlog.server.config.NodeConfig;
 import io.weirlog.server.fixture.LedPartition;
+import io.weirlog.server.fixture.Loopback;
 import io.weirlog.server.grpc.OpenStreams;
 import io.weirlog.server.grpc.consume.ConsumerApi;
 import io.weirlog.server.grpc.produce.ProducerApi;
@@ -31,15 +33,10 @@ import io.weirlog.v1.AbortedTransaction;
 import io.weirlog.v1.Acks;
 import io.weirlog.v1.AppendRequest;
 import io.weirlog.v1.AppendResult;
-import io.weirlog.v1.ConsumeInitial;
-import io.weirlog.v1.ConsumeRequest;
 import io.weirlog.v1.ConsumeResponse;
 import io.weirlog.v1.ConsumedRecord;
 import io.weirlog.v1.ConsumerServiceGrpc;
-import io.weirlog.v1.Credit;
 import io.weirlog.v1.ErrorReason;
-import io.weirlog.v1.ExplicitPartition;
-import io.weirlog.v1.ExplicitPartitions;
 import io.weirlog.v1.FetchPartition;
 import io.weirlog.v1.FetchRequest;
 import io.weirlog.v1.FetchedPartition;
@@ -54,7 +51,6 @@ import io.weirlog.v1.RecordList;
 import io.weirlog.v1.StartPosition;
 import io.weirlog.wire.BufferSource;
 import io.weirlog.wire.DataPlane;
-import io.weirlog.wire.Problems;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -121,9 +117,7 @@ class TransactionalClientsTest {
                 .addService(producers.definition())
                 .build()
                 .start();
-        channel = NettyChannelBuilder.forAddress("127.0.0.1", server.getPort())
-                .usePlaintext()
-                .build();
+        channel = Loopback.channel(server.getPort());
     }
 
     @AfterEach
@@ -237,13 +231,9 @@ class TransactionalClientsTest {
     void aStreamGoesOnWithEachEnd() throws Exception {
         var responses = new StreamProbe<ConsumeResponse>();
         var requests = ConsumerServiceGrpc.newStub(channel).consume(responses);
-        requests.onNext(ConsumeRequest.newBuilder()
-                .setInitial(ConsumeInitial.newBuilder()
-                        .setIsolation(Isolation.ISOLATION_READ_COMMITTED)
-                        .setPartitions(ExplicitPartitions.newBuilder()
-                                .addPartitions(ExplicitPartition.newBuilder().setTopic(LedPartition.TOPIC)))
-                        .setCredit(Credit.newBuilder().setRecords(1_000).setBytes(1 << 20)))
-                .build());
+        requests.onNext(openConsume(readerOf(LedPartition.TOPIC)
+                .setIsolation(Isolation.ISOLATION_READ_COMMITTED)
+                .setCredit(creditOf(1_000, 1 << 20))));
         assertEquals(
                 0,
                 responses
@@ -271,8 +261,7 @@ class TransactionalClientsTest {
     }
 
     private ErrorReason refusal(AppendRequest.Builder request) {
-        return Problems.fromThrowable(assertThrows(StatusRuntimeException.class, () -> send(request)))
-                .getReason();
+        return problemOf(() -> send(request)).getReason();
     }
 
     @Test

@@ -1,5 +1,7 @@
 package io.weirlog.server;
 
+import static io.weirlog.server.fixture.SomeRequests.memberOf;
+import static io.weirlog.server.fixture.SomeRequests.openConsume;
 import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -13,13 +15,10 @@ import io.weirlog.server.config.RequestKeys;
 import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.testing.RawBytes;
-import io.weirlog.v1.ConsumeInitial;
-import io.weirlog.v1.ConsumeRequest;
 import io.weirlog.v1.ConsumeResponse;
 import io.weirlog.v1.ConsumerServiceGrpc;
 import io.weirlog.v1.DescribeClusterRequest;
 import io.weirlog.v1.ErrorReason;
-import io.weirlog.v1.GroupSubscription;
 import io.weirlog.v1.ProducerServiceGrpc;
 import io.weirlog.wire.Problems;
 import java.nio.file.Path;
@@ -73,12 +72,7 @@ class UnreadableMessageTest {
     void aMemberOfAGroupHasLeft(@TempDir Path folder) throws Exception {
         try (var node = TestNode.start(folder)) {
             node.createTopic(TOPIC, PARTITIONS, Map.of());
-            var join = ConsumeRequest.newBuilder()
-                    .setInitial(ConsumeInitial.newBuilder()
-                            .setGroup(GroupSubscription.newBuilder()
-                                    .setGroupId("shipping")
-                                    .addTopics(TOPIC)))
-                    .build();
+            var join = openConsume(memberOf("shipping", TOPIC));
             var former = new StreamProbe<ConsumeResponse>();
             var call = node.channel.newCall(raw(ConsumerServiceGrpc.getConsumeMethod()), CallOptions.DEFAULT);
             var requests = ClientCalls.asyncBidiStreamingCall(call, former);

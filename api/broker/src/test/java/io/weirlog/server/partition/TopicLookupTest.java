@@ -9,18 +9,15 @@ import io.weirlog.metadata.LocalFeed;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 class TopicLookupTest {
+    @AutoClose
     private final LocalFeed feed = new LocalFeed();
+
     private final CompletableFuture<Void> caughtUp = new CompletableFuture<>();
     private final TopicLookup topics = new TopicLookup(feed, new BrokerId(1), () -> caughtUp, Runnable::run);
-
-    @AfterEach
-    void close() {
-        feed.close();
-    }
 
     @Test
     void theNewestMetadataAreThereOnceTheBrokerHasCaughtUp() {

@@ -25,7 +25,7 @@ import java.util.Random;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -63,7 +63,9 @@ class FrameChannelTest {
         };
     }
 
+    @AutoClose
     private final StreamThreads threads = new StreamThreads();
+
     private final Received there = new Received();
     private final FrameChannel sender = new FrameChannel(new Received());
 
@@ -82,11 +84,6 @@ class FrameChannelTest {
                 .handler(user(new FrameChannel(there)))
                 .connect(listening.localAddress())
                 .sync();
-    }
-
-    @AfterEach
-    void close() {
-        threads.close();
     }
 
     /// The network cuts them as it likes, and reads the large ones right into their memory.

@@ -29,7 +29,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -41,6 +41,7 @@ class VanishedLeaderTest {
 
     private static final ReplicaTransport.Listener DEAF = new Deaf(new CompletableFuture<>());
 
+    @AutoClose
     private final StreamThreads threads = new StreamThreads();
 
     record Deaf(CompletableFuture<String> end) implements ReplicaTransport.Listener {
@@ -94,11 +95,6 @@ class VanishedLeaderTest {
                 threads,
                 1 << 20,
                 BufferSource.HEAP);
-    }
-
-    @AfterEach
-    void close() {
-        threads.close();
     }
 
     static List<FeatureRange> versions() {

@@ -33,7 +33,7 @@ import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -43,7 +43,10 @@ class AuditLogTest {
     private static final String LONG = "x".repeat(240);
 
     private Instant now = Instant.parse("2026-01-31T12:00:00Z");
+
+    @AutoClose
     private final CapturedTrail trail = CapturedTrail.open();
+
     private final AuditLog log = new AuditLog(new Clock() {
         @Override
         public Instant instant() {
@@ -66,11 +69,6 @@ class AuditLogTest {
             new FixedRights(Set.of(), false, () -> MetadataImage.EMPTY),
             () -> AccessImage.EMPTY,
             new DenialRecorder(new SimpleMeterRegistry(), log));
-
-    @AfterEach
-    void stopListening() {
-        trail.close();
-    }
 
     private static ClientIdentity from(String address) {
         return ClientIdentity.at("client", Optional.of(new InetSocketAddress(InetAddress.ofLiteral(address), 1)));

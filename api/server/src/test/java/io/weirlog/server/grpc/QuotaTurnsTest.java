@@ -13,7 +13,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 class QuotaTurnsTest {
@@ -21,13 +21,10 @@ class QuotaTurnsTest {
     private static final QuotaKey REQUESTS = QuotaKey.REQUESTS_PER_SECOND;
     private static final ClientIdentity ANN = user("ann");
 
+    @AutoClose
     private final ManualQuotas manual = new ManualQuotas();
-    private final ManualTimer timer = manual.timer;
 
-    @AfterEach
-    void close() {
-        manual.close();
-    }
+    private final ManualTimer timer = manual.timer;
 
     private static ClientIdentity user(String name) {
         return ClientIdentity.at("client", Optional.empty()).provedToBe(name);

@@ -23,13 +23,15 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /// Calls of a client that may write 1,000 bytes a second.
 class ThrottledCallTest {
+    @AutoClose
     private final ManualQuotas manual = new ManualQuotas();
+
     private final ManualTimer timer = manual.timer;
     private final List<ErrorReason> reasons = new ArrayList<>();
     private int served;
@@ -39,11 +41,6 @@ class ThrottledCallTest {
     @BeforeEach
     void limit() {
         manual.limit(QuotaKey.BYTES_WRITTEN_PER_SECOND, 1_000);
-    }
-
-    @AfterEach
-    void close() {
-        manual.close();
     }
 
     private final class Call extends ServerCall<WriteRequest, WriteResponse> {

@@ -1,13 +1,12 @@
 package io.weirlog.server.mover;
 
+import static io.weirlog.server.fixture.Refusals.problemOf;
 import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
 import io.weirlog.client.ProducerOptions;
 import io.weirlog.client.ProducerRecord;
 import io.weirlog.client.WeirlogException;
@@ -28,7 +27,6 @@ import io.weirlog.v1.JobOutcome;
 import io.weirlog.v1.ProducerSequence;
 import io.weirlog.v1.SchemaDefinition;
 import io.weirlog.v1.WriteRequest;
-import io.weirlog.wire.Problems;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -105,7 +103,7 @@ class DemandedSchemasTest {
     }
 
     private static String refused(int index, Executable call) {
-        var problem = Problems.fromThrowable(assertThrows(StatusRuntimeException.class, call));
+        var problem = problemOf(call);
         assertEquals(ErrorReason.ERROR_REASON_INVALID_RECORD, problem.getReason(), problem::toString);
         assertEquals(Integer.toString(index), problem.getMetadataOrThrow("record_index"));
         return problem.getMessage();
@@ -199,8 +197,7 @@ class DemandedSchemasTest {
             leader.admin().createTopic(topic.build());
             refused(0, () -> leader.append("t", 0, UNKNOWN));
             cluster.stop(1);
-            var problem = Problems.fromThrowable(
-                    assertThrows(StatusRuntimeException.class, () -> append(leader, plain("t", UNKNOWN))));
+            var problem = problemOf(() -> append(leader, plain("t", UNKNOWN)));
             assertEquals(ErrorReason.ERROR_REASON_COORDINATOR_LOADING, problem.getReason(), problem::toString);
         }
     }
@@ -261,8 +258,7 @@ class DemandedSchemasTest {
 
             List.of(3, 2, 1).forEach(cluster::stop);
             var hurried = plain("t", UNKNOWN).setTimeout(ProtoTimes.duration(4_000));
-            var problem =
-                    Problems.fromThrowable(assertThrows(StatusRuntimeException.class, () -> append(leader, hurried)));
+            var problem = problemOf(() -> append(leader, hurried));
             assertEquals(Status.Code.UNAVAILABLE.value(), problem.getCode(), problem::toString);
             assertEquals(ErrorReason.ERROR_REASON_COORDINATOR_LOADING, problem.getReason(), problem::toString);
             assertEquals(1, append(leader, plain("t", good)).getRecordCount());

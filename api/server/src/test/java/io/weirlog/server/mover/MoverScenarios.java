@@ -1,6 +1,7 @@
 package io.weirlog.server.mover;
 
-import static io.weirlog.server.mover.SomeQueue.refusal;
+import static io.weirlog.server.fixture.Refusals.refusal;
+import static io.weirlog.server.fixture.SomeRequests.configRequest;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -10,7 +11,6 @@ import com.google.protobuf.util.Timestamps;
 import io.weirlog.server.InternalTopics;
 import io.weirlog.server.ServerProblems;
 import io.weirlog.server.Uuids;
-import io.weirlog.v1.AlterTopicRequest;
 import io.weirlog.v1.ConsumedRecord;
 import io.weirlog.v1.DeleteRecordsPartition;
 import io.weirlog.v1.DeleteRecordsRequest;
@@ -115,11 +115,7 @@ abstract class MoverScenarios {
         assertEquals(
                 internal, refusal(() -> queue.put(queue.request(1, "forged").setTopic(InternalTopics.DELAYED))));
         assertEquals(
-                internal,
-                refusal(() -> admin.alterTopic(AlterTopicRequest.newBuilder()
-                        .setName(InternalTopics.DELAYED)
-                        .putSetConfigs("retention.ms", "1")
-                        .build())));
+                internal, refusal(() -> admin.alterTopic(configRequest(InternalTopics.DELAYED, "retention.ms", "1"))));
         var deletion = DeleteRecordsRequest.newBuilder()
                 .addPartitions(DeleteRecordsPartition.newBuilder()
                         .setTopic(InternalTopics.DELAYED)
@@ -236,7 +232,7 @@ abstract class MoverScenarios {
             put.getRecordsBuilder(0).setValue(ByteString.copyFrom(noise));
             assertEquals(
                     ErrorReason.ERROR_REASON_RECORD_TOO_LARGE,
-                    SomeQueue.refusal(() -> queue.put(put.setTopic(queue.deadTopic()))));
+                    refusal(() -> queue.put(put.setTopic(queue.deadTopic()))));
         }
         queue.settle(queue.take(SomeQueue.PARTITIONS), JobOutcome.JOB_OUTCOME_BURY, "");
         queue.awaitFigures(figures -> figures.getDead() == SomeQueue.PARTITIONS);

@@ -1,6 +1,6 @@
 package io.weirlog.server.mover;
 
-import static io.weirlog.server.mover.SomeQueue.refusal;
+import static io.weirlog.server.fixture.Refusals.refusal;
 import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;

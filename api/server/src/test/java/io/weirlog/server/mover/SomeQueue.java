@@ -2,16 +2,13 @@ package io.weirlog.server.mover;
 
 import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import com.google.protobuf.ByteString;
-import io.grpc.StatusRuntimeException;
 import io.weirlog.server.ProtoTimes;
 import io.weirlog.server.Uuids;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.server.fixture.TestQueue;
 import io.weirlog.v1.ConsumedRecord;
-import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.FetchRequest;
 import io.weirlog.v1.Isolation;
 import io.weirlog.v1.Job;
@@ -27,7 +24,6 @@ import io.weirlog.v1.Settlement;
 import io.weirlog.v1.TopicRecords;
 import io.weirlog.v1.WriteRequest;
 import io.weirlog.v1.WriteResponse;
-import io.weirlog.wire.Problems;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -35,7 +31,6 @@ import java.util.UUID;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.function.Executable;
 
 /// A queue with two attempts for each job, and topics for its jobs, results and dead letters.
 record SomeQueue(TestNode node, String name) {
@@ -47,11 +42,6 @@ record SomeQueue(TestNode node, String name) {
                 .forEach(topic -> node.createTopic(topic, PARTITIONS, Map.of()));
         queue.calls().create(TestQueue.settings().setMaxAttempts(2).setDeadTopic(queue.deadTopic()));
         return queue;
-    }
-
-    static ErrorReason refusal(Executable call) {
-        return Problems.fromThrowable(assertThrows(StatusRuntimeException.class, call))
-                .getReason();
     }
 
     static Record.Builder record(String value) {

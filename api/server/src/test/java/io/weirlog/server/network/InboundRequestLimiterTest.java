@@ -1,5 +1,6 @@
 package io.weirlog.server.network;
 
+import static io.weirlog.server.fixture.SomeRequests.openProduce;
 import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -14,7 +15,6 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Server;
 import io.grpc.Status;
-import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -24,6 +24,7 @@ import io.netty.handler.codec.http2.Http2FrameAdapter;
 import io.weirlog.common.BrokerId;
 import io.weirlog.server.ServerProblems;
 import io.weirlog.server.config.NodeConfig;
+import io.weirlog.server.fixture.Loopback;
 import io.weirlog.server.grpc.MonitoringInterceptor;
 import io.weirlog.server.grpc.consume.UnreadAnswers;
 import io.weirlog.server.metrics.RequestMonitor;
@@ -34,7 +35,6 @@ import io.weirlog.v1.AdminServiceGrpc;
 import io.weirlog.v1.DescribeTopicRequest;
 import io.weirlog.v1.DescribeTopicResponse;
 import io.weirlog.v1.ErrorReason;
-import io.weirlog.v1.ProduceInitial;
 import io.weirlog.v1.ProduceInitialized;
 import io.weirlog.v1.ProduceRequest;
 import io.weirlog.v1.ProduceResponse;
@@ -152,9 +152,7 @@ class InboundRequestLimiterTest {
     }
 
     private ManagedChannel channel(Server server) {
-        var channel = NettyChannelBuilder.forAddress("127.0.0.1", server.getPort())
-                .usePlaintext()
-                .build();
+        var channel = Loopback.channel(server.getPort());
         open.add(channel::shutdownNow);
         return channel;
     }
@@ -250,10 +248,7 @@ class InboundRequestLimiterTest {
     }
 
     private static byte[] largeMessage() {
-        return RawHttp2.message(ProduceRequest.newBuilder()
-                .setInitial(ProduceInitial.newBuilder().setClientId("x".repeat(200_000)))
-                .build()
-                .toByteArray());
+        return RawHttp2.message(openProduce("x".repeat(200_000)).toByteArray());
     }
 
     private long heldAfterLargeFrame(byte[] payload) throws IOException {
@@ -378,9 +373,7 @@ class InboundRequestLimiterTest {
     private RawHttp2 stallAtTheEnd(Duration requestTimeMax) throws IOException {
         var hog = hog(serve(requestTimeMax));
         hog.call(1, ProducerServiceGrpc.getProduceMethod().getFullMethodName(), false);
-        var last = ProduceRequest.newBuilder()
-                .setInitial(ProduceInitial.newBuilder().setClientId(LARGE))
-                .build();
+        var last = openProduce(LARGE);
         hog.data(1, RawHttp2.message(last.toByteArray()), false);
         hog.flush();
         return hog;

@@ -25,6 +25,7 @@ import io.weirlog.common.BrokerId;
 import io.weirlog.server.config.IdentityPattern;
 import io.weirlog.server.config.NodeConfig;
 import io.weirlog.server.config.TlsMode;
+import io.weirlog.server.fixture.Loopback;
 import io.weirlog.server.fixture.TestAuthority;
 import io.weirlog.server.grpc.MonitoringInterceptor;
 import io.weirlog.server.metrics.RequestMonitor;
@@ -109,9 +110,7 @@ class RequestOriginTest {
     }
 
     private ManagedChannel channel(Server server) {
-        return opened(NettyChannelBuilder.forAddress("127.0.0.1", server.getPort())
-                .usePlaintext()
-                .build());
+        return opened(Loopback.channel(server.getPort()));
     }
 
     private ManagedChannel opened(ManagedChannel channel) {

@@ -1,5 +1,6 @@
 package io.weirlog.server.restore;
 
+import static io.weirlog.server.fixture.SomeRequests.configRequest;
 import static io.weirlog.server.restore.RestoreScene.TIERED;
 import static io.weirlog.server.restore.RestoreScene.TIMEOUT;
 import static io.weirlog.server.restore.RestoreScene.assertProblem;
@@ -16,7 +17,6 @@ import io.weirlog.client.WeirlogClient;
 import io.weirlog.server.ProtoTimes;
 import io.weirlog.server.config.ArchiveKeys;
 import io.weirlog.server.fixture.TestNode;
-import io.weirlog.v1.AlterTopicRequest;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.RestoreState;
 import java.io.IOException;
@@ -45,11 +45,7 @@ class PointInTimeTest {
     }
 
     private static void configure(TestNode node, String topic, String key, String value) {
-        node.admin()
-                .alterTopic(AlterTopicRequest.newBuilder()
-                        .setName(topic)
-                        .putSetConfigs(key, value)
-                        .build());
+        node.admin().alterTopic(configRequest(topic, key, value));
     }
 
     @Test

@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -36,17 +36,13 @@ class ProviderClientTest {
     @TempDir
     private Path folder;
 
+    @AutoClose
     private MockProvider provider;
 
     @BeforeEach
     void start() throws Exception {
         provider = new MockProvider(folder.resolve("ca.crt"), KEY);
         Files.writeString(folder.resolve("token"), "secret\n");
-    }
-
-    @AfterEach
-    void stop() {
-        provider.close();
     }
 
     private String[] settings(String... more) {

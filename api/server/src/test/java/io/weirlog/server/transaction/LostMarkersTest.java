@@ -31,7 +31,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -48,6 +48,8 @@ class LostMarkersTest {
             .build();
 
     private final SomeLeaders leaders = new SomeLeaders();
+
+    @AutoClose
     private LoneBroker broker;
 
     /// A leader that has one transaction open, and a coordinator that does not object.
@@ -89,11 +91,6 @@ class LostMarkersTest {
         broker.create("orders", 1);
         broker.raiseFeatureLevel();
         broker.create(InternalTopics.TRANSACTIONS, 1);
-    }
-
-    @AfterEach
-    void stop() {
-        broker.close();
     }
 
     private CompletableFuture<Void> abort(Answers answers) {

@@ -15,7 +15,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -27,7 +27,9 @@ class CoordinatorsTest {
     private static final String TOPIC = "__counters";
     private static final Answer<Reply> NOBODY = new Answer.NotCoordinator<>();
 
+    @AutoClose
     private LoneBroker broker;
+
     private Coordinators<Request, Reply> counters;
 
     @BeforeEach
@@ -35,11 +37,6 @@ class CoordinatorsTest {
         broker = new LoneBroker(folder);
         counters = broker.coordinate(new Counters(new CoordinatorTopic(TOPIC, 3, Map.of())));
         broker.create(TOPIC, 3);
-    }
-
-    @AfterEach
-    void stop() {
-        broker.close();
     }
 
     private static Answer<Reply> told(Reply reply) {

@@ -33,7 +33,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -46,7 +46,9 @@ class LocalGroupsTest {
     private static final Answer<GroupReply> DONE =
             new Answer.Given<>(new GroupReply.PartitionResults(List.of(Optional.empty())));
 
+    @AutoClose
     private LoneBroker broker;
+
     private LocalGroups groups;
     private TopicPartition read;
 
@@ -58,11 +60,6 @@ class LocalGroupsTest {
                 broker.coordinate(new GroupKind(GroupConfig.DEFAULT)),
                 () -> CompletableFuture.completedFuture(Optional.empty()),
                 new TransactionConfirmations(OpenTransactions.NONE, broker.topics(), CompletableFuture::new));
-    }
-
-    @AfterEach
-    void stop() {
-        broker.close();
     }
 
     private Answer<GroupReply> once(GroupRequest request) {

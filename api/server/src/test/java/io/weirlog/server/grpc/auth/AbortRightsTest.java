@@ -1,27 +1,24 @@
 package io.weirlog.server.grpc.auth;
 
+import static io.weirlog.server.fixture.Refusals.problemOf;
+import static io.weirlog.server.fixture.SomeRequests.initRequest;
+import static io.weirlog.server.fixture.SomeRequests.listOf;
+import static io.weirlog.server.fixture.SomeRequests.transactionalAppend;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.grpc.Channel;
-import io.grpc.StatusRuntimeException;
 import io.weirlog.v1.AbortTransactionRequest;
 import io.weirlog.v1.AclOperation;
 import io.weirlog.v1.AclResourceType;
 import io.weirlog.v1.AdminServiceGrpc;
-import io.weirlog.v1.AppendRequest;
 import io.weirlog.v1.CreateTopicRequest;
 import io.weirlog.v1.ErrorReason;
-import io.weirlog.v1.InitTransactionsRequest;
 import io.weirlog.v1.Problem;
-import io.weirlog.v1.ProducerSequence;
 import io.weirlog.v1.ProducerServiceGrpc;
 import io.weirlog.v1.Record;
-import io.weirlog.v1.RecordList;
 import io.weirlog.v1.TransactionServiceGrpc;
-import io.weirlog.wire.Problems;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -33,28 +30,16 @@ class AbortRightsTest {
     private static long open(Channel admin) {
         var _ = AdminServiceGrpc.newBlockingStub(admin)
                 .createTopic(CreateTopicRequest.newBuilder().setName("orders").build());
-        var producer = TransactionServiceGrpc.newBlockingStub(admin)
-                .initTransactions(InitTransactionsRequest.newBuilder()
-                        .setTransactionalId("billing")
-                        .build());
+        var producer = TransactionServiceGrpc.newBlockingStub(admin).initTransactions(initRequest("billing"));
         var appended = ProducerServiceGrpc.newBlockingStub(admin)
-                .append(AppendRequest.newBuilder()
-                        .setTopic("orders")
-                        .setPartition(0)
-                        .setRecords(RecordList.newBuilder().addRecords(Record.getDefaultInstance()))
-                        .setTransactionalId("billing")
-                        .setProducer(ProducerSequence.newBuilder()
-                                .setProducerId(producer.getProducerId())
-                                .setProducerEpoch(producer.getProducerEpoch()))
-                        .build());
+                .append(transactionalAppend("orders", listOf(Record.newBuilder()), "billing", producer));
         assertTrue(appended.getResults(0).hasAppended(), appended::toString);
         return producer.getProducerId();
     }
 
     private static Problem refusal(Channel caller, AbortTransactionRequest request) {
         var transactions = TransactionServiceGrpc.newBlockingStub(caller);
-        return Problems.fromThrowable(
-                assertThrows(StatusRuntimeException.class, () -> transactions.abortTransaction(request)));
+        return problemOf(() -> transactions.abortTransaction(request));
     }
 
     @Test

@@ -1,13 +1,11 @@
 package io.weirlog.server.grpc.auth;
 
-import static org.junit.jupiter.api.Assertions.assertThrows;
+import static io.weirlog.server.fixture.SomeRequests.tokenRequest;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.Duration;
 import io.grpc.Channel;
 import io.grpc.ClientInterceptors;
 import io.grpc.Metadata;
-import io.grpc.StatusRuntimeException;
 import io.grpc.stub.MetadataUtils;
 import io.weirlog.metadata.access.ScramMechanism;
 import io.weirlog.server.config.NodeKeys;
@@ -21,13 +19,10 @@ import io.weirlog.v1.AclResourceType;
 import io.weirlog.v1.AclRule;
 import io.weirlog.v1.AlterRulesRequest;
 import io.weirlog.v1.CreateRoleRequest;
-import io.weirlog.v1.CreateTokenRequest;
 import io.weirlog.v1.CreateUserRequest;
-import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.GrantRoleRequest;
 import io.weirlog.v1.PasswordMechanism;
 import io.weirlog.v1.PasswordVerifier;
-import io.weirlog.wire.Problems;
 import io.weirlog.wire.ScramKeys;
 import java.io.IOException;
 import java.net.URI;
@@ -38,7 +33,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Base64;
-import org.junit.jupiter.api.function.Executable;
 
 /// Calls a node that requires logins, as its super user or as other users. Closing it closes the node.
 final class Callers implements AutoCloseable {
@@ -82,11 +76,7 @@ final class Callers implements AutoCloseable {
     /// A token by which somebody is that user for an hour.
     String token(String user) {
         var text = "wlt_" + user + "-0123456789abcdef0123456789abcdef";
-        access().createToken(CreateTokenRequest.newBuilder()
-                .setUser(user)
-                .setSha256(ByteString.copyFrom(BrokerAuthenticator.hash(text)))
-                .setLifetime(Duration.newBuilder().setSeconds(3600))
-                .build());
+        access().createToken(tokenRequest(user, BrokerAuthenticator.hash(text)));
         return text;
     }
 
@@ -118,12 +108,6 @@ final class Callers implements AutoCloseable {
                 .setStoredKey(ByteString.copyFrom(keys.storedKey(salted)))
                 .setServerKey(ByteString.copyFrom(keys.serverKey(salted)))
                 .build();
-    }
-
-    /// Returns why the call fails.
-    static ErrorReason refusal(Executable call) {
-        return Problems.fromThrowable(assertThrows(StatusRuntimeException.class, call))
-                .getReason();
     }
 
     /// Calls the HTTP port: by GET if the body is empty, and else by POST.

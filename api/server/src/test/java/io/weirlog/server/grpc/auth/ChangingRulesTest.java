@@ -1,5 +1,6 @@
 package io.weirlog.server.grpc.auth;
 
+import static io.weirlog.server.fixture.SomeRequests.commitRequest;
 import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -38,14 +39,12 @@ import io.weirlog.server.security.FixedRights;
 import io.weirlog.server.security.RequiredPermission;
 import io.weirlog.server.security.UnreadRoles;
 import io.weirlog.v1.AdminServiceGrpc;
-import io.weirlog.v1.CommitOffsetsRequest;
 import io.weirlog.v1.ConsumeRequest;
 import io.weirlog.v1.ConsumeResponse;
 import io.weirlog.v1.ConsumerServiceGrpc;
 import io.weirlog.v1.CreateTopicRequest;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.GroupsServiceGrpc;
-import io.weirlog.v1.OffsetCommit;
 import io.weirlog.v1.Problem;
 import java.lang.ref.WeakReference;
 import java.time.Clock;
@@ -132,10 +131,7 @@ class ChangingRulesTest {
                 Set.of(true),
                 refusals(
                         GroupsServiceGrpc.getCommitOffsetsMethod(),
-                        CommitOffsetsRequest.newBuilder()
-                                .setGroupId("shop")
-                                .addOffsets(OffsetCommit.newBuilder().setTopic("orders"))
-                                .build(),
+                        commitRequest("shop", "orders"),
                         allowing(Operation.READ, ResourceType.GROUP, "shop"),
                         allowing(Operation.READ, ResourceType.TOPIC, "orders")),
                 "neither allows both");

@@ -30,7 +30,7 @@ import java.util.Map;
 import java.util.OptionalInt;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -49,6 +49,8 @@ class DecodedRecordsTest {
     private static final String LONG_AND_TEXT = "feffffffffffffffff01" + "0841543631";
 
     private TestNode running;
+
+    @AutoClose
     private Callers node;
 
     @BeforeAll
@@ -58,11 +60,6 @@ class DecodedRecordsTest {
                 .with(NodeKeys.HTTP_RECORDS_MASK, "iban")
                 .start();
         node = new Callers(running);
-    }
-
-    @AfterAll
-    void stop() {
-        node.close();
     }
 
     private SchemaVersion register(String subject, SchemaType type, String text) {

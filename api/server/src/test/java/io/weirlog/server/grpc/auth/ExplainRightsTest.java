@@ -1,17 +1,18 @@
 package io.weirlog.server.grpc.auth;
 
+import static io.weirlog.server.fixture.SomeRequests.initRequest;
+import static io.weirlog.server.fixture.SomeRequests.topicRequest;
+import static io.weirlog.server.fixture.SomeRequests.transactionalAppend;
 import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.google.protobuf.ByteString;
 import io.grpc.Channel;
+import io.weirlog.server.fixture.TestNode;
 import io.weirlog.v1.AclOperation;
 import io.weirlog.v1.AclResourceType;
 import io.weirlog.v1.AdminServiceGrpc;
-import io.weirlog.v1.AppendRequest;
-import io.weirlog.v1.CreateTopicRequest;
 import io.weirlog.v1.ExplainRequest;
 import io.weirlog.v1.ExplainResponse;
 import io.weirlog.v1.ExplainServiceGrpc;
@@ -20,18 +21,14 @@ import io.weirlog.v1.FindingKind;
 import io.weirlog.v1.GroupsServiceGrpc;
 import io.weirlog.v1.HeartbeatRequest;
 import io.weirlog.v1.HeartbeatResponse;
-import io.weirlog.v1.InitTransactionsRequest;
 import io.weirlog.v1.MemberSubscription;
 import io.weirlog.v1.PartitionSubject;
-import io.weirlog.v1.ProducerSequence;
 import io.weirlog.v1.ProducerServiceGrpc;
-import io.weirlog.v1.Record;
-import io.weirlog.v1.RecordList;
 import io.weirlog.v1.TransactionServiceGrpc;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
@@ -42,7 +39,9 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(120)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ExplainRightsTest {
+    @AutoClose
     private Callers node;
+
     private Channel admin;
 
     @BeforeAll
@@ -51,17 +50,8 @@ class ExplainRightsTest {
         admin = node.admin();
     }
 
-    @AfterAll
-    void stop() {
-        node.close();
-    }
-
     private void create(String topic, int partitions) {
-        var _ = AdminServiceGrpc.newBlockingStub(admin)
-                .createTopic(CreateTopicRequest.newBuilder()
-                        .setName(topic)
-                        .setPartitions(partitions)
-                        .build());
+        var _ = AdminServiceGrpc.newBlockingStub(admin).createTopic(topicRequest(topic, partitions));
     }
 
     private static ExplainResponse explain(Channel asker, ExplainRequest.Builder request) {
@@ -78,21 +68,9 @@ class ExplainRightsTest {
     }
 
     private void writeInTransaction(String topic) {
-        var producer = TransactionServiceGrpc.newBlockingStub(admin)
-                .initTransactions(InitTransactionsRequest.newBuilder()
-                        .setTransactionalId("billing")
-                        .build());
+        var producer = TransactionServiceGrpc.newBlockingStub(admin).initTransactions(initRequest("billing"));
         var appended = ProducerServiceGrpc.newBlockingStub(admin)
-                .append(AppendRequest.newBuilder()
-                        .setTopic(topic)
-                        .setPartition(0)
-                        .setRecords(RecordList.newBuilder()
-                                .addRecords(Record.newBuilder().setValue(ByteString.copyFromUtf8("a"))))
-                        .setTransactionalId("billing")
-                        .setProducer(ProducerSequence.newBuilder()
-                                .setProducerId(producer.getProducerId())
-                                .setProducerEpoch(producer.getProducerEpoch()))
-                        .build());
+                .append(transactionalAppend(topic, TestNode.records("a"), "billing", producer));
         assertTrue(appended.getResults(0).hasAppended(), appended::toString);
     }
 

@@ -1,5 +1,7 @@
 package io.weirlog.server.grpc.auth;
 
+import static io.weirlog.server.fixture.SomeRequests.openConsume;
+import static io.weirlog.server.fixture.SomeRequests.topicRequest;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -13,10 +15,8 @@ import io.weirlog.v1.AdminServiceGrpc;
 import io.weirlog.v1.CommitOffsetsRequest;
 import io.weirlog.v1.CommitResult;
 import io.weirlog.v1.ConsumeInitial;
-import io.weirlog.v1.ConsumeRequest;
 import io.weirlog.v1.ConsumeResponse;
 import io.weirlog.v1.ConsumerServiceGrpc;
-import io.weirlog.v1.CreateTopicRequest;
 import io.weirlog.v1.GroupSubscription;
 import io.weirlog.v1.GroupsServiceGrpc;
 import io.weirlog.v1.OffsetCommit;
@@ -68,9 +68,7 @@ class GroupSharesTest {
             }
         });
         var subscription = GroupSubscription.newBuilder().setGroupId(group).addTopics(TOPIC);
-        stream.onNext(ConsumeRequest.newBuilder()
-                .setInitial(ConsumeInitial.newBuilder().setGroup(subscription))
-                .build());
+        stream.onNext(openConsume(ConsumeInitial.newBuilder().setGroup(subscription)));
         var message = outcome.join();
         stream.onCompleted();
         return message;
@@ -92,11 +90,7 @@ class GroupSharesTest {
     void aUserWhoseShareIsFullIsRefusedByNameAndOthersWork(@TempDir Path folder) throws Exception {
         var setup = Callers.setup(folder, "on").with(RequestKeys.COORDINATOR_MEMORY_BYTES, "1MiB");
         try (var node = new Callers(setup.start())) {
-            var _ = AdminServiceGrpc.newBlockingStub(node.admin())
-                    .createTopic(CreateTopicRequest.newBuilder()
-                            .setName(TOPIC)
-                            .setPartitions(PARTITIONS)
-                            .build());
+            var _ = AdminServiceGrpc.newBlockingStub(node.admin()).createTopic(topicRequest(TOPIC, PARTITIONS));
             for (var type : List.of(AclResourceType.ACL_RESOURCE_TYPE_TOPIC, AclResourceType.ACL_RESOURCE_TYPE_GROUP)) {
                 node.allow(
                         Callers.rule("shop", AclOperation.ACL_OPERATION_READ, type, "*"),

@@ -1,5 +1,8 @@
 package io.weirlog.server.grpc.auth;
 
+import static io.weirlog.server.fixture.SomeRequests.configRequest;
+import static io.weirlog.server.fixture.SomeRequests.partitionsRequest;
+import static io.weirlog.server.fixture.SomeRequests.topicRequest;
 import static io.weirlog.v1.AclOperation.ACL_OPERATION_ALL;
 import static io.weirlog.v1.AclOperation.ACL_OPERATION_CREATE;
 import static io.weirlog.v1.AclOperation.ACL_OPERATION_DESCRIBE_CONFIGS;
@@ -13,15 +16,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.weirlog.server.config.SecurityKeys;
 import io.weirlog.server.security.CapturedTrail;
 import io.weirlog.v1.AdminServiceGrpc;
-import io.weirlog.v1.AlterTopicRequest;
-import io.weirlog.v1.CreatePartitionsRequest;
-import io.weirlog.v1.CreateTopicRequest;
 import io.weirlog.v1.DescribeTopicRequest;
 import io.weirlog.v1.ListTopicConfigsRequest;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -37,6 +37,7 @@ class HiddenConfigsTest {
     @TempDir
     private static Path folder;
 
+    @AutoClose
     private Callers node;
 
     @BeforeAll
@@ -44,27 +45,15 @@ class HiddenConfigsTest {
         node = new Callers(Callers.setup(folder, "on").start());
     }
 
-    @AfterAll
-    void stop() {
-        node.close();
-    }
-
     /// Returns for each call whether its answer has configs.
     private Map<String, Boolean> shown(String name) throws Exception {
         var authorization = "Bearer " + node.token(name);
         var admin = AdminServiceGrpc.newBlockingStub(node.showing(authorization));
-        var created = admin.createTopic(
-                CreateTopicRequest.newBuilder().setName(name).setPartitions(1).build());
+        var created = admin.createTopic(topicRequest(name, 1));
         var described = admin.describeTopic(
                 DescribeTopicRequest.newBuilder().setName(name).build());
-        var altered = admin.alterTopic(AlterTopicRequest.newBuilder()
-                .setName(name)
-                .putSetConfigs("retention.ms", "7000000")
-                .build());
-        var grown = admin.createPartitions(CreatePartitionsRequest.newBuilder()
-                .setName(name)
-                .setPartitions(3)
-                .build());
+        var altered = admin.alterTopic(configRequest(name, "retention.ms", "7000000"));
+        var grown = admin.createPartitions(partitionsRequest(name, 3));
         var http = node.http("/v1/topics/" + name, authorization, "");
         assertEquals(200, http.statusCode());
         assertEquals(3, grown.getTopic().getPartitionCount());
@@ -104,11 +93,7 @@ class HiddenConfigsTest {
 
     /// Creates a topic, and a user of the same name who may read it. Returns that user's authorization.
     private static String reader(Callers node, String name) {
-        AdminServiceGrpc.newBlockingStub(node.admin())
-                .createTopic(CreateTopicRequest.newBuilder()
-                        .setName(name)
-                        .setPartitions(1)
-                        .build());
+        AdminServiceGrpc.newBlockingStub(node.admin()).createTopic(topicRequest(name, 1));
         node.allow(Callers.rule(name, ACL_OPERATION_READ, ACL_RESOURCE_TYPE_TOPIC, name));
         return "Bearer " + node.token(name);
     }
@@ -138,11 +123,7 @@ class HiddenConfigsTest {
     @Test
     void aCreatorSeesThoseOfItsNewTopic() {
         node.allow(Callers.rule("creator", ACL_OPERATION_CREATE, ACL_RESOURCE_TYPE_TOPIC, "new"));
-        var created = AdminServiceGrpc.newBlockingStub(node.as("creator"))
-                .createTopic(CreateTopicRequest.newBuilder()
-                        .setName("new")
-                        .setPartitions(1)
-                        .build());
+        var created = AdminServiceGrpc.newBlockingStub(node.as("creator")).createTopic(topicRequest("new", 1));
         assertTrue(created.getTopic().getConfigsCount() > 0);
     }
 

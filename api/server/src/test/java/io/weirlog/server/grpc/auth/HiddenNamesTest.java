@@ -1,18 +1,18 @@
 package io.weirlog.server.grpc.auth;
 
+import static io.weirlog.server.fixture.SomeRequests.commitRequest;
+import static io.weirlog.server.fixture.SomeRequests.topicRequest;
+import static io.weirlog.server.fixture.SomeRequests.transactionalAppend;
 import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.google.protobuf.ByteString;
 import com.google.protobuf.Duration;
+import io.weirlog.server.fixture.TestNode;
 import io.weirlog.v1.AclOperation;
 import io.weirlog.v1.AclResourceType;
 import io.weirlog.v1.AdminServiceGrpc;
-import io.weirlog.v1.AppendRequest;
-import io.weirlog.v1.CommitOffsetsRequest;
-import io.weirlog.v1.CreateTopicRequest;
 import io.weirlog.v1.ExplainRequest;
 import io.weirlog.v1.ExplainServiceGrpc;
 import io.weirlog.v1.FindingKind;
@@ -22,12 +22,8 @@ import io.weirlog.v1.InitTransactionsRequest;
 import io.weirlog.v1.ListGroupsRequest;
 import io.weirlog.v1.ListTopicsRequest;
 import io.weirlog.v1.ListTransactionsRequest;
-import io.weirlog.v1.OffsetCommit;
 import io.weirlog.v1.PartitionSubject;
-import io.weirlog.v1.ProducerSequence;
 import io.weirlog.v1.ProducerServiceGrpc;
-import io.weirlog.v1.Record;
-import io.weirlog.v1.RecordList;
 import io.weirlog.v1.TopicSummary;
 import io.weirlog.v1.TransactionServiceGrpc;
 import io.weirlog.v1.TransactionSummary;
@@ -36,7 +32,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
@@ -49,23 +45,15 @@ import org.junit.jupiter.api.io.TempDir;
 class HiddenNamesTest {
     private static final List<String> NAMES = List.of("a", "b", "c", "d", "e");
 
+    @AutoClose
     private Callers node;
 
     @BeforeAll
     void start(@TempDir Path folder) throws Exception {
         node = new Callers(Callers.setup(folder, "on").start());
         for (var name : NAMES) {
-            AdminServiceGrpc.newBlockingStub(node.admin())
-                    .createTopic(CreateTopicRequest.newBuilder()
-                            .setName(name)
-                            .setPartitions(1)
-                            .build());
+            AdminServiceGrpc.newBlockingStub(node.admin()).createTopic(topicRequest(name, 1));
         }
-    }
-
-    @AfterAll
-    void stop() {
-        node.close();
     }
 
     private void allow(String user, AclResourceType type) {
@@ -106,10 +94,7 @@ class HiddenNamesTest {
     void tokensOfGroupsNameNoOther() {
         var all = GroupsServiceGrpc.newBlockingStub(node.admin());
         for (var name : NAMES) {
-            all.commitOffsets(CommitOffsetsRequest.newBuilder()
-                    .setGroupId(name)
-                    .addOffsets(OffsetCommit.newBuilder().setTopic("a"))
-                    .build());
+            all.commitOffsets(commitRequest(name, "a"));
         }
         assertEquals(
                 NAMES.size(),
@@ -155,16 +140,7 @@ class HiddenNamesTest {
     void whyReadersWaitNamesNoTransactionOfOthers() {
         var producer = TransactionServiceGrpc.newBlockingStub(node.admin()).initTransactions(init("payroll"));
         var appended = ProducerServiceGrpc.newBlockingStub(node.admin())
-                .append(AppendRequest.newBuilder()
-                        .setTopic("d")
-                        .setPartition(0)
-                        .setRecords(RecordList.newBuilder()
-                                .addRecords(Record.newBuilder().setValue(ByteString.copyFromUtf8("x"))))
-                        .setTransactionalId("payroll")
-                        .setProducer(ProducerSequence.newBuilder()
-                                .setProducerId(producer.getProducerId())
-                                .setProducerEpoch(producer.getProducerEpoch()))
-                        .build());
+                .append(transactionalAppend("d", TestNode.records("x"), "payroll", producer));
         assertTrue(appended.getResults(0).hasAppended(), appended::toString);
         node.allow(
                 Callers.rule("bob", AclOperation.ACL_OPERATION_DESCRIBE, AclResourceType.ACL_RESOURCE_TYPE_TOPIC, "d"));

@@ -1,5 +1,7 @@
 package io.weirlog.server.grpc.auth;
 
+import static io.weirlog.server.fixture.SomeRequests.commitRequest;
+import static io.weirlog.server.fixture.SomeRequests.topicRequest;
 import static io.weirlog.testing.Await.await;
 import static io.weirlog.v1.AclOperation.ACL_OPERATION_DESCRIBE;
 import static io.weirlog.v1.AclResourceType.ACL_RESOURCE_TYPE_GROUP;
@@ -12,13 +14,10 @@ import io.weirlog.server.fixture.TestNode;
 import io.weirlog.v1.AdminServiceGrpc;
 import io.weirlog.v1.AppendRequest;
 import io.weirlog.v1.ClusterServiceGrpc;
-import io.weirlog.v1.CommitOffsetsRequest;
-import io.weirlog.v1.CreateTopicRequest;
 import io.weirlog.v1.DescribeHistoryRequest;
 import io.weirlog.v1.GroupsServiceGrpc;
 import io.weirlog.v1.ListGroupLagsRequest;
 import io.weirlog.v1.MeasuredGroup;
-import io.weirlog.v1.OffsetCommit;
 import io.weirlog.v1.ProducerServiceGrpc;
 import java.nio.file.Path;
 import java.util.List;
@@ -59,17 +58,9 @@ class HistoryRightsTest {
 
     private static void fill(Channel admin) {
         for (var topic : List.of("open", "hidden")) {
-            AdminServiceGrpc.newBlockingStub(admin)
-                    .createTopic(CreateTopicRequest.newBuilder()
-                            .setName(topic)
-                            .setPartitions(1)
-                            .build());
+            AdminServiceGrpc.newBlockingStub(admin).createTopic(topicRequest(topic, 1));
             for (var group : List.of("hers", "theirs")) {
-                GroupsServiceGrpc.newBlockingStub(admin)
-                        .commitOffsets(CommitOffsetsRequest.newBuilder()
-                                .setGroupId(group)
-                                .addOffsets(OffsetCommit.newBuilder().setTopic(topic))
-                                .build());
+                GroupsServiceGrpc.newBlockingStub(admin).commitOffsets(commitRequest(group, topic));
             }
         }
         ProducerServiceGrpc.newBlockingStub(admin)

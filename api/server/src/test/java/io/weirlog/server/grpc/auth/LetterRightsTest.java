@@ -1,5 +1,6 @@
 package io.weirlog.server.grpc.auth;
 
+import static io.weirlog.server.fixture.Refusals.refusal;
 import static io.weirlog.server.grpc.auth.Callers.rule;
 import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -66,7 +67,7 @@ class LetterRightsTest {
                     .setRedrive(ControlQueueRequest.Redrive.getDefaultInstance());
             assertEquals(
                     ErrorReason.ERROR_REASON_NOT_ALLOWED,
-                    Callers.refusal(() -> eve.stub().controlQueue(redrive.build())));
+                    refusal(() -> eve.stub().controlQueue(redrive.build())));
 
             node.withdraw(read);
             admin.alter(AlterQueueRequest.newBuilder()

@@ -26,7 +26,7 @@ import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -40,7 +40,10 @@ class ProducerRightsTest {
     private static final char[] PASSWORD = "the-first-password".toCharArray();
 
     private final TestNode running;
+
+    @AutoClose
     private final Callers node;
+
     private final Access access;
 
     ProducerRightsTest(@TempDir Path folder) throws Exception {
@@ -51,11 +54,6 @@ class ProducerRightsTest {
         running.client().admin().createTopic(new NewTopic("mail", 1, 1, Map.of()));
         access = running.client().admin().access();
         access.createUser("eve", PASSWORD);
-    }
-
-    @AfterEach
-    void stop() {
-        node.close();
     }
 
     private static AclRule rule(AclOperation operation, String topic) {

@@ -1,6 +1,7 @@
 package io.weirlog.server.grpc.auth;
 
-import static io.weirlog.server.grpc.auth.Callers.refusal;
+import static io.weirlog.server.fixture.Refusals.refusal;
+import static io.weirlog.server.fixture.SomeRequests.quotaRequest;
 import static io.weirlog.server.grpc.auth.Callers.rule;
 import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -16,7 +17,6 @@ import io.weirlog.v1.AclOperation;
 import io.weirlog.v1.AclResourceType;
 import io.weirlog.v1.AdminServiceGrpc;
 import io.weirlog.v1.AlterQueueRequest;
-import io.weirlog.v1.AlterQuotaRequest;
 import io.weirlog.v1.ControlQueueRequest;
 import io.weirlog.v1.CreateTopicRequest;
 import io.weirlog.v1.ErrorReason;
@@ -116,10 +116,7 @@ class QueueRightsTest {
                     refusal(() -> queue.alter(AlterQueueRequest.newBuilder()
                             .addSetTopics(QueueTopic.newBuilder().setTopic("own")))));
             AccessServiceGrpc.newBlockingStub(node.admin())
-                    .alterQuota(AlterQuotaRequest.newBuilder()
-                            .setSubject(QuotaSubject.newBuilder().setUser("eve"))
-                            .putSetLimits("bytes_read_per_second", 1024)
-                            .build());
+                    .alterQuota(quotaRequest(QuotaSubject.newBuilder().setUser("eve"), "bytes_read_per_second", 1024));
             var large = queue.takeOne();
             assertEquals(1, large.getAttempt());
             assertEquals(ErrorReason.ERROR_REASON_QUOTA_EXCEEDED, refusal(queue::takeOne));

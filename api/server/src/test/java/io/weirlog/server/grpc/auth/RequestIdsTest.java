@@ -1,5 +1,6 @@
 package io.weirlog.server.grpc.auth;
 
+import static io.weirlog.server.fixture.SomeRequests.writeRequest;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -8,20 +9,17 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.ByteString;
 import io.grpc.Channel;
 import io.grpc.StatusRuntimeException;
-import io.weirlog.server.fixture.TestNode;
 import io.weirlog.v1.AclOperation;
 import io.weirlog.v1.AclResourceType;
 import io.weirlog.v1.AdminServiceGrpc;
 import io.weirlog.v1.CreateTopicRequest;
 import io.weirlog.v1.ErrorReason;
-import io.weirlog.v1.TopicRecords;
 import io.weirlog.v1.TransactionServiceGrpc;
-import io.weirlog.v1.WriteRequest;
 import io.weirlog.v1.WriteResponse;
 import io.weirlog.wire.Problems;
 import java.nio.file.Path;
 import java.util.List;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -39,16 +37,12 @@ class RequestIdsTest {
     @TempDir
     private static Path folder;
 
+    @AutoClose
     private Callers node;
 
     @BeforeAll
     void start() throws Exception {
         node = new Callers(Callers.setup(folder, "on").start());
-    }
-
-    @AfterAll
-    void stop() {
-        node.close();
     }
 
     private Channel owner(String name) {
@@ -57,13 +51,7 @@ class RequestIdsTest {
     }
 
     private static WriteResponse write(Channel user, String topic, String value) {
-        return TransactionServiceGrpc.newBlockingStub(user)
-                .write(WriteRequest.newBuilder()
-                        .setRequestId(ID)
-                        .addRecords(TopicRecords.newBuilder()
-                                .setTopic(topic)
-                                .addAllRecords(TestNode.records(value).getRecordsList()))
-                        .build());
+        return TransactionServiceGrpc.newBlockingStub(user).write(writeRequest(ID, topic, value));
     }
 
     @Test

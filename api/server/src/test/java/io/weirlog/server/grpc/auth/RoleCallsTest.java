@@ -1,5 +1,6 @@
 package io.weirlog.server.grpc.auth;
 
+import static io.weirlog.server.fixture.Refusals.refusal;
 import static io.weirlog.v1.AclOperation.ACL_OPERATION_ALTER;
 import static io.weirlog.v1.AclOperation.ACL_OPERATION_READ;
 import static io.weirlog.v1.AclOperation.ACL_OPERATION_WRITE;
@@ -27,7 +28,7 @@ import io.weirlog.v1.RevokeRoleRequest;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -43,16 +44,12 @@ class RoleCallsTest {
     @TempDir
     private static Path folder;
 
+    @AutoClose
     private Callers node;
 
     @BeforeAll
     void start() throws Exception {
         node = new Callers(Callers.setup(folder, "on").start());
-    }
-
-    @AfterAll
-    void stop() {
-        node.close();
     }
 
     @Test
@@ -75,12 +72,11 @@ class RoleCallsTest {
                 () -> ann.alterRules(AlterRulesRequest.newBuilder()
                         .addRemove(alter.toBuilder().setRole("operators"))
                         .build()))) {
-            assertEquals(ERROR_REASON_WOULD_LOCK_OUT, Callers.refusal(change));
+            assertEquals(ERROR_REASON_WOULD_LOCK_OUT, refusal(change));
         }
         ann.deleteRole(DeleteRoleRequest.newBuilder().setName("barred").build());
         ann.revokeRole(revocation.setForce(true).build());
-        assertEquals(
-                ERROR_REASON_NOT_ALLOWED, Callers.refusal(() -> ann.listRoles(ListRolesRequest.getDefaultInstance())));
+        assertEquals(ERROR_REASON_NOT_ALLOWED, refusal(() -> ann.listRoles(ListRolesRequest.getDefaultInstance())));
     }
 
     /// A released client drops the field `role` of a rule that it has listed.
@@ -92,15 +88,13 @@ class RoleCallsTest {
                 .getRules(0);
         assertEquals(
                 ERROR_REASON_INVALID_RULE,
-                Callers.refusal(() -> node.allow(listed.toBuilder().clearRole().build())));
+                refusal(() -> node.allow(listed.toBuilder().clearRole().build())));
         assertEquals(
                 ERROR_REASON_INVALID_RULE,
-                Callers.refusal(
-                        () -> node.withdraw(listed.toBuilder().clearRole().build())));
+                refusal(() -> node.withdraw(listed.toBuilder().clearRole().build())));
         assertEquals(
                 ERROR_REASON_INVALID_RULE,
-                Callers.refusal(
-                        () -> node.allow(listed.toBuilder().setPrincipal("eve").build())));
+                refusal(() -> node.allow(listed.toBuilder().setPrincipal("eve").build())));
     }
 
     @Test
@@ -109,7 +103,7 @@ class RoleCallsTest {
         var request = InitProducerRequest.getDefaultInstance();
         ProducerServiceGrpc.newBlockingStub(node.as("tom")).initProducer(request);
         var namesake = ProducerServiceGrpc.newBlockingStub(node.as("writers"));
-        assertEquals(ERROR_REASON_NOT_ALLOWED, Callers.refusal(() -> namesake.initProducer(request)));
+        assertEquals(ERROR_REASON_NOT_ALLOWED, refusal(() -> namesake.initProducer(request)));
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.weirlog.server.grpc.auth;
 
+import static io.weirlog.server.fixture.Refusals.refusal;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.weirlog.v1.AclOperation;
@@ -30,7 +31,7 @@ class SchemaRightsTest {
     }
 
     private static void assertDenied(Executable call) {
-        assertEquals(ErrorReason.ERROR_REASON_NOT_ALLOWED, Callers.refusal(call));
+        assertEquals(ErrorReason.ERROR_REASON_NOT_ALLOWED, refusal(call));
     }
 
     @Test
@@ -74,7 +75,7 @@ class SchemaRightsTest {
                     () -> tuner.alterSchemaSettings(settings.setNextIdMin(9).build()));
             assertEquals(
                     ErrorReason.ERROR_REASON_INVALID_REQUEST,
-                    Callers.refusal(() -> admin.alterSchemaSettings(
+                    refusal(() -> admin.alterSchemaSettings(
                             settings.setSubject("secret").build())));
 
             var list = ListSubjectsRequest.newBuilder().setPageSize(1);

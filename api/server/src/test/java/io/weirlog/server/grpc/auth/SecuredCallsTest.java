@@ -1,15 +1,21 @@
 package io.weirlog.server.grpc.auth;
 
+import static io.weirlog.server.fixture.Refusals.refusal;
+import static io.weirlog.server.fixture.SomeRequests.initRequest;
+import static io.weirlog.server.fixture.SomeRequests.memberOf;
+import static io.weirlog.server.fixture.SomeRequests.openConsume;
+import static io.weirlog.server.fixture.SomeRequests.openProduce;
+import static io.weirlog.server.fixture.SomeRequests.produceRequest;
+import static io.weirlog.server.fixture.SomeRequests.readerOf;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.grpc.Channel;
-import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
 import io.weirlog.metadata.access.ScramMechanism;
+import io.weirlog.server.fixture.TestNode;
 import io.weirlog.server.security.BrokerAuthenticator;
 import io.weirlog.server.security.ScramClient;
 import io.weirlog.testing.Await;
@@ -20,20 +26,14 @@ import io.weirlog.v1.AdminServiceGrpc;
 import io.weirlog.v1.AppendRequest;
 import io.weirlog.v1.Assigned;
 import io.weirlog.v1.CommitOffsetsRequest;
-import io.weirlog.v1.ConsumeInitial;
-import io.weirlog.v1.ConsumeRequest;
 import io.weirlog.v1.ConsumeResponse;
 import io.weirlog.v1.ConsumerServiceGrpc;
 import io.weirlog.v1.CreateTopicRequest;
 import io.weirlog.v1.CreateUserRequest;
 import io.weirlog.v1.DescribeTopicRequest;
 import io.weirlog.v1.ErrorReason;
-import io.weirlog.v1.ExplicitPartition;
-import io.weirlog.v1.ExplicitPartitions;
-import io.weirlog.v1.GroupSubscription;
 import io.weirlog.v1.GroupsServiceGrpc;
 import io.weirlog.v1.HeartbeatRequest;
-import io.weirlog.v1.InitTransactionsRequest;
 import io.weirlog.v1.ListTopicsRequest;
 import io.weirlog.v1.LoginRequest;
 import io.weirlog.v1.LoginResponse;
@@ -42,14 +42,10 @@ import io.weirlog.v1.MemberSubscription;
 import io.weirlog.v1.OffsetCommit;
 import io.weirlog.v1.PasswordMechanism;
 import io.weirlog.v1.PasswordVerifier;
-import io.weirlog.v1.ProduceAppend;
-import io.weirlog.v1.ProduceInitial;
 import io.weirlog.v1.ProduceRequest;
 import io.weirlog.v1.ProduceResponse;
 import io.weirlog.v1.ProducerSequence;
 import io.weirlog.v1.ProducerServiceGrpc;
-import io.weirlog.v1.Record;
-import io.weirlog.v1.RecordList;
 import io.weirlog.v1.RevokeRoleRequest;
 import io.weirlog.v1.RevokeTokenRequest;
 import io.weirlog.v1.TopicMeasure;
@@ -71,12 +67,11 @@ import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
 /// What the matrix does not reach: streams, lists, passwords, and HTTP.
@@ -86,6 +81,7 @@ class SecuredCallsTest {
     @TempDir
     private static Path folder;
 
+    @AutoClose
     private Callers node;
 
     @BeforeAll
@@ -95,16 +91,6 @@ class SecuredCallsTest {
             AdminServiceGrpc.newBlockingStub(node.admin())
                     .createTopic(CreateTopicRequest.newBuilder().setName(topic).build());
         }
-    }
-
-    @AfterAll
-    void stop() {
-        node.close();
-    }
-
-    private static ErrorReason reason(Executable call) {
-        return Problems.fromThrowable(assertThrows(StatusRuntimeException.class, call))
-                .getReason();
     }
 
     private void allow(String user, AclOperation operation, String topic) {
@@ -193,10 +179,10 @@ class SecuredCallsTest {
         for (int i = 0; i < 2; i++) {
             assertEquals(List.of("orders"), topics(node.showing(basic("otto:pencil"))));
         }
-        assertEquals(ErrorReason.ERROR_REASON_LOGIN_REFUSED, reason(() -> topics(node.showing(basic("otto:pen")))));
+        assertEquals(ErrorReason.ERROR_REASON_LOGIN_REFUSED, refusal(() -> topics(node.showing(basic("otto:pen")))));
         for (var nonsense : List.of("Basic !", "Basic", "Digest x", basic("otto"), "Bearer", "")) {
             assertEquals(
-                    ErrorReason.ERROR_REASON_LOGIN_REFUSED, reason(() -> topics(node.showing(nonsense))), nonsense);
+                    ErrorReason.ERROR_REASON_LOGIN_REFUSED, refusal(() -> topics(node.showing(nonsense))), nonsense);
         }
     }
 
@@ -205,14 +191,7 @@ class SecuredCallsTest {
     }
 
     private static ProduceRequest append(long id, String topic) {
-        return ProduceRequest.newBuilder()
-                .setAppend(ProduceAppend.newBuilder()
-                        .setCorrelationId(id)
-                        .setTopic(topic)
-                        .setPartition(0)
-                        .setRecords(RecordList.newBuilder()
-                                .addRecords(Record.newBuilder().setValue(ByteString.copyFromUtf8("x")))))
-                .build();
+        return produceRequest(id, topic, 0, TestNode.records("x"));
     }
 
     @Test
@@ -220,9 +199,7 @@ class SecuredCallsTest {
         allow("writer", AclOperation.ACL_OPERATION_WRITE, "orders");
         var answers = new Answers<ProduceResponse>();
         var requests = ProducerServiceGrpc.newStub(node.as("writer")).produce(answers);
-        requests.onNext(ProduceRequest.newBuilder()
-                .setInitial(ProduceInitial.getDefaultInstance())
-                .build());
+        requests.onNext(openProduce());
         assertTrue(((ProduceResponse) answers.next()).hasInitial());
         for (var topic : List.of("secrets", "not-there")) {
             requests.onNext(append(1, topic));
@@ -255,11 +232,7 @@ class SecuredCallsTest {
     private Answers<ConsumeResponse> reading(Channel channel) throws Exception {
         var answers = new Answers<ConsumeResponse>();
         var requests = ConsumerServiceGrpc.newStub(channel).consume(answers);
-        requests.onNext(ConsumeRequest.newBuilder()
-                .setInitial(ConsumeInitial.newBuilder()
-                        .setPartitions(ExplicitPartitions.newBuilder()
-                                .addPartitions(ExplicitPartition.newBuilder().setTopic("orders"))))
-                .build());
+        requests.onNext(openConsume(readerOf("orders")));
         assertTrue(((ConsumeResponse) answers.next()).hasInitial());
         assertTrue(((ConsumeResponse) answers.next()).hasAssigned());
         return answers;
@@ -319,14 +292,7 @@ class SecuredCallsTest {
                 Callers.rule("nosy", AclOperation.ACL_OPERATION_READ, AclResourceType.ACL_RESOURCE_TYPE_GROUP, "own"));
         var channel = node.as("nosy");
         var answers = new Answers<ConsumeResponse>();
-        ConsumerServiceGrpc.newStub(channel)
-                .consume(answers)
-                .onNext(ConsumeRequest.newBuilder()
-                        .setInitial(ConsumeInitial.newBuilder()
-                                .setGroup(GroupSubscription.newBuilder()
-                                        .setGroupId("own")
-                                        .addTopics("orders")))
-                        .build());
+        ConsumerServiceGrpc.newStub(channel).consume(answers).onNext(openConsume(memberOf("own", "orders")));
         var member = ((ConsumeResponse) answers.next()).getInitial().getMemberId();
         var first = (Assigned) assignedOrEnd(answers);
         GroupsServiceGrpc.newBlockingStub(channel)
@@ -364,21 +330,18 @@ class SecuredCallsTest {
                 "shop", AclOperation.ACL_OPERATION_WRITE, AclResourceType.ACL_RESOURCE_TYPE_TRANSACTIONAL_ID, "till"));
         var shop = node.as("shop");
         var rival = ProducerServiceGrpc.newBlockingStub(node.as("rival"));
-        var producer = TransactionServiceGrpc.newBlockingStub(shop)
-                .initTransactions(InitTransactionsRequest.newBuilder()
-                        .setTransactionalId("till")
-                        .build());
+        var producer = TransactionServiceGrpc.newBlockingStub(shop).initTransactions(initRequest("till"));
         var sequence = ProducerSequence.newBuilder().setProducerId(producer.getProducerId());
         var records = append(0, "orders").getAppend().getRecords();
         var append =
                 AppendRequest.newBuilder().setTopic("orders").setPartition(0).setRecords(records);
 
         var fencing = append.setProducer(sequence.setProducerEpoch(100)).build();
-        assertEquals(ErrorReason.ERROR_REASON_NOT_ALLOWED, reason(() -> rival.append(fencing)));
+        assertEquals(ErrorReason.ERROR_REASON_NOT_ALLOWED, refusal(() -> rival.append(fencing)));
         var own = append.setProducer(sequence.setProducerEpoch(producer.getProducerEpoch()))
                 .setTransactionalId("till")
                 .build();
-        assertEquals(ErrorReason.ERROR_REASON_NOT_ALLOWED, reason(() -> rival.append(own)));
+        assertEquals(ErrorReason.ERROR_REASON_NOT_ALLOWED, refusal(() -> rival.append(own)));
         assertTrue(ProducerServiceGrpc.newBlockingStub(shop)
                 .append(own)
                 .getResults(0)
@@ -413,7 +376,7 @@ class SecuredCallsTest {
                 .build();
         assertEquals(
                 ErrorReason.ERROR_REASON_NOT_ALLOWED,
-                reason(() ->
+                refusal(() ->
                         GroupsServiceGrpc.newBlockingStub(node.as("member")).commitOffsets(commit)));
     }
 
@@ -466,14 +429,15 @@ class SecuredCallsTest {
                 AdminServiceGrpc.newBlockingStub(channel).listTopics(ListTopicsRequest.getDefaultInstance());
                 assertEquals(
                         ErrorReason.ERROR_REASON_UNKNOWN_TOPIC,
-                        reason(() -> AdminServiceGrpc.newBlockingStub(channel)
+                        refusal(() -> AdminServiceGrpc.newBlockingStub(channel)
                                 .describeTopic(DescribeTopicRequest.newBuilder()
                                         .setName("orders")
                                         .build())));
             }
             // Its client gets another one by itself: until then it would be nobody to this broker.
             assertEquals(
-                    ErrorReason.ERROR_REASON_LOGIN_EXPIRED, reason(() -> topics(observing.showing("Bearer wls_AAAA"))));
+                    ErrorReason.ERROR_REASON_LOGIN_EXPIRED,
+                    refusal(() -> topics(observing.showing("Bearer wls_AAAA"))));
             try (var client = HttpClient.newHttpClient()) {
                 var metrics = client.send(
                                 HttpRequest.newBuilder(URI.create("http://127.0.0.1:"

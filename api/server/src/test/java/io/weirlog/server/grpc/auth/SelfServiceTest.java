@@ -1,5 +1,6 @@
 package io.weirlog.server.grpc.auth;
 
+import static io.weirlog.server.fixture.Refusals.refusal;
 import static io.weirlog.v1.AclOperation.ACL_OPERATION_READ;
 import static io.weirlog.v1.AclResourceType.ACL_RESOURCE_TYPE_TOPIC;
 import static io.weirlog.v1.ErrorReason.ERROR_REASON_INVALID_CREDENTIALS;
@@ -45,7 +46,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -64,6 +65,7 @@ class SelfServiceTest {
     @TempDir
     private static Path folder;
 
+    @AutoClose
     private Callers node;
 
     @BeforeAll
@@ -74,11 +76,6 @@ class SelfServiceTest {
                 .withVariable("WEIRLOG_AUTH_OIDC_AUDIENCE", "weirlog")
                 .withVariable("WEIRLOG_AUTH_OIDC_KEYS", keys.toString())
                 .start());
-    }
-
-    @AfterAll
-    void stop() {
-        node.close();
     }
 
     private static AccessServiceGrpc.AccessServiceBlockingStub access(Channel channel) {
@@ -119,8 +116,8 @@ class SelfServiceTest {
                 JsonFormat.printer().print(password("new")));
         assertEquals(200, changed.statusCode(), changed::body);
         assertEquals("ann", userOf(Callers.basic("ann", "new")));
-        assertEquals(ERROR_REASON_LOGIN_REFUSED, Callers.refusal(() -> userOf(Callers.basic("ann", "old"))));
-        assertEquals(ERROR_REASON_LOGIN_REFUSED, Callers.refusal(() -> userOf("Bearer of-ann")));
+        assertEquals(ERROR_REASON_LOGIN_REFUSED, refusal(() -> userOf(Callers.basic("ann", "old"))));
+        assertEquals(ERROR_REASON_LOGIN_REFUSED, refusal(() -> userOf("Bearer of-ann")));
     }
 
     @Test
@@ -128,17 +125,16 @@ class SelfServiceTest {
         access(node.withPassword("bob", "secret")).createOwnToken(token("of-bob", Duration.ofHours(1)));
         var byToken = access(node.showing("Bearer of-bob"));
         assertEquals(
-                ERROR_REASON_NOT_ALLOWED,
-                Callers.refusal(() -> byToken.createOwnToken(token("more", Duration.ofDays(9)))));
-        assertEquals(ERROR_REASON_NOT_ALLOWED, Callers.refusal(() -> byToken.changeOwnPassword(password("stolen"))));
+                ERROR_REASON_NOT_ALLOWED, refusal(() -> byToken.createOwnToken(token("more", Duration.ofDays(9)))));
+        assertEquals(ERROR_REASON_NOT_ALLOWED, refusal(() -> byToken.changeOwnPassword(password("stolen"))));
         var foreign = node.token("other");
-        assertEquals(ERROR_REASON_UNKNOWN_TOKEN, Callers.refusal(() -> byToken.revokeOwnToken(revocation(foreign))));
+        assertEquals(ERROR_REASON_UNKNOWN_TOKEN, refusal(() -> byToken.revokeOwnToken(revocation(foreign))));
         var listed = byToken.listOwnTokens(ListOwnTokensRequest.getDefaultInstance());
         assertEquals(
                 List.of("bob"),
                 listed.getTokensList().stream().map(TokenSummary::getUser).toList());
         byToken.revokeOwnToken(revocation("of-bob"));
-        assertEquals(ERROR_REASON_LOGIN_REFUSED, Callers.refusal(() -> userOf("Bearer of-bob")));
+        assertEquals(ERROR_REASON_LOGIN_REFUSED, refusal(() -> userOf("Bearer of-bob")));
     }
 
     private AccessServiceGrpc.AccessServiceBlockingStub byProvider(String user, String... groups) {
@@ -154,14 +150,12 @@ class SelfServiceTest {
         access(node.withPassword("kim", "secret")).createOwnToken(token("of-kim", Duration.ofHours(1)));
         for (var name : List.of("kim", "stranger")) {
             var external = byProvider(name);
-            assertEquals(ERROR_REASON_NOT_ALLOWED, Callers.refusal(() -> external.changeOwnPassword(password("mine"))));
+            assertEquals(ERROR_REASON_NOT_ALLOWED, refusal(() -> external.changeOwnPassword(password("mine"))));
             assertEquals(
                     ERROR_REASON_NOT_ALLOWED,
-                    Callers.refusal(() -> external.createOwnToken(token("mine", Duration.ofMinutes(1)))));
+                    refusal(() -> external.createOwnToken(token("mine", Duration.ofMinutes(1)))));
         }
-        assertEquals(
-                ERROR_REASON_NOT_ALLOWED,
-                Callers.refusal(() -> byProvider("kim").revokeOwnToken(revocation("of-kim"))));
+        assertEquals(ERROR_REASON_NOT_ALLOWED, refusal(() -> byProvider("kim").revokeOwnToken(revocation("of-kim"))));
         assertEquals("kim", userOf("Bearer of-kim"));
         byProvider("stranger").revokeOwnToken(revocation(node.token("stranger")));
     }
@@ -186,7 +180,7 @@ class SelfServiceTest {
         assertEquals("old", userOf(session));
         assertEquals(
                 ERROR_REASON_LOGIN_EXPIRED,
-                Callers.refusal(() -> access(node.showing(session)).changeOwnPassword(password("new"))));
+                refusal(() -> access(node.showing(session)).changeOwnPassword(password("new"))));
     }
 
     @Test
@@ -203,14 +197,13 @@ class SelfServiceTest {
         var eve = access(node.withPassword("eve", "secret"));
         assertEquals(
                 ERROR_REASON_INVALID_CREDENTIALS,
-                Callers.refusal(() -> eve.createOwnToken(token("long", Duration.ofDays(367)))));
+                refusal(() -> eve.createOwnToken(token("long", Duration.ofDays(367)))));
         eve.createOwnToken(token("expired", Duration.ofNanos(1)));
         for (int i = 0; i < MetadataLimits.OWN_TOKENS_PER_USER_MAX; i++) {
             eve.createOwnToken(token("of-eve-" + i, Duration.ofDays(1)));
         }
         assertEquals(
-                ERROR_REASON_INVALID_REQUEST,
-                Callers.refusal(() -> eve.createOwnToken(token("more", Duration.ofDays(1)))));
+                ERROR_REASON_INVALID_REQUEST, refusal(() -> eve.createOwnToken(token("more", Duration.ofDays(1)))));
     }
 
     @Test
@@ -225,8 +218,8 @@ class SelfServiceTest {
         int rounds = 10;
         long before = max.whoAmI(WhoAmIRequest.getDefaultInstance()).getMetadataIndex();
         for (int i = 0; i < rounds; i++) {
-            assertEquals(ERROR_REASON_INVALID_CREDENTIALS, Callers.refusal(() -> max.createOwnToken(token)));
-            assertEquals(ERROR_REASON_INVALID_CREDENTIALS, Callers.refusal(() -> max.changeOwnPassword(password)));
+            assertEquals(ERROR_REASON_INVALID_CREDENTIALS, refusal(() -> max.createOwnToken(token)));
+            assertEquals(ERROR_REASON_INVALID_CREDENTIALS, refusal(() -> max.changeOwnPassword(password)));
         }
         // The node may add an entry of its own meanwhile.
         long entries = max.whoAmI(WhoAmIRequest.getDefaultInstance()).getMetadataIndex() - before;
@@ -243,7 +236,7 @@ class SelfServiceTest {
         var first = ida.revokeOwnToken(own);
         int rounds = 10;
         for (int i = 0; i < rounds; i++) {
-            assertEquals(ERROR_REASON_UNKNOWN_TOKEN, Callers.refusal(() -> ida.revokeOwnToken(foreign)));
+            assertEquals(ERROR_REASON_UNKNOWN_TOKEN, refusal(() -> ida.revokeOwnToken(foreign)));
             assertEquals(first, ida.revokeOwnToken(own), "a retry gets the first answer");
         }
         long entries = ida.whoAmI(WhoAmIRequest.getDefaultInstance()).getMetadataIndex() - first.getMetadataIndex();

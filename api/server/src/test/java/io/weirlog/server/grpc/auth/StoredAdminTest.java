@@ -1,5 +1,6 @@
 package io.weirlog.server.grpc.auth;
 
+import static io.weirlog.server.fixture.Refusals.refusal;
 import static io.weirlog.server.security.BrokerAuthenticator.ADMIN;
 import static io.weirlog.testing.Await.await;
 import static io.weirlog.v1.AclOperation.ACL_OPERATION_ALTER;
@@ -25,7 +26,7 @@ import io.weirlog.v1.ExplainAccessRequest;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -42,7 +43,10 @@ class StoredAdminTest {
     private static final String BASIC = Callers.basic(ADMIN, PASSWORD);
 
     private TestNode running;
+
+    @AutoClose
     private Callers node;
+
     private String storedToken;
 
     @BeforeAll
@@ -57,11 +61,6 @@ class StoredAdminTest {
         running.create("foreign", 1);
         node = new Callers(running);
         node.allow(Callers.rule(ADMIN, ACL_OPERATION_READ, ACL_RESOURCE_TYPE_TOPIC, "own"));
-    }
-
-    @AfterAll
-    void stop() {
-        node.close();
     }
 
     private WeirlogClient.Builder client() {
@@ -117,7 +116,7 @@ class StoredAdminTest {
         var rule = Callers.rule(ADMIN, ACL_OPERATION_ALTER, ACL_RESOURCE_TYPE_CLUSTER, "cluster");
         node.allow(rule);
         var removal = AlterRulesRequest.newBuilder().addRemove(rule).build();
-        var reason = Callers.refusal(
+        var reason = refusal(
                 () -> AccessServiceGrpc.newBlockingStub(node.showing(BASIC)).alterRules(removal));
         node.withdraw(rule);
         assertEquals(ERROR_REASON_WOULD_LOCK_OUT, reason);

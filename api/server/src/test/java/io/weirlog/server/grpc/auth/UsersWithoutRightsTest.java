@@ -1,5 +1,7 @@
 package io.weirlog.server.grpc.auth;
 
+import static io.weirlog.server.fixture.SomeRequests.appendRequest;
+import static io.weirlog.server.fixture.SomeRequests.quotaRequest;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -13,9 +15,7 @@ import io.weirlog.v1.AccessServiceGrpc;
 import io.weirlog.v1.AclOperation;
 import io.weirlog.v1.AclResourceType;
 import io.weirlog.v1.AdminServiceGrpc;
-import io.weirlog.v1.AlterQuotaRequest;
 import io.weirlog.v1.AlterRulesRequest;
-import io.weirlog.v1.AppendRequest;
 import io.weirlog.v1.CreateTopicRequest;
 import io.weirlog.v1.ListRulesRequest;
 import io.weirlog.v1.ProducerServiceGrpc;
@@ -27,7 +27,7 @@ import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -46,6 +46,7 @@ class UsersWithoutRightsTest {
     @TempDir
     private static Path folder;
 
+    @AutoClose
     private Callers node;
 
     @BeforeAll
@@ -55,18 +56,10 @@ class UsersWithoutRightsTest {
                 .createTopic(CreateTopicRequest.newBuilder().setName("orders").build());
     }
 
-    @AfterAll
-    void stop() {
-        node.close();
-    }
-
     /// Returns the header of a user who may write 100 bytes a second.
     private String limited(String user) {
         node.access()
-                .alterQuota(AlterQuotaRequest.newBuilder()
-                        .setSubject(QuotaSubject.newBuilder().setUser(user))
-                        .putSetLimits("bytes_written_per_second", 100)
-                        .build());
+                .alterQuota(quotaRequest(QuotaSubject.newBuilder().setUser(user), "bytes_written_per_second", 100));
         return "Bearer " + node.token(user);
     }
 
@@ -75,11 +68,7 @@ class UsersWithoutRightsTest {
         var trailers = new AtomicReference<>(new Metadata());
         var capturing = MetadataUtils.newCaptureMetadataInterceptor(new AtomicReference<>(), trailers);
         ProducerServiceGrpc.newBlockingStub(ClientInterceptors.intercept(channel, capturing))
-                .append(AppendRequest.newBuilder()
-                        .setTopic("orders")
-                        .setPartition(0)
-                        .setRecords(TestNode.records("x".repeat(100_000)))
-                        .build());
+                .append(appendRequest("orders", 0, TestNode.records("x".repeat(100_000))));
         return trailers.get().containsKey(THROTTLE);
     }
 

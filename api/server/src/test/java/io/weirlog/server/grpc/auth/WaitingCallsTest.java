@@ -1,5 +1,6 @@
 package io.weirlog.server.grpc.auth;
 
+import static io.weirlog.server.fixture.SomeRequests.appendRequest;
 import static io.weirlog.v1.AclOperation.ACL_OPERATION_ALTER;
 import static io.weirlog.v1.AclOperation.ACL_OPERATION_READ;
 import static io.weirlog.v1.AclResourceType.ACL_RESOURCE_TYPE_CLUSTER;
@@ -21,7 +22,6 @@ import io.weirlog.v1.AclRule;
 import io.weirlog.v1.AdminServiceGrpc;
 import io.weirlog.v1.AlterRulesRequest;
 import io.weirlog.v1.AlterUserRequest;
-import io.weirlog.v1.AppendRequest;
 import io.weirlog.v1.ChangeOwnPasswordRequest;
 import io.weirlog.v1.ConsumerServiceGrpc;
 import io.weirlog.v1.CreateTopicRequest;
@@ -37,7 +37,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -57,16 +57,12 @@ class WaitingCallsTest {
     @TempDir
     private static Path folder;
 
+    @AutoClose
     private Callers node;
 
     @BeforeAll
     void start() throws Exception {
         node = new Callers(Callers.setup(folder, "on").start());
-    }
-
-    @AfterAll
-    void stop() {
-        node.close();
     }
 
     private static AclRule reading(String name) {
@@ -83,12 +79,7 @@ class WaitingCallsTest {
     }
 
     private void append(String topic) {
-        ProducerServiceGrpc.newBlockingStub(node.admin())
-                .append(AppendRequest.newBuilder()
-                        .setTopic(topic)
-                        .setPartition(0)
-                        .setRecords(TestNode.records("a record"))
-                        .build());
+        ProducerServiceGrpc.newBlockingStub(node.admin()).append(appendRequest(topic, 0, TestNode.records("a record")));
     }
 
     private void revoke(String token) {

@@ -1,5 +1,6 @@
 package io.weirlog.server.grpc.auth;
 
+import static io.weirlog.server.fixture.SomeRequests.topicRequest;
 import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -13,7 +14,6 @@ import io.weirlog.v1.AclResourceType;
 import io.weirlog.v1.AclRule;
 import io.weirlog.v1.AdminServiceGrpc;
 import io.weirlog.v1.AlterQueueRequest;
-import io.weirlog.v1.CreateTopicRequest;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.FindingKind;
 import io.weirlog.v1.Job;
@@ -25,7 +25,7 @@ import io.weirlog.v1.WorkUpdate;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -35,18 +35,16 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 @Timeout(120)
 class WorkerRightsTest {
+    @AutoClose
     private final Callers node;
+
     private final TestQueue owner;
     private final TestQueue eve;
 
     WorkerRightsTest(@TempDir Path folder) throws Exception {
         node = new Callers(Callers.setup(folder, "on").start());
         for (var topic : List.of("mail", "pay", "dead")) {
-            AdminServiceGrpc.newBlockingStub(node.admin())
-                    .createTopic(CreateTopicRequest.newBuilder()
-                            .setName(topic)
-                            .setPartitions(1)
-                            .build());
+            AdminServiceGrpc.newBlockingStub(node.admin()).createTopic(topicRequest(topic, 1));
         }
         owner = new TestQueue(node.admin(), "mail")
                 .create(TestQueue.settings().setMaxAttempts(1).setDeadTopic("dead"));
@@ -54,11 +52,6 @@ class WorkerRightsTest {
                 Callers.rule("eve", AclOperation.ACL_OPERATION_READ, AclResourceType.ACL_RESOURCE_TYPE_GROUP, "mail"),
                 read("mail"));
         eve = new TestQueue(node.as("eve"), "mail");
-    }
-
-    @AfterEach
-    void stop() {
-        node.close();
     }
 
     private static AclRule read(String topic) {

@@ -1,5 +1,7 @@
 package io.weirlog.server.grpc.consume;
 
+import static io.weirlog.server.fixture.SomeRequests.creditOf;
+import static io.weirlog.server.fixture.SomeRequests.openConsume;
 import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -18,7 +20,6 @@ import io.weirlog.server.request.RequestMemory;
 import io.weirlog.v1.ConsumeInitial;
 import io.weirlog.v1.ConsumeRequest;
 import io.weirlog.v1.ConsumeResponse;
-import io.weirlog.v1.Credit;
 import io.weirlog.v1.ExplicitPartition;
 import io.weirlog.v1.ExplicitPartitions;
 import io.weirlog.v1.PartitionLag;
@@ -120,13 +121,11 @@ class UnreadAnswersTest {
             var transport = new Transport();
             var stream = open(led, openStreams, transport, LedReads.reader(led));
             assertEquals(1, transport.requested);
-            stream.onNext(ConsumeRequest.newBuilder()
-                    .setInitial(ConsumeInitial.newBuilder()
-                            .setPartitions(ExplicitPartitions.newBuilder()
-                                    .addPartitions(ExplicitPartition.newBuilder()
-                                            .setTopic(LedPartition.TOPIC)
-                                            .setPartition(0))))
-                    .build());
+            stream.onNext(openConsume(ConsumeInitial.newBuilder()
+                    .setPartitions(ExplicitPartitions.newBuilder()
+                            .addPartitions(ExplicitPartition.newBuilder()
+                                    .setTopic(LedPartition.TOPIC)
+                                    .setPartition(0)))));
             assertEquals(2, transport.requested);
             transport.ready = false;
             var answered = transport.held;
@@ -183,14 +182,12 @@ class UnreadAnswersTest {
                 var openStreams = new OpenStreams(timer)) {
             var transport = new Transport();
             var stream = open(led, openStreams, transport, LedReads.reader(led));
-            stream.onNext(ConsumeRequest.newBuilder()
-                    .setInitial(ConsumeInitial.newBuilder()
-                            .setCredit(Credit.newBuilder().setRecords(100).setBytes(1 << 20))
-                            .setPartitions(ExplicitPartitions.newBuilder()
-                                    .addPartitions(ExplicitPartition.newBuilder()
-                                            .setTopic(LedPartition.TOPIC)
-                                            .setPartition(0))))
-                    .build());
+            stream.onNext(openConsume(ConsumeInitial.newBuilder()
+                    .setCredit(creditOf(100, 1 << 20))
+                    .setPartitions(ExplicitPartitions.newBuilder()
+                            .addPartitions(ExplicitPartition.newBuilder()
+                                    .setTopic(LedPartition.TOPIC)
+                                    .setPartition(0)))));
             await("it has everything", () -> transport.ends.get() == 1);
             var other = new UnreadAnswers(memory, OTHER);
             other.add(100);
@@ -224,12 +221,9 @@ class UnreadAnswersTest {
                         .setOffset(offset);
             }
             open(led, openStreams, transport, reader)
-                    .onNext(ConsumeRequest.newBuilder()
-                            .setInitial(ConsumeInitial.newBuilder()
-                                    .setCredit(
-                                            Credit.newBuilder().setRecords(100).setBytes(1 << 20))
-                                    .setPartitions(partitions))
-                            .build());
+                    .onNext(openConsume(ConsumeInitial.newBuilder()
+                            .setCredit(creditOf(100, 1 << 20))
+                            .setPartitions(partitions)));
 
             for (int sent : List.of(1, 3)) {
                 assertEquals(sent, transport.batches.get());

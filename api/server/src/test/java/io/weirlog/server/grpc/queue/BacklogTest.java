@@ -1,5 +1,7 @@
 package io.weirlog.server.grpc.queue;
 
+import static io.weirlog.server.fixture.SomeRequests.appendRequest;
+import static io.weirlog.server.fixture.SomeRequests.partitionsRequest;
 import static io.weirlog.server.fixture.TestQueue.settings;
 import static io.weirlog.server.fixture.TestQueue.texts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -9,8 +11,6 @@ import io.weirlog.server.ProtoTimes;
 import io.weirlog.server.fixture.Shared;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.server.fixture.TestQueue;
-import io.weirlog.v1.AppendRequest;
-import io.weirlog.v1.CreatePartitionsRequest;
 import io.weirlog.v1.JobOutcome;
 import io.weirlog.v1.QueueSettings;
 import io.weirlog.v1.Record;
@@ -35,11 +35,7 @@ class BacklogTest {
         var queue = queue("hot", settings().setOrderByKey(true).setMaxOpenJobs(500));
         append(queue, 0, "hot", 0, 20_000);
         var held = queue.takeOne();
-        node.admin()
-                .createPartitions(CreatePartitionsRequest.newBuilder()
-                        .setName(queue.name())
-                        .setPartitions(2)
-                        .build());
+        node.admin().createPartitions(partitionsRequest(queue.name(), 2));
         append(queue, 1, "hot", 20_000, 20_001);
         append(queue, 1, "other", 0, 1);
         assertEquals(List.of("other 0"), texts(queue.take(1)));
@@ -75,11 +71,6 @@ class BacklogTest {
                     .setKey(ByteString.copyFromUtf8(key))
                     .setValue(ByteString.copyFromUtf8(key + " " + i)));
         }
-        node.producer()
-                .append(AppendRequest.newBuilder()
-                        .setTopic(queue.name())
-                        .setPartition(partition)
-                        .setRecords(records)
-                        .build());
+        node.producer().append(appendRequest(queue.name(), partition, records.build()));
     }
 }

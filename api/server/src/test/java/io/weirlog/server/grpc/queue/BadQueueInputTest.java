@@ -1,5 +1,7 @@
 package io.weirlog.server.grpc.queue;
 
+import static io.weirlog.server.fixture.Refusals.refusal;
+import static io.weirlog.server.fixture.SomeRequests.commitRequest;
 import static io.weirlog.server.fixture.TestQueue.settings;
 import static io.weirlog.server.fixture.TestQueue.value;
 import static io.weirlog.testing.Await.await;
@@ -7,19 +9,16 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import com.google.protobuf.ByteString;
-import io.grpc.StatusRuntimeException;
 import io.weirlog.server.ProtoTimes;
 import io.weirlog.server.fixture.Shared;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.server.fixture.TestQueue;
 import io.weirlog.v1.AlterQueueRequest;
-import io.weirlog.v1.CommitOffsetsRequest;
 import io.weirlog.v1.DeleteRecordsPartition;
 import io.weirlog.v1.DeleteRecordsRequest;
 import io.weirlog.v1.DeleteTopicRequest;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.JobOutcome;
-import io.weirlog.v1.OffsetCommit;
 import io.weirlog.v1.QueueSeek;
 import io.weirlog.v1.QueueServiceGrpc;
 import io.weirlog.v1.SeekQueueRequest;
@@ -34,7 +33,6 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.api.function.Executable;
 
 /// Bad receipts, bad workers and topics that change under a queue: each gets a typed error or is counted.
 @Timeout(120)
@@ -54,11 +52,6 @@ class BadQueueInputTest {
             node.append(topic, 0, values);
         }
         return new TestQueue(node.channel, topic).create(settings().setMaxAttempts(3));
-    }
-
-    private static ErrorReason refusal(Executable call) {
-        return Problems.fromThrowable(assertThrows(StatusRuntimeException.class, call))
-                .getReason();
     }
 
     @Test
@@ -168,11 +161,7 @@ class BadQueueInputTest {
     void badNamesAreRefused() {
         var queue = queue("names");
         var group = SHARED.name("group");
-        node.groups()
-                .commitOffsets(CommitOffsetsRequest.newBuilder()
-                        .setGroupId(group)
-                        .addOffsets(OffsetCommit.newBuilder().setTopic(queue.name()))
-                        .build());
+        node.groups().commitOffsets(commitRequest(group, queue.name()));
         for (var name : List.of("", "x".repeat(250), "a\nb", group)) {
             assertEquals(
                     ErrorReason.ERROR_REASON_INVALID_QUEUE,
@@ -190,12 +179,7 @@ class BadQueueInputTest {
     @Test
     void aLaterGroupOfTheSameNameDoesNotMoveTheQueue() {
         var queue = queue("both", "a");
-        node.groups()
-                .commitOffsets(CommitOffsetsRequest.newBuilder()
-                        .setGroupId(queue.name())
-                        .addOffsets(
-                                OffsetCommit.newBuilder().setTopic(queue.name()).setNextOffset(1))
-                        .build());
+        node.groups().commitOffsets(commitRequest(queue.name(), queue.name(), 1));
         assertEquals("a", value(queue.takeOne()));
     }
 

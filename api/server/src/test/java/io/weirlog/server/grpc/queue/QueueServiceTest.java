@@ -1,5 +1,9 @@
 package io.weirlog.server.grpc.queue;
 
+import static io.weirlog.server.fixture.SomeRequests.initRequest;
+import static io.weirlog.server.fixture.SomeRequests.partitionsRequest;
+import static io.weirlog.server.fixture.SomeRequests.transactionalAppend;
+import static io.weirlog.server.fixture.SomeRequests.writeRequest;
 import static io.weirlog.server.fixture.TestQueue.settings;
 import static io.weirlog.server.fixture.TestQueue.texts;
 import static io.weirlog.server.fixture.TestQueue.value;
@@ -19,12 +23,9 @@ import io.weirlog.v1.AbortTransactionRequest;
 import io.weirlog.v1.AlterQueueRequest;
 import io.weirlog.v1.AppendRequest;
 import io.weirlog.v1.Compression;
-import io.weirlog.v1.CreatePartitionsRequest;
 import io.weirlog.v1.ErrorReason;
-import io.weirlog.v1.InitTransactionsRequest;
 import io.weirlog.v1.JobOutcome;
 import io.weirlog.v1.KickQueueRequest;
-import io.weirlog.v1.ProducerSequence;
 import io.weirlog.v1.QueuePartition;
 import io.weirlog.v1.QueueSeek;
 import io.weirlog.v1.QueueServiceGrpc;
@@ -33,8 +34,6 @@ import io.weirlog.v1.QueueTopic;
 import io.weirlog.v1.Record;
 import io.weirlog.v1.RecordList;
 import io.weirlog.v1.SeekQueueRequest;
-import io.weirlog.v1.TopicRecords;
-import io.weirlog.v1.WriteRequest;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -119,11 +118,7 @@ class QueueServiceTest {
         var queue = queue("latest", settings().setStart(SettingsMessages.position(Start.LATEST)), "old");
         node.append(queue.name(), 0, "new");
         assertEquals("new", value(queue.takeOne()));
-        node.admin()
-                .createPartitions(CreatePartitionsRequest.newBuilder()
-                        .setName(queue.name())
-                        .setPartitions(2)
-                        .build());
+        node.admin().createPartitions(partitionsRequest(queue.name(), 2));
         node.append(queue.name(), 1, "grown");
         assertEquals("grown", value(queue.takeOne()));
     }
@@ -132,13 +127,7 @@ class QueueServiceTest {
     void markersAreNoJobs() {
         var queue = queue("markers", settings());
         for (var value : List.of("a", "b")) {
-            node.transactions()
-                    .write(WriteRequest.newBuilder()
-                            .setRequestId(Uuids.bytes(UUID.randomUUID()))
-                            .addRecords(TopicRecords.newBuilder()
-                                    .setTopic(queue.name())
-                                    .addAllRecords(TestNode.records(value).getRecordsList()))
-                            .build());
+            node.transactions().write(writeRequest(Uuids.bytes(UUID.randomUUID()), queue.name(), value));
         }
         assertEquals(List.of("a", "b"), texts(queue.take(2)));
         await(() -> queue.figures().getReady() == 0);
@@ -149,20 +138,8 @@ class QueueServiceTest {
     void undecidedAndAbortedRecordsAreNoJobs() {
         var queue = queue("aborted", settings());
         var id = queue.name();
-        var producer = node.transactions()
-                .initTransactions(InitTransactionsRequest.newBuilder()
-                        .setTransactionalId(id)
-                        .build());
-        node.producer()
-                .append(AppendRequest.newBuilder()
-                        .setTopic(id)
-                        .setPartition(0)
-                        .setTransactionalId(id)
-                        .setProducer(ProducerSequence.newBuilder()
-                                .setProducerId(producer.getProducerId())
-                                .setProducerEpoch(producer.getProducerEpoch()))
-                        .setRecords(TestNode.records("aborted"))
-                        .build());
+        var producer = node.transactions().initTransactions(initRequest(id));
+        node.producer().append(transactionalAppend(id, TestNode.records("aborted"), id, producer));
         node.append(id, 0, "plain");
         assertEquals(List.of(), queue.poll());
         node.transactions()

@@ -1,5 +1,6 @@
 package io.weirlog.server.grpc.queue;
 
+import static io.weirlog.server.fixture.SomeRequests.batchAppend;
 import static io.weirlog.server.grpc.queue.TestWorker.credit;
 import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -13,7 +14,6 @@ import io.weirlog.record.RecordBatch;
 import io.weirlog.server.fixture.Shared;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.server.fixture.TestQueue;
-import io.weirlog.v1.AppendRequest;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.Job;
 import io.weirlog.v1.JobOutcome;
@@ -61,12 +61,7 @@ class WorkRangesTest {
             var values = IntStream.range(from, from + BATCH_JOBS)
                     .mapToObj(WorkRangesTest::value)
                     .toArray(String[]::new);
-            node.producer()
-                    .append(AppendRequest.newBuilder()
-                            .setTopic(topic)
-                            .setPartition(0)
-                            .setBatch(ByteString.copyFrom(TestNode.batch(compression, values)))
-                            .build());
+            node.producer().append(batchAppend(topic, 0, ByteString.copyFrom(TestNode.batch(compression, values))));
         }
         return new TestQueue(node.channel, topic).create(TestQueue.settings());
     }
