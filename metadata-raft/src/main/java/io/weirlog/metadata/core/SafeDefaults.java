@@ -181,6 +181,10 @@ public final class SafeDefaults {
     /// Returns the topic's configs with those defaults that it can take without a loss of records.
     private static Map<String, String> following(MetadataState state, TopicImage topic, Map<String, String> defaults) {
         var was = TopicConfigs.effective(topic.configs());
+        if (was.isSwitchingOff()) {
+            // Local retention now decides which archived records survive, and a check of the replicas may be running.
+            return topic.configs();
+        }
         var configs = new TreeMap<>(topic.configs());
         defaults.forEach((name, value) -> {
             if (!configs.containsKey(name) && !mayLoseRecords(was, name, value)) {

@@ -24,6 +24,7 @@ import io.weirlog.metadata.image.TopicOrigin;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Supplier;
@@ -117,6 +118,21 @@ class ArchiveRulesTest {
         cluster.accepted(completion());
 
         assertEquals(Optional.empty(), cluster.topic().archiveHead(0));
+    }
+
+    @Test
+    void aClusterDefaultDoesNotForceAPendingSwitchOff() {
+        switchOffAtLevelFour();
+        cluster.accepted(new MetadataCommand.FinalizeFeatureLevel(Commands.request(), 5));
+        var settings = Map.of("cluster.defaults", "safe", "topic.defaults.local.retention.bytes", "0");
+
+        cluster.accepted(new MetadataCommand.AlterSettings(
+                Commands.request(), Optional.empty(), settings, Set.of(), OptionalLong.empty(), 0));
+
+        assertTrue(SafeDefaults.covers(cluster.topic()));
+        assertEquals(
+                OptionalLong.empty(),
+                TopicConfigs.effective(cluster.topic().configs()).localRetentionBytes());
     }
 
     @Test

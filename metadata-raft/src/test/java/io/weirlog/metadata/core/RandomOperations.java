@@ -53,6 +53,13 @@ public final class RandomOperations {
             Map.of("cleanup.policy", "delete"),
             Map.of("retention.queue", "mail"));
 
+    private static final List<Map<String, String>> DEFAULTS = List.of(
+            Map.of("cluster.defaults", "safe"),
+            Map.of("cluster.defaults", "safe", "topic.defaults.retention.ms", "30d"),
+            Map.of("cluster.defaults", "compatible"),
+            Map.of("topic.defaults.retention.ms", "1h", "topic.defaults.compression.type", "zstd"),
+            Map.of("topic.defaults.local.retention.bytes", "0", "topic.defaults.min.insync.replicas", "2"));
+
     private final RandomCommands commands;
     private final Random random;
 
@@ -72,7 +79,10 @@ public final class RandomOperations {
         var broker = any(state.brokers().values());
         return switch (random.nextInt(14)) {
             case 12, 13 -> new MetadataCommand.AlterHistory(id, history(broker, state));
-            case 0 -> settings(id, state.index());
+            case 0 ->
+                state.has(Feature.SAFE_DEFAULTS) && random.nextBoolean()
+                        ? defaults(id, state.index())
+                        : settings(id, state.index());
             case 1, 2, 3 -> aboutBroker(id, broker, state);
             case 4, 5 -> new MetadataCommand.AlterRebalance(id, rebalance(broker.id(), state));
             case 6, 7 -> new MetadataCommand.AlterArchive(id, archive(state));
@@ -120,6 +130,11 @@ public final class RandomOperations {
                 Set.copyOf(some(KEYS)),
                 perhaps(nowMillis + random.nextInt(50)),
                 nowMillis);
+    }
+
+    private MetadataCommand defaults(RequestId id, long nowMillis) {
+        return new MetadataCommand.AlterSettings(
+                id, Optional.empty(), any(DEFAULTS), Set.of(), OptionalLong.empty(), nowMillis);
     }
 
     private MetadataCommand aboutBroker(RequestId id, BrokerImage broker, MetadataState state) {
