@@ -71,6 +71,7 @@ class SafeQueuesTest {
         node.client().queues().create("mail");
         assertTrue(has("mail", "retention.queue", "mail"));
         assertTrue(has("mail.dead", "retention.ms", "-1"));
+        assertTrue(has("mail.dead", "cleanup.policy", "delete"), "a cluster's default must not compact the letters");
 
         node.client()
                 .queues()
