@@ -78,6 +78,8 @@ class FakeBroker:
         answers: dict[str, Callable[[bytes], Any]] = {
             "DescribeCluster": self._describe,
             "DescribeTopic": lambda _: admin_pb2.DescribeTopicResponse(),
+            "CreateTopic": lambda _: admin_pb2.CreateTopicResponse(),
+            "CreateQueue": lambda _: queue_pb2.CreateQueueResponse(),
             "Append": self._append,
             "Write": self._write,
             "Put": self._put,

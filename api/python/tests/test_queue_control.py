@@ -1,6 +1,18 @@
 import threading
 
+from fake_broker import FakeBrokerTest, refuse
 from support import DEADLINE, BrokerTest, until
+
+
+class NewQueueTest(FakeBrokerTest):
+    def test_missing_topics_are_created_after_the_first_refusal(self):
+        calls = self.broker.calls
+        self.broker.before["CreateQueue"] = lambda call: (
+            "CreateTopic" in calls or refuse(call, "NOT_FOUND", "UNKNOWN_TOPIC")
+        )
+        self.client().create_queue("mail")
+        creations = [method for method in calls if method.startswith("Create")]
+        self.assertEqual(["CreateQueue", "CreateTopic", "CreateTopic", "CreateQueue"], creations)
 
 
 class QueueControlTest(BrokerTest):

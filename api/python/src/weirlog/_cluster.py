@@ -86,13 +86,26 @@ class Cluster:
             self._warned_at[topic] = now
             log.warning("%s", warning)
 
-    async def call(self, method: str, request: Message, response: type[R], *, writes: Writes = None) -> R:
-        return await self.retry(lambda to, timeout: to.call(method, request, response, timeout), writes=writes)
+    async def call(
+        self, method: str, request: Message, response: type[R], *, writes: Writes = None, expected: str | None = None
+    ) -> R:
+        return await self.retry(
+            lambda to, timeout: to.call(method, request, response, timeout), writes=writes, expected=expected
+        )
 
     async def retry(
-        self, attempt: Attempt[T], *, deadline: float | None = None, prefer: str = "", writes: Writes = None
+        self,
+        attempt: Attempt[T],
+        *,
+        deadline: float | None = None,
+        prefer: str = "",
+        writes: Writes = None,
+        expected: str | None = None,
     ) -> T:
-        """Repeats an attempt as long as that may help, and raises a WeirlogError otherwise."""
+        """Repeats an attempt as long as that may help, and raises a WeirlogError otherwise.
+
+        A failure with the `expected` reason is raised at once.
+        """
         started = monotonic()
         deadline = deadline or started + self.timeout
         limit = self.timeout if writes == "once" else _ATTEMPT_SECONDS
@@ -113,7 +126,8 @@ class Cluster:
             delay = max(min(0.01 * 2 ** min(attempts, 7), 1) * random.uniform(0.8, 1.2), failure.retry_delay or 0)
             # An attempt that the deadline cuts off would make a certain outcome unknown.
             late = monotonic() + delay + 0.1 >= deadline
-            if late or (maybe_stored and writes == "once") or not self._may_pass(failure, attempts, started):
+            final = failure.reason == expected or (maybe_stored and writes == "once")
+            if late or final or not self._may_pass(failure, attempts, started):
                 raise failure.error(maybe_stored=maybe_stored)
             await wait_for(self._closed, delay)
         raise Failure("CLOSED", "the client is closed: create a new one").error(maybe_stored=maybe_stored)

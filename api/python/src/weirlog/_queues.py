@@ -74,7 +74,9 @@ async def create_queue(
     try:
         try:
             # The broker comes first, because with safe defaults it gives the topics their configs.
-            created = await cluster.call("QueueService/CreateQueue", request, pb.CreateQueueResponse)
+            created = await cluster.call(
+                "QueueService/CreateQueue", request, pb.CreateQueueResponse, expected="UNKNOWN_TOPIC"
+            )
         except NotFoundError:
             for own in filter(None, ("" if topics else name, dead_topic)):
                 await create_topic(cluster, own, exist_ok=True)

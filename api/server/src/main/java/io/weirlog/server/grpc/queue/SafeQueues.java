@@ -41,8 +41,8 @@ import java.util.function.Supplier;
 final class SafeQueues {
     private static final String DEAD_SUFFIX = ".dead";
     private static final long CREATION_SECONDS_MAX = 30;
-    private static final Map<String, String> KEEP_ALL =
-            Map.of(TopicConfigs.RETENTION_MS, "-1", TopicConfigs.RETENTION_BYTES, "-1", TopicConfigs.CLEANUP_POLICY, "delete");
+    private static final Map<String, String> KEEP_ALL = Map.of(
+            TopicConfigs.RETENTION_MS, "-1", TopicConfigs.RETENTION_BYTES, "-1", TopicConfigs.CLEANUP_POLICY, "delete");
 
     private final TopicLookup topics;
     private final RoutedQueues queues;
