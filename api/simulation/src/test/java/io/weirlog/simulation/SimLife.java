@@ -1,7 +1,5 @@
 package io.weirlog.simulation;
 
-import static io.weirlog.replication.scenario.LogContent.forEachBatch;
-
 import io.weirlog.common.BrokerEpoch;
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.TopicPartition;
@@ -19,6 +17,7 @@ import io.weirlog.record.RecordBatch;
 import io.weirlog.replication.ReplicaManager;
 import io.weirlog.replication.execution.ReplicationClock;
 import io.weirlog.replication.partition.PartitionView;
+import io.weirlog.replication.scenario.LogContent;
 import io.weirlog.server.ListenerNames;
 import io.weirlog.server.NodeStartException;
 import io.weirlog.server.group.CoordinatorPort;
@@ -180,7 +179,7 @@ final class SimLife extends SimHost {
             if (cluster.mayHaveDamage()) {
                 cluster.rot.flips.forEach(node, log, from, upTo, visitor);
             } else {
-                forEachBatch(log, from, upTo, visitor);
+                LogContent.forEachBatch(log, from, upTo, visitor);
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
