@@ -123,7 +123,8 @@ class Broker(_message.Message):
     def __init__(self, broker_id: _Optional[int] = ..., address: _Optional[str] = ..., rack: _Optional[str] = ..., console_url: _Optional[str] = ..., fenced: bool = ..., draining: bool = ..., broker_epoch: _Optional[int] = ..., internal_address: _Optional[str] = ..., led_partitions: _Optional[int] = ..., replicas: _Optional[int] = ..., feature_level_min: _Optional[int] = ..., feature_level_max: _Optional[int] = ..., version: _Optional[str] = ..., cordoned: bool = ...) -> None: ...
 
 class BrokerArchiveStatus(_message.Message):
-    __slots__ = ["at_risk_records", "broker_id", "cache_bytes", "checkpoint_age", "checkpoint_overdue", "download_problem", "download_records", "folder_taken", "led_partitions", "longer_keep", "problem", "problem_time", "url"]
+    __slots__ = ["at_risk_delayed_jobs", "at_risk_records", "broker_id", "cache_bytes", "checkpoint_age", "checkpoint_overdue", "download_problem", "download_records", "folder_taken", "led_delay_partitions", "led_partitions", "longer_keep", "problem", "problem_time", "url"]
+    AT_RISK_DELAYED_JOBS_FIELD_NUMBER: _ClassVar[int]
     AT_RISK_RECORDS_FIELD_NUMBER: _ClassVar[int]
     BROKER_ID_FIELD_NUMBER: _ClassVar[int]
     CACHE_BYTES_FIELD_NUMBER: _ClassVar[int]
@@ -132,11 +133,13 @@ class BrokerArchiveStatus(_message.Message):
     DOWNLOAD_PROBLEM_FIELD_NUMBER: _ClassVar[int]
     DOWNLOAD_RECORDS_FIELD_NUMBER: _ClassVar[int]
     FOLDER_TAKEN_FIELD_NUMBER: _ClassVar[int]
+    LED_DELAY_PARTITIONS_FIELD_NUMBER: _ClassVar[int]
     LED_PARTITIONS_FIELD_NUMBER: _ClassVar[int]
     LONGER_KEEP_FIELD_NUMBER: _ClassVar[int]
     PROBLEM_FIELD_NUMBER: _ClassVar[int]
     PROBLEM_TIME_FIELD_NUMBER: _ClassVar[int]
     URL_FIELD_NUMBER: _ClassVar[int]
+    at_risk_delayed_jobs: int
     at_risk_records: int
     broker_id: int
     cache_bytes: int
@@ -145,12 +148,13 @@ class BrokerArchiveStatus(_message.Message):
     download_problem: str
     download_records: int
     folder_taken: bool
+    led_delay_partitions: int
     led_partitions: int
     longer_keep: _duration_pb2.Duration
     problem: str
     problem_time: _timestamp_pb2.Timestamp
     url: str
-    def __init__(self, broker_id: _Optional[int] = ..., url: _Optional[str] = ..., problem: _Optional[str] = ..., problem_time: _Optional[_Union[_timestamp_pb2.Timestamp, _Mapping]] = ..., folder_taken: bool = ..., longer_keep: _Optional[_Union[_duration_pb2.Duration, _Mapping]] = ..., checkpoint_age: _Optional[_Union[_duration_pb2.Duration, _Mapping]] = ..., checkpoint_overdue: bool = ..., cache_bytes: _Optional[int] = ..., led_partitions: _Optional[int] = ..., at_risk_records: _Optional[int] = ..., download_records: _Optional[int] = ..., download_problem: _Optional[str] = ...) -> None: ...
+    def __init__(self, broker_id: _Optional[int] = ..., url: _Optional[str] = ..., problem: _Optional[str] = ..., problem_time: _Optional[_Union[_timestamp_pb2.Timestamp, _Mapping]] = ..., folder_taken: bool = ..., longer_keep: _Optional[_Union[_duration_pb2.Duration, _Mapping]] = ..., checkpoint_age: _Optional[_Union[_duration_pb2.Duration, _Mapping]] = ..., checkpoint_overdue: bool = ..., cache_bytes: _Optional[int] = ..., led_partitions: _Optional[int] = ..., at_risk_records: _Optional[int] = ..., download_records: _Optional[int] = ..., download_problem: _Optional[str] = ..., led_delay_partitions: _Optional[int] = ..., at_risk_delayed_jobs: _Optional[int] = ...) -> None: ...
 
 class BrokerScrub(_message.Message):
     __slots__ = ["broker_id", "damage", "damage_total", "read_bytes", "replicas_left", "unread_partitions"]
@@ -285,20 +289,22 @@ class DescribeArchiveRequest(_message.Message):
     def __init__(self, topic: _Optional[str] = ...) -> None: ...
 
 class DescribeArchiveResponse(_message.Message):
-    __slots__ = ["at_risk_records", "at_risk_unknown_partitions", "brokers", "folder", "omitted_topics", "topics"]
+    __slots__ = ["at_risk_delayed_jobs", "at_risk_records", "at_risk_unknown_partitions", "brokers", "folder", "omitted_topics", "topics"]
+    AT_RISK_DELAYED_JOBS_FIELD_NUMBER: _ClassVar[int]
     AT_RISK_RECORDS_FIELD_NUMBER: _ClassVar[int]
     AT_RISK_UNKNOWN_PARTITIONS_FIELD_NUMBER: _ClassVar[int]
     BROKERS_FIELD_NUMBER: _ClassVar[int]
     FOLDER_FIELD_NUMBER: _ClassVar[int]
     OMITTED_TOPICS_FIELD_NUMBER: _ClassVar[int]
     TOPICS_FIELD_NUMBER: _ClassVar[int]
+    at_risk_delayed_jobs: int
     at_risk_records: int
     at_risk_unknown_partitions: int
     brokers: _containers.RepeatedCompositeFieldContainer[BrokerArchiveStatus]
     folder: str
     omitted_topics: int
     topics: _containers.RepeatedCompositeFieldContainer[TopicArchiveStatus]
-    def __init__(self, folder: _Optional[str] = ..., brokers: _Optional[_Iterable[_Union[BrokerArchiveStatus, _Mapping]]] = ..., topics: _Optional[_Iterable[_Union[TopicArchiveStatus, _Mapping]]] = ..., omitted_topics: _Optional[int] = ..., at_risk_records: _Optional[int] = ..., at_risk_unknown_partitions: _Optional[int] = ...) -> None: ...
+    def __init__(self, folder: _Optional[str] = ..., brokers: _Optional[_Iterable[_Union[BrokerArchiveStatus, _Mapping]]] = ..., topics: _Optional[_Iterable[_Union[TopicArchiveStatus, _Mapping]]] = ..., omitted_topics: _Optional[int] = ..., at_risk_records: _Optional[int] = ..., at_risk_unknown_partitions: _Optional[int] = ..., at_risk_delayed_jobs: _Optional[int] = ...) -> None: ...
 
 class DescribeClusterRequest(_message.Message):
     __slots__ = ["topics", "with_versions"]

@@ -8,7 +8,7 @@ import java.util.List;
 /// The plan or the result of a restore. `backup.proto` describes the fields of its messages.
 ///
 /// @param notes differences from the original
-/// @param failures quotas and settings that could not be restored
+/// @param failures quotas, settings and delayed jobs that could not be restored
 public record RestoreReport(
         RestoreOverview overview, List<RestoredTopic> topics, List<String> notes, List<String> failures) {
     public RestoreReport {

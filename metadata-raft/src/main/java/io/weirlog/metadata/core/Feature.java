@@ -139,6 +139,8 @@ public enum Feature {
     VISIBLE_MATCHES(5, "The pattern of a Kafka consumer skips the topics that its user may not describe."),
     /// Coordinators of queues tell a share consumer that records are already settled only if they are finished.
     LATE_ACKNOWLEDGEMENTS(5, "A share consumer can acknowledge records before its group's start offset, as in Kafka."),
+    /// Checkpoints name objects with delayed records, which older versions would neither carry on nor delete.
+    DELAYS_IN_BACKUPS(5, "Backups hold the delayed jobs of archived topics."),
     /// Logs give their live files names that older versions would neither maintain nor discard.
     PLAIN_FILE_NAMES(5, "The files that a log needs no longer have names that end in .deleted or .cleaned."),
     /// The metadata machine interprets the setting `cluster.defaults`, and marks the topics ([SafeDefaults]).

@@ -25,14 +25,22 @@ final class ArchiveFlushCommand extends ClientCommand {
             result.getPartitionsList()
                     .forEach(one ->
                             streams().report(one.getTopic() + "-" + one.getPartition() + ": " + one.getProblem()));
+            long missing = result.getMissingDelayedJobs();
+            if (missing > 0) {
+                streams()
+                        .report("the checkpoint lacks " + Quantities.count(missing, "delayed job")
+                                + ": raise the feature level to 5, and flush again");
+            }
             if (result.getUnflushedCount() > 0) {
                 throw new CommandFailed("the checkpoint may lack the last records of "
                         + Quantities.count(result.getUnflushedCount(), "partition"));
             }
             var time = ProtoTimes.instant(result.getCheckpointTime()).toString();
-            print(
-                    () -> "flushed " + topic.orElse("all archived topics") + " into the checkpoint of " + time,
-                    () -> Json.object("checkpoint_time", time));
+            print(() -> "flushed " + topic.orElse("all archived topics") + " into the checkpoint of " + time, () -> {
+                var json = Json.object("checkpoint_time", time);
+                json.addProperty("missing_delayed_jobs", missing);
+                return json;
+            });
         }
         return ExitCode.OK;
     }

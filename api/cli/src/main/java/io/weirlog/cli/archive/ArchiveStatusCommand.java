@@ -103,6 +103,9 @@ final class ArchiveStatusCommand extends ClientCommand {
         int unknown = archive.getAtRiskUnknownPartitions();
         return "If the cluster vanished now, its archived topics would lose at most "
                 + Quantities.count(archive.getAtRiskRecords(), "record")
+                + (archive.getAtRiskDelayedJobs() == 0
+                        ? ""
+                        : ", including " + Quantities.count(archive.getAtRiskDelayedJobs(), "delayed job"))
                 + (unknown == 0 ? "." : ", and an unknown number in " + Quantities.count(unknown, "partition") + ".");
     }
 
@@ -147,6 +150,7 @@ final class ArchiveStatusCommand extends ClientCommand {
         json.addProperty("omitted_topics", archive.getOmittedTopics());
         if (archive.hasAtRiskRecords()) {
             json.addProperty("at_risk_records", archive.getAtRiskRecords());
+            json.addProperty("at_risk_delayed_jobs", archive.getAtRiskDelayedJobs());
             json.addProperty("at_risk_unknown_partitions", archive.getAtRiskUnknownPartitions());
         }
         return json;

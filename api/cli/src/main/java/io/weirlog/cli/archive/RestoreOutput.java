@@ -60,7 +60,7 @@ final class RestoreOutput {
                         Quantities.count(overview.getQueues(), "queue"),
                         Quantities.count(overview.getUsers(), "user"),
                         Quantities.count(overview.getRules(), "rule"))
-                + schemas(overview)
+                + schemas(overview) + delayed(plan)
                 + (overview.getOtherEntries() == 0
                         ? ""
                         : "; roles, tokens, quotas and settings: " + overview.getOtherEntries())
@@ -70,6 +70,14 @@ final class RestoreOutput {
 
     private static String schemas(RestoreOverview overview) {
         return overview.getSchemas() == 0 ? "" : ", " + Quantities.count(overview.getSchemas(), "schema");
+    }
+
+    private static String delayed(RestoreReport report) {
+        long jobs = report.topics().stream()
+                .filter(topic -> topic.getFailure().isEmpty())
+                .mapToLong(RestoredTopic::getDelayedJobs)
+                .sum();
+        return jobs == 0 ? "" : ", " + Quantities.count(jobs, "delayed job");
     }
 
     static String line(RestoreProgress progress) {
@@ -94,7 +102,7 @@ final class RestoreOutput {
         }
         long failed = count(result, RestoreState.RESTORE_STATE_FAILED);
         return table + "\n\nrestored " + Quantities.count(count(result, RestoreState.RESTORE_STATE_RESTORED), "topic")
-                + schemas(result.overview())
+                + schemas(result.overview()) + delayed(result)
                 + "; new records begin at END"
                 + (failed == 0
                         ? ""
@@ -111,6 +119,8 @@ final class RestoreOutput {
             var one = Json.object("name", topic.getName());
             one.addProperty("state", state(topic));
             one.addProperty("replication_factor", topic.getReplicationFactor());
+            one.addProperty("delayed_jobs", topic.getDelayedJobs());
+            one.addProperty("missing_delayed_jobs", topic.getMissingDelayedJobs());
             one.add("partitions", Json.array(topic.getPartitionsList(), RestoreOutput::partitionJson));
             return one;
         }));
@@ -155,6 +165,12 @@ final class RestoreOutput {
                                                 range.getStartOffset(),
                                                 range.getEndOffset() - 1,
                                                 cause(range))));
+            }
+            if (topic.getMissingDelayedJobs() > 0) {
+                lines.append("\nmissing: ")
+                        .append(topic.getName())
+                        .append(", ")
+                        .append(Quantities.count(topic.getMissingDelayedJobs(), "delayed job"));
             }
         }
         return lines.toString();

@@ -71,12 +71,16 @@ class BackupDrillsTest extends DrillBase {
     @Drill(
             of = "backups.md#a-lost-cluster",
             runs = {"archive list", "archive restore"})
+    @Drill(of = "backups.md#delayed-jobs")
     @Drill(of = "backups.md#if-a-restore-fails")
     @Drill(
             of = "backups.md#releasing-the-old-backup",
             runs = {"archive release", "archive adopt"})
     void aLostClusterIsRestoredOnFewerBrokers() throws Exception {
         var records = beginWithInvoices();
+        var reminder = ProducerRecord.of(INVOICES, "reminder");
+        topics.client().queues().put(List.of(reminder, reminder), Duration.ofDays(30));
+        await(() -> operator.improvise("archive flush").code() == 0);
         var impatient = TransactionOptions.builder("billing")
                 .timeout(Duration.ofSeconds(5))
                 .build();
@@ -100,7 +104,7 @@ class BackupDrillsTest extends DrillBase {
                         .toList());
         beginIdle(archived(1));
         operator.awaitOutput("archive list", "shop");
-        assertContains(operator.run("archive restore"), "restored 5 topics");
+        assertContains(operator.run("archive restore"), "restored 5 topics, 2 delayed jobs");
         assertContains(
                 operator.improvise("archive restore --from shop -o json").out(), "\"state\":\"restored before\"");
         operator.run("archive restore");

@@ -2,6 +2,7 @@ package io.weirlog.coordinator.delay;
 
 import com.google.protobuf.ByteString;
 import io.weirlog.common.TopicPartition;
+import java.util.OptionalLong;
 
 /// Records that are due together in one partition. They fit one batch, and pass all steps without being decoded.
 /// The stored format calls them a parcel.
@@ -15,7 +16,12 @@ public record DelayedBatch(Address address, long dueMillis, int postponements, C
 
     /// @param batchBytes an upper bound of the records' size in a batch, without its header
     /// @param keyless whether any record lacks a key
-    public record Content(ByteString records, int count, int batchBytes, boolean keyless) {}
+    /// @param id names these records in all steps and backups; absent until they are read from their first step
+    public record Content(ByteString records, int count, int batchBytes, boolean keyless, OptionalLong id) {
+        public Content(ByteString records, int count, int batchBytes, boolean keyless) {
+            this(records, count, batchBytes, keyless, OptionalLong.empty());
+        }
+    }
 
     DelayedBatch postponed() {
         return new DelayedBatch(address, dueMillis, postponements + 1, content);

@@ -41,6 +41,8 @@ public final class StepMover {
     private long cursor;
     private long countedOffset;
     private long bytesSinceCheckpoint;
+    private long arrivedRecords;
+    private long arrivedOffset;
     private long nextLookMillis = Long.MIN_VALUE;
     /// The parcels before this offset leave at once, because they would hold up the one at it.
     private long misfiledOffset;
@@ -110,6 +112,16 @@ public final class StepMover {
         return countedOffset;
     }
 
+    /// Returns the number of all records that this mover has counted, including those that have left.
+    public long arrivedRecords() {
+        return arrivedRecords;
+    }
+
+    /// Returns the offset after the last counted parcel.
+    public long arrivedOffset() {
+        return arrivedOffset;
+    }
+
     public boolean hasCountedBacklog() {
         return backlogCounted;
     }
@@ -167,6 +179,8 @@ public final class StepMover {
                 switch (entry) {
                     case StepLog.Held held -> {
                         tally.add(held.parcel());
+                        arrivedRecords += held.parcel().content().count();
+                        arrivedOffset = held.offset() + 1;
                         noteOrder(held);
                         bytesSinceCheckpoint += Tally.storedBytes(held.parcel());
                     }

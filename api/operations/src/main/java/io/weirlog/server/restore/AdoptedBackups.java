@@ -37,6 +37,7 @@ final class AdoptedBackups {
                     for (var key : new SchemaCopies(store, name).keys().reversed()) {
                         store.delete(key);
                     }
+                    new DelayChunks(new BackupFolder(store, name)).deleteAll();
                     continue;
                 }
                 for (var key : keys) {

@@ -97,8 +97,13 @@ public final class BackupApi {
     private CompletableFuture<FlushArchiveResponse> flush(String topic, UploadFlushes flushes) {
         var flush = new ArchiveFlush(context(), flushes);
         var call = Context.current();
-        return later(() -> flush.upload(topic, call))
-                .thenCompose(unflushed -> inTurn(() -> flush.checkpoint(unflushed)));
+        return later(() -> flush.topics(topic)).thenCompose(topics -> {
+            CompletableFuture<Optional<Checkpoint>> begun = flush.hasDelays()
+                    ? inTurn(() -> Optional.of(flush.write(Optional.empty(), call)))
+                    : CompletableFuture.completedFuture(Optional.empty());
+            return begun.thenCompose(first -> later(() -> flush.upload(topics, call))
+                    .thenCompose(unflushed -> inTurn(() -> flush.checkpoint(topics, first, unflushed, call))));
+        });
     }
 
     private void restore(RestoreRequest request, StreamObserver<RestoreResponse> responses) {

@@ -1,15 +1,23 @@
 package io.weirlog.server.restore;
 
 import io.grpc.Channel;
+import io.weirlog.coordinator.delay.DelayedBatch;
 import io.weirlog.log.store.ObjectStore;
 import io.weirlog.metadata.MetadataClient;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.server.config.ArchiveConfig;
+import io.weirlog.server.delay.DelayedCensus;
 import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.server.peer.TopicOpenings;
 import io.weirlog.server.schema.SchemaArchiver;
+import io.weirlog.v1.WriteResponse;
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
+import java.util.function.Function;
 
 /// The parts of a broker that checkpoints and restores use.
 ///
@@ -22,7 +30,14 @@ public record BackupContext(
         MetadataClient metadata,
         TopicOpenings openings,
         Channel services,
-        SchemaArchiver schemas) {
+        SchemaArchiver schemas,
+        Delays delays) {
+    /// @param put delays parcels in one transaction, once for each request id
+    /// @param census counts the cluster's delayed records, and blocks
+    public record Delays(
+            BiFunction<UUID, List<DelayedBatch>, CompletableFuture<WriteResponse>> put,
+            Function<MetadataImage, Optional<DelayedCensus>> census) {}
+
     MetadataImage image() {
         return topics.image();
     }

@@ -10,6 +10,7 @@ import io.weirlog.log.store.ObjectStore;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.server.partition.RestoredTopics;
+import io.weirlog.storage.v1.CheckpointDelays;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -29,6 +30,7 @@ public final class BackupVerification {
     private final CheckpointKey checkpoint;
     private final MetadataImage image;
     private final String schemas;
+    private final CheckpointDelays delays;
     private final boolean isNewest;
     private final List<TopicImage> topics;
     private final ArchiveCheck.Depth depth;
@@ -55,6 +57,7 @@ public final class BackupVerification {
         checkpoint = chosen.key();
         image = chosen.image();
         schemas = chosen.body().getSchemas();
+        delays = chosen.body().getDelays();
         isNewest = point.at().isEmpty();
         topics = (topic.isPresent()
                         ? Stream.of(BackupTopics.require(image, topic.get()))
@@ -87,6 +90,7 @@ public final class BackupVerification {
         rest.checkOwner(image);
         rest.checkCheckpoints(keys, key -> depth != ArchiveCheck.Depth.CONTENT && isBefore(key, checkpoint));
         rest.checkSchemas(schemas, isNewest, depth == ArchiveCheck.Depth.CONTENT);
+        rest.checkDelays(delays, depth == ArchiveCheck.Depth.CONTENT);
         run(_ -> List.of(OffsetRange.of(0, Long.MAX_VALUE)), listener);
         if (folder.checkpoints().stream().allMatch(key -> isBefore(checkpoint, key))) {
             listener.found(

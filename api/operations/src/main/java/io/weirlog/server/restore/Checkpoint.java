@@ -17,6 +17,7 @@ import io.weirlog.storage.v1.CheckpointReader;
 import io.weirlog.storage.v1.CheckpointRecord;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -103,7 +104,20 @@ record Checkpoint(CheckpointKey key, CheckpointRecord body, List<PackedReader> r
                 requirePartition(position.getTopicId(), position.getPartition());
             }
         }
-        for (var ends : List.of(body.getEnds().getLaggingList(), body.getEnds().getPendingList())) {
+        var endLists = new ArrayList<>(
+                List.of(body.getEnds().getLaggingList(), body.getEnds().getPendingList()));
+        for (var period : body.getDelays().getDeparturesList()) {
+            if (period.getFromCount() != body.getDelays().getStepsCount()) {
+                throw new DamagedObjectException(key.text(), "its departures do not match its steps");
+            }
+            endLists.add(period.getAwaitedList());
+        }
+        for (var step : body.getDelays().getStepsList()) {
+            for (var topic : step.getTopicsList()) {
+                requirePartition(topic.getTopicId(), 0);
+            }
+        }
+        for (var ends : endLists) {
             var seen = new HashSet<TopicPartition>();
             for (var end : ends) {
                 if (!seen.add(requirePartition(end.getTopicId(), end.getPartition()))) {

@@ -12,8 +12,11 @@ record CheckpointKey(String text, long millis) {
     private static final Pattern FORM = Pattern.compile(".*/\\d{19}-(\\d{15})-[0-9a-f]{8}");
 
     static CheckpointKey of(String backup, long metadataIndex, long millis, int random) {
-        return new CheckpointKey(
-                folder(backup) + String.format(Locale.ROOT, "%019d-%015d-%08x", metadataIndex, millis, random), millis);
+        return new CheckpointKey(folder(backup) + name(metadataIndex, millis, random), millis);
+    }
+
+    static String name(long metadataIndex, long millis, int random) {
+        return String.format(Locale.ROOT, "%019d-%015d-%08x", metadataIndex, millis, random);
     }
 
     static Optional<CheckpointKey> parse(String text) {

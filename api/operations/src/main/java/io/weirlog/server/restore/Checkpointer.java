@@ -8,6 +8,8 @@ import io.weirlog.metadata.codec.SnapshotCodec;
 import io.weirlog.metadata.image.BrokerImage;
 import io.weirlog.scheduler.Scheduler;
 import io.weirlog.server.Timers;
+import io.weirlog.server.delay.DelayedTopic;
+import io.weirlog.storage.v1.CheckpointDelays;
 import io.weirlog.storage.v1.CheckpointRecord;
 import java.io.IOException;
 import java.time.Duration;
@@ -33,6 +35,7 @@ public final class Checkpointer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Checkpointer.class);
     private static final int CANDIDATES = 3;
     private static final long SURVEY_MILLIS_MIN = 30_000;
+    private static final long DELAYS_MILLIS_MIN = 10_000;
     private static final long STOP_MILLIS_MAX = 500;
 
     private final BackupContext context;
@@ -90,7 +93,7 @@ public final class Checkpointer implements AutoCloseable {
             }
             if (rank == 0 || System.currentTimeMillis() - currentMillis > (rank + 1) * intervalMillis) {
                 context.ownership().check();
-                var written = upload(context, keys);
+                var written = upload(context, keys, Optional.empty(), briefEffort(context));
                 var all = Stream.concat(keys.stream(), Stream.of(written.key()))
                         .sorted(Comparator.comparing(CheckpointKey::text))
                         .toList();
@@ -105,10 +108,20 @@ public final class Checkpointer implements AutoCloseable {
 
     /// @param keys the keys of the existing checkpoints
     static CheckpointKey write(BackupContext context, List<CheckpointKey> keys) throws IOException {
-        return upload(context, keys).key();
+        return upload(context, keys, Optional.empty(), briefEffort(context)).key();
     }
 
-    private static Checkpoint upload(BackupContext context, List<CheckpointKey> listed) throws IOException {
+    /// A step that fails must not hold up the checkpoint, and a large backlog is copied over several.
+    private static DelayCopy.Effort briefEffort(BackupContext context) {
+        long millis = Math.max(
+                DELAYS_MILLIS_MIN, context.config().checkpointInterval().toMillis() / 2);
+        return new DelayCopy.Effort(() -> Deadline.after(millis, TimeUnit.MILLISECONDS), Duration.ZERO);
+    }
+
+    /// @param delaysOf the checkpoint whose delayed records the new one continues, if not its predecessor's
+    static Checkpoint upload(
+            BackupContext context, List<CheckpointKey> listed, Optional<Checkpoint> delaysOf, DelayCopy.Effort effort)
+            throws IOException {
         var backup = context.own();
         long intervalMillis = context.config().checkpointInterval().toMillis();
         var survey = new ReaderSurvey(
@@ -128,14 +141,27 @@ public final class Checkpointer implements AutoCloseable {
         if (previous.isPresent()) {
             PinnedCheckpoints.addTo(body, backup, previous.get(), keys, image);
         }
+        // The time precedes the scan, so that a slow writer's checkpoint sorts before a flush with later jobs.
         var key = CheckpointKey.of(
                 backup.name(),
                 image.index(),
                 System.currentTimeMillis(),
                 ThreadLocalRandom.current().nextInt());
+        var copied = delaysOf.filter(one -> one.key().text().startsWith(CheckpointKey.folder(backup.name())))
+                .or(() -> previous)
+                .map(one -> one.body().getDelays())
+                .orElse(CheckpointDelays.getDefaultInstance());
+        var delays = DelayCopy.next(context, backup, image, copied, effort);
         var readers = survey.mergedWith(previous.map(Checkpoint::readers).orElse(List.of()), image);
+        var lagging = PartitionEnds.lagging(context.services(), image);
+        delays.ifPresent(copy -> body.setDelays(DelayDepartures.settle(copy, lagging, image)));
+        if (!body.getDelays().getProblem().isEmpty()) {
+            LOG.warn(
+                    "the checkpoint may lack the latest delayed jobs: {}",
+                    body.getDelays().getProblem());
+        }
         var checkpoint = new Checkpoint(key, body.build(), readers)
-                .continuing(previous, PartitionEnds.lagging(context.services(), image), image)
+                .continuing(previous, lagging, image)
                 .namingKept(keys, context.ownership().keepMillis());
         context.store().put(key.text(), ObjectStore.Body.of(checkpoint.encode()));
         return checkpoint;
@@ -207,6 +233,9 @@ public final class Checkpointer implements AutoCloseable {
                 context.ownership().catchUp();
                 sweep.run(image, spared);
                 sweepSchemas(checkpoint.orElseThrow().body().getSchemas());
+                if (DelayedTopic.TOPIC.in(image).isPresent()) {
+                    new DelayChunks(context.own()).sweep(key.get());
+                }
             }
         } catch (IOException | RuntimeException e) {
             warn("the archive's sweep", e);

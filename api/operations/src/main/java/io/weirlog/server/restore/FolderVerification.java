@@ -7,6 +7,7 @@ import io.weirlog.metadata.MetadataImage;
 import io.weirlog.server.schema.SchemaCopies;
 import io.weirlog.server.store.ClusterMarker;
 import io.weirlog.server.store.OwnerNotes;
+import io.weirlog.storage.v1.CheckpointDelays;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.Arrays;
@@ -80,6 +81,19 @@ record FolderVerification(BackupFolder folder, Consumer<BackupFinding> findings)
                 keys.forEach(listed -> missing.remove(listed.text()));
                 missing.forEach(lost -> findings.accept(BackupFinding.warning(
                         lost, "the checkpoint " + lost + " is missing, so its time cannot be restored")));
+            }
+        }
+    }
+
+    void checkDelays(CheckpointDelays delays, boolean reads) throws IOException {
+        var chunks = new DelayChunks(folder);
+        var unlisted = chunks.unlisted(DelayChunks.of(delays));
+        for (var chunk : DelayChunks.of(delays)) {
+            if (unlisted.contains(chunk) || (reads && chunks.read(chunk).isEmpty())) {
+                findings.accept(BackupFinding.problem(
+                        chunk.getKey(),
+                        "the object " + chunk.getKey() + " with delayed jobs is missing or damaged;"
+                                + " a running cluster uploads the waiting ones again once the object is gone"));
             }
         }
     }

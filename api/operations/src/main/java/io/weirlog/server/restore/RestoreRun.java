@@ -19,8 +19,8 @@ import java.util.function.LongConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Plans a restore and carries it out: rights, schemas, topics, records, offsets, the opening of the topics, quotas
-/// and settings. Each step may be repeated.
+/// Plans a restore and carries it out: rights, schemas, topics, records, offsets, delayed jobs, the opening of the
+/// topics, quotas and settings. Each step may be repeated.
 final class RestoreRun {
     private static final Logger LOG = LoggerFactory.getLogger(RestoreRun.class);
     private static final long PROGRESS_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -55,6 +55,7 @@ final class RestoreRun {
             plan.examine(_ -> true, TopicRestore::inspect);
             plan.noteFindings(this::note);
             rewindReaders(plan);
+            restoreDelays(plan);
         } else {
             carryOut(plan);
         }
@@ -86,11 +87,9 @@ final class RestoreRun {
         var image = context.newestImage();
         plan.pending().forEach(topic -> topic.skipIfFinished(image));
         restoreReaders(plan);
+        restoreDelays(plan);
         ClusterCalls.concurrently(plan.pending(), topic -> topic.attempt(topic::open));
-        plan.entries()
-                .map(EntryRestore::restoreLimits)
-                .orElse(List.of())
-                .forEach(failure -> send(RestoreResponse.newBuilder().setFailure(failure)));
+        plan.entries().map(EntryRestore::restoreLimits).orElse(List.of()).forEach(this::failure);
         calls.checkCancelled();
         LOG.info(
                 "the restore from the backup {} has ended",
@@ -140,6 +139,10 @@ final class RestoreRun {
                 plan.source().backup().marks().put(context.own().name(), newest + 1);
             }
         }
+    }
+
+    private void restoreDelays(RestorePlan plan) {
+        new DelayRestore(context, calls, plan.source(), plan.pending()).run(this::note, this::failure);
     }
 
     /// Queues come first, because a queue cannot be created under the name of a group.
@@ -198,6 +201,10 @@ final class RestoreRun {
             reportedNanos = System.nanoTime();
             send(RestoreResponse.newBuilder().setProgress(progress));
         }
+    }
+
+    private void failure(String text) {
+        send(RestoreResponse.newBuilder().setFailure(text));
     }
 
     private void note(String text) {

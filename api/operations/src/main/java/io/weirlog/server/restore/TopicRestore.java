@@ -43,6 +43,8 @@ final class TopicRestore {
     private volatile String failure = "";
     private volatile boolean rebuilt;
     private volatile boolean ranOutOfTime;
+    private volatile long delayedJobs;
+    private volatile long missingDelayedJobs;
 
     TopicRestore(BackupContext context, ClusterCalls calls, TopicPlan plan) {
         this.context = context;
@@ -77,6 +79,11 @@ final class TopicRestore {
 
     boolean ranOutOfTime() {
         return ranOutOfTime;
+    }
+
+    void countDelayed(long restored, long missing) {
+        delayedJobs = restored;
+        missingDelayedJobs = missing;
     }
 
     void fail(String why) {
@@ -296,6 +303,8 @@ final class TopicRestore {
                 .setName(name())
                 .setState(state)
                 .setFailure(failure)
+                .setDelayedJobs(delayedJobs)
+                .setMissingDelayedJobs(missingDelayedJobs)
                 .setReplicationFactor(plan.replicationFactor());
         if (isPending() || state == RestoreState.RESTORE_STATE_RESTORED) {
             result.addAllPartitions(partitions.values());

@@ -91,7 +91,8 @@ public final class ArchiveReporter implements AutoCloseable {
         meters.gauge(
                 "weirlog.archive.at.risk.records",
                 "Records of led partitions that a restore would lack, at most",
-                () -> archive.risk().count().records());
+                () -> archive.risk().count().records()
+                        + archive.risk().delayed().records());
         meters.gauge(
                 "weirlog.archive.lag.bytes",
                 "Bytes of led partitions that are not archived yet",
@@ -137,10 +138,13 @@ public final class ArchiveReporter implements AutoCloseable {
     ArchiveVitals now() {
         var missing = downloads.local(archived(topics.image()));
         var risk = source.map(archive -> archive.risk().count()).orElse(new ArchiveRisk.Count(0, 0));
+        var delayed = source.map(archive -> archive.risk().delayed()).orElse(DelayRisk.Count.NONE);
         return ArchiveVitals.newBuilder()
                 .setBroker(broker().toBuilder()
                         .setLedPartitions(risk.partitions())
-                        .setAtRiskRecords(risk.records())
+                        .setAtRiskRecords(risk.records() + delayed.records())
+                        .setLedDelayPartitions(delayed.steps())
+                        .setAtRiskDelayedJobs(delayed.records())
                         .setDownloadRecords(missing.getMissingRecords())
                         .setDownloadProblem(missing.getProblem()))
                 .addAllTopics(source.map(this::ledTopics).orElse(List.of()))

@@ -36,6 +36,7 @@ public final class ArchiveRisk {
     private Optional<String> folder = Optional.empty();
     private long checkpointIndex;
     private long ticks;
+    private volatile Optional<DelayRisk> delays = Optional.empty();
 
     @FunctionalInterface
     public interface Checkpoints {
@@ -57,12 +58,26 @@ public final class ArchiveRisk {
         this.checkpoints = checkpoints;
     }
 
+    /// Adds the delayed records. Their movers are wired after the archive.
+    public void include(DelayRisk risk) {
+        delays = Optional.of(risk);
+    }
+
+    /// Counts the delayed records at risk, which [#count] leaves out.
+    public DelayRisk.Count delayed() {
+        return delays.map(DelayRisk::count).orElse(DelayRisk.Count.NONE);
+    }
+
     /// Records the current metadata and looks for new checkpoints. It may block on the store, which it queries only
     /// while records are at risk. Only one thread may call it.
     public void tick() {
         var image = remember();
         var prefix = image.archivePrefix();
-        if (ticks++ % TICKS_PER_CHECKPOINT != 0 || prefix.isEmpty() || count().records() == 0) {
+        if (ticks++ % TICKS_PER_CHECKPOINT != 0 || prefix.isEmpty()) {
+            return;
+        }
+        delays.ifPresent(risk -> risk.refresh(image.index()));
+        if (count().records() == 0) {
             return;
         }
         try {
@@ -89,9 +104,10 @@ public final class ArchiveRisk {
         return image;
     }
 
-    /// Notes that the cluster has written a checkpoint of this metadata index.
+    /// Notes that the cluster has written a checkpoint of this metadata index, unless that is 0. It may block.
     public void checkpointed(long index) {
         checkpointed(remember().archivePrefix(), index);
+        delays.filter(_ -> index > 0).ifPresent(risk -> risk.refresh(index));
     }
 
     private synchronized void checkpointed(Optional<String> in, long index) {

@@ -102,6 +102,11 @@ public final class BrokerObservations {
         return census.answers.copy().completeOnTimeout(Optional.empty(), FRESH_NANOS, TimeUnit.NANOSECONDS);
     }
 
+    /// Like [#delayedCensus], but blocks and reuses no earlier result.
+    public Optional<DelayedCensus> takeDelayedCensus(MetadataImage image) {
+        return DelayedTopic.TOPIC.in(image).flatMap(steps -> DelayedCensus.take(() -> askLeaders(image, steps)));
+    }
+
     private List<ObserveBrokerResponse> askLeaders(MetadataImage image, TopicImage steps) {
         var leaders = steps.partitions().stream().map(PartitionImage::leader).collect(Collectors.toSet());
         var complete = ask(image, Observed.OBSERVED_DELAYED_JOBS, broker -> leaders.contains(Optional.of(broker)))

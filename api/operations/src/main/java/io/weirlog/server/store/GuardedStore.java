@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
 /// @param verifiesEachTime true for a folder, which can be unmounted at any time and is cheap to check
 public record GuardedStore(ObjectStore store, ClusterMarker marker, Owner owner, boolean verifiesEachTime)
         implements ObjectStore {
-    private static final Pattern UPLOAD = Pattern.compile("[^/]+/(checkpoints|schemas|topics)/");
+    private static final Pattern UPLOAD = Pattern.compile("[^/]+/(checkpoints|delayed|schemas|topics)/");
 
     @FunctionalInterface
     public interface Owner {

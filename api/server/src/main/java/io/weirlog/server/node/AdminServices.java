@@ -35,7 +35,11 @@ final class AdminServices implements BrokerPart {
     private final PendingSwitchOffs switchOffs;
 
     /// @param others the other parts' services that checkpoints and restores call
-    AdminServices(BrokerContext broker, StatusServices status, List<ServerServiceDefinition> others)
+    AdminServices(
+            BrokerContext broker,
+            StatusServices status,
+            List<ServerServiceDefinition> others,
+            BackupContext.Delays delays)
             throws NodeStartException {
         var topics = broker.topics;
         var metadata = broker.metadata;
@@ -56,7 +60,7 @@ final class AdminServices implements BrokerPart {
                 new AccessApi(topics, metadata.requests(), propagation, broker.access, capacity, executor)
                         .definition());
         var backups = startCheckpoints(
-                broker, Stream.concat(others.stream(), own.stream()).toList());
+                broker, Stream.concat(others.stream(), own.stream()).toList(), delays);
         forClients = Stream.concat(own.stream(), Stream.of(new BackupApi(backups, executor).definition(status.flushes)))
                 .toList();
     }
@@ -82,7 +86,8 @@ final class AdminServices implements BrokerPart {
     ///
     /// @param services have no interceptors: a restore is authorized as a whole, and a checkpoint has no user
     private static Optional<BackupContext> startCheckpoints(
-            BrokerContext broker, List<ServerServiceDefinition> services) throws NodeStartException {
+            BrokerContext broker, List<ServerServiceDefinition> services, BackupContext.Delays delays)
+            throws NodeStartException {
         var archive = broker.storage.archive();
         if (archive.isEmpty()) {
             return Optional.empty();
@@ -99,7 +104,8 @@ final class AdminServices implements BrokerPart {
                     metadata,
                     broker.openings,
                     local,
-                    archive.get().schemas());
+                    archive.get().schemas(),
+                    delays);
             var sweeper = archive.get().sweeper();
             var checkpointer =
                     broker.resources.opened(new Checkpointer(context, sweeper::sweep, devices.clock()::trustedMillis));

@@ -14,6 +14,7 @@ import io.weirlog.server.peer.NodeIdentity;
 import io.weirlog.server.recovery.BrokerRecovery;
 import io.weirlog.server.relay.CallerHeader;
 import io.weirlog.server.request.RequestOrigin;
+import io.weirlog.server.restore.BackupContext;
 import io.weirlog.server.status.NodeApi;
 import java.util.ArrayList;
 import java.util.List;
@@ -52,7 +53,12 @@ final class BrokerServices implements AutoCloseable {
             status = new StatusServices(context, data, coordinators, dependencies.node());
             var backupServices = new ArrayList<>(all(List.of(data, coordinators, status), BrokerPart::forClients));
             backupServices.add(coordinators.queues.backupDefinition());
-            var admin = new AdminServices(context, status, backupServices);
+            var admin = new AdminServices(
+                    context,
+                    status,
+                    backupServices,
+                    new BackupContext.Delays(
+                            coordinators.movers.puts()::restore, status.observations::takeDelayedCensus));
             parts = List.of(data, coordinators, status, admin);
         } catch (NodeStartException | RuntimeException | Error e) {
             resources.close();

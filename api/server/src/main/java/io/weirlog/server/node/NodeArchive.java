@@ -21,12 +21,14 @@ import io.weirlog.server.archive.ArchiveSweeper;
 import io.weirlog.server.archive.ArchiveUploader;
 import io.weirlog.server.archive.ArchiveVerifier;
 import io.weirlog.server.config.ArchiveConfig;
+import io.weirlog.server.delay.DelayedCounts;
 import io.weirlog.server.restore.ArchiveFlush;
 import io.weirlog.server.restore.FolderOwnership;
 import io.weirlog.server.restore.MarkWatch;
 import io.weirlog.server.schema.SchemaArchiver;
 import io.weirlog.server.status.ArchiveReporter;
 import io.weirlog.server.status.ArchiveRisk;
+import io.weirlog.server.status.DelayRisk;
 import io.weirlog.server.status.UploadFlushes;
 import io.weirlog.server.store.ClusterMarker;
 import io.weirlog.server.store.GuardedStore;
@@ -44,6 +46,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /// Opens a broker's object store and owns the threads that use it. It exists only if `archive.url` is set.
@@ -207,6 +210,14 @@ final class NodeArchive implements AutoCloseable {
                 owned(Timers.named("weirlog-archive-marks")),
                 "archive-marks",
                 marks::tick);
+    }
+
+    /// May be called only after [#startUploads].
+    void countAtRisk(Supplier<MetadataImage> images, DelayedCounts delayed) {
+        uploading()
+                .risk()
+                .include(new DelayRisk(
+                        images, delayed::backlogs, (folder, indexMax) -> ArchiveFlush.delays(store, folder, indexMax)));
     }
 
     ArchiveSweeper sweeper() {

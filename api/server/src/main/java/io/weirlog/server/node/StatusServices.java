@@ -62,6 +62,7 @@ final class StatusServices implements BrokerPart {
         var metadata = broker.metadata;
         startMeters(broker, coordinators);
         limits = limits(broker);
+        broker.storage.archive().ifPresent(archive -> archive.countAtRisk(broker.topics::image, coordinators.delayed));
         downloads = new ReplicaDownloads(broker.identity, broker.topics, broker.fanOut, broker.partitions);
         expiring = new ExpiringRecords(
                 broker.topics,

@@ -145,7 +145,8 @@ class RestoreFaultsTest {
                     real.metadata(),
                     real.openings(),
                     real.services(),
-                    real.schemas());
+                    real.schemas(),
+                    real.delays());
             var run = new RestoreRun(context, new ClusterCalls(context, () -> false), Optional.empty(), _ -> {});
             var request = RestoreRequest.newBuilder().setBackup(backup.name()).build();
 

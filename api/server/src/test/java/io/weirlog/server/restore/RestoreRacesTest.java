@@ -90,7 +90,8 @@ class RestoreRacesTest {
                 real.metadata(),
                 real.openings(),
                 real.services(),
-                real.schemas());
+                real.schemas(),
+                real.delays());
         var calls = new ClusterCalls(
                 context, () -> deadline.filter(Deadline::isExpired).isPresent());
         return new RestoreRun(context, calls, deadline, responses);

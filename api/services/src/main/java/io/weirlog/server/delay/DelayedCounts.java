@@ -1,5 +1,6 @@
 package io.weirlog.server.delay;
 
+import io.weirlog.common.TopicPartition;
 import io.weirlog.coordinator.delay.StepLog;
 import io.weirlog.coordinator.delay.StepMover;
 import io.weirlog.coordinator.delay.Tally;
@@ -11,6 +12,7 @@ import java.io.UncheckedIOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -28,6 +30,7 @@ public final class DelayedCounts {
             StepLog.Checkpoint checkpoint,
             boolean complete,
             long countedOffset,
+            Arrivals arrivals,
             StepLog log) {
         boolean coversItsLog() {
             try {
@@ -38,14 +41,37 @@ public final class DelayedCounts {
         }
     }
 
+    /// The records in one step.
+    ///
+    /// @param isCounted whether the mover has counted the records that it found at its start
+    public record Backlog(TopicPartition step, List<Tally.Count> counts, boolean isCounted, Arrivals arrivals) {}
+
     public DelayedCounts(Supplier<MetadataImage> images) {
         this.images = images;
     }
 
     public void report(Leadership step, StepMover mover, StepLog log) {
+        var arrivals = Optional.ofNullable(steps.get(step)).map(Step::arrivals).orElseGet(Arrivals::new);
+        arrivals.add(mover.arrivedOffset(), mover.arrivedRecords());
         steps.put(
                 step,
-                new Step(mover.counts(), mover.checkpoint(), mover.hasCountedBacklog(), mover.countedOffset(), log));
+                new Step(
+                        mover.counts(),
+                        mover.checkpoint(),
+                        mover.hasCountedBacklog(),
+                        mover.countedOffset(),
+                        arrivals,
+                        log));
+    }
+
+    public List<Backlog> backlogs() {
+        return steps.entrySet().stream()
+                .map(one -> new Backlog(
+                        one.getKey().partition(),
+                        one.getValue().counts(),
+                        one.getValue().complete(),
+                        one.getValue().arrivals()))
+                .toList();
     }
 
     /// Adds this broker's share of a [DelayedCensus].

@@ -97,7 +97,7 @@ public final class LocalStepLog implements StepLog {
         }
     }
 
-    private static List<StepLog.Entry> entries(CheckedBatches batches, AbortedBatches aborted, long from)
+    private List<StepLog.Entry> entries(CheckedBatches batches, AbortedBatches aborted, long from)
             throws MalformedBatchException, IOException {
         List<StepLog.Entry> entries = new ArrayList<>();
         while (batches.hasNext()) {
@@ -108,7 +108,7 @@ public final class LocalStepLog implements StepLog {
             var reader = RecordReader.open(batch, DelayedTopic.BATCH_BYTES_MAX);
             while (reader.next()) {
                 if (reader.offset() >= from) {
-                    entries.add(DelayCodec.decode(reader.offset(), reader.timestampMillis(), reader.value()));
+                    entries.add(DelayCodec.decode(id, reader.offset(), reader.timestampMillis(), reader.value()));
                 }
             }
         }

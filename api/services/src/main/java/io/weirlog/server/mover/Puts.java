@@ -42,10 +42,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// Serves `QueueService.Put`: writes records to their topic, or to `__delayed` if they are not due yet.
@@ -93,6 +95,47 @@ public final class Puts {
         return topics.onceKnown(List.of(new TopicLookup.Named(request.getTopic(), ByteString.EMPTY, partition)))
                 .thenComposeAsync(_ -> call.run(), call.inContext)
                 .whenComplete((_, _) -> call.held.release());
+    }
+
+    /// Delays the parcels of a backup again, in one transaction. They were checked at their first put.
+    ///
+    /// @param requestId makes a repetition write nothing
+    public CompletableFuture<WriteResponse> restore(UUID requestId, List<DelayedBatch> parcels) {
+        long deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(MoverWrites.TIMEOUT_MILLIS);
+        return steps(deadlineNanos).thenCompose(steps -> {
+            long nowMillis = System.currentTimeMillis();
+            var byStep = parcels.stream()
+                    .collect(Collectors.groupingBy(
+                            parcel -> DelaySteps.stepFor(parcel.dueMillis() - nowMillis),
+                            TreeMap::new,
+                            Collectors.toList()));
+            var parts = byStep.entrySet().stream()
+                    .map(some -> DelayedBatches.inStep(
+                            new TopicPartition(steps, some.getKey()),
+                            some.getValue().stream().map(DelayCodec::encode)))
+                    .toList();
+            var key = Optional.of(new WriteKey(requestId, parcels.size()));
+            var plan = new WritePlan(key, parts, Optional.empty(), Optional.empty(), MoverWrites.TIMEOUT_MILLIS);
+            return broker.writes().write(plan, broker.brokerLogs(), () -> {});
+        });
+    }
+
+    private CompletableFuture<TopicId> steps(long deadlineNanos) {
+        var topic = DelayedTopic.TOPIC.in(topics.image());
+        if (topic.isPresent()) {
+            return CompletableFuture.completedFuture(topic.get().id());
+        }
+        var later = CompletableFuture.delayedExecutor(RETRY_MILLIS, TimeUnit.MILLISECONDS, broker.executor());
+        return creation.attempt()
+                .exceptionally(failure ->
+                        Optional.of(String.valueOf(Futures.cause(failure).getMessage())))
+                .thenComposeAsync(
+                        obstacle -> obstacle.isEmpty()
+                                        || deadlineNanos - System.nanoTime()
+                                                > TimeUnit.MILLISECONDS.toNanos(RETRY_MILLIS)
+                                ? steps(deadlineNanos)
+                                : ProblemException.failed(notCreated(obstacle.get())),
+                        later);
     }
 
     private static Instant due(PutRequest request, Instant now) {
@@ -147,7 +190,8 @@ public final class Puts {
             var parcels = parts.stream().flatMap(this::parcels).toList();
             return schemaProblem(parts.getFirst().id())
                     .thenComposeAsync(
-                            problem -> steps().thenComposeAsync(steps -> delay(parcels, steps, problem), inContext),
+                            problem -> steps(deadlineNanos)
+                                    .thenComposeAsync(steps -> delay(parcels, steps, problem), inContext),
                             inContext);
         }
 
@@ -175,22 +219,6 @@ public final class Puts {
                     part.id(), part.topic(), topics.image().index());
             return DelayedBatches.pack(part.records().getRecordsList(), targets.limits(topic)).stream()
                     .map(content -> new DelayedBatch(address, dueMillis.orElseThrow(), 0, content));
-        }
-
-        private CompletableFuture<TopicId> steps() {
-            var topic = DelayedTopic.TOPIC.in(topics.image());
-            if (topic.isPresent()) {
-                return CompletableFuture.completedFuture(topic.get().id());
-            }
-            var later = CompletableFuture.delayedExecutor(RETRY_MILLIS, TimeUnit.MILLISECONDS, broker.executor());
-            return creation.attempt()
-                    .exceptionally(failure ->
-                            Optional.of(String.valueOf(Futures.cause(failure).getMessage())))
-                    .thenComposeAsync(
-                            obstacle -> obstacle.isEmpty() || millisLeft() > RETRY_MILLIS
-                                    ? steps()
-                                    : ProblemException.failed(notCreated(obstacle.get())),
-                            later);
         }
 
         private CompletableFuture<PutResponse> delay(

@@ -14,14 +14,17 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
 class DelayCodecTest {
+    private static final TopicPartition STEP = new TopicPartition(new TopicId(new UUID(5, 6)), 7);
+
     private static StepLog.Entry decoded(String golden, Record encoded) throws IOException {
         var bytes = HexFormat.of().parseHex(golden.replace(" ", ""));
         assertArrayEquals(bytes, encoded.getValue().toByteArray());
-        return DelayCodec.decode(8, 9, ByteBuffer.wrap(bytes));
+        return DelayCodec.decode(STEP, 8, 9, ByteBuffer.wrap(bytes));
     }
 
     @Test
@@ -29,7 +32,13 @@ class DelayCodecTest {
         var address = new DelayedBatch.Address(new TopicPartition(new TopicId(new UUID(1, 2)), 3), "t", 4);
         var parcel = new DelayedBatch(address, 5, 6, new DelayedBatch.Content(ByteString.fromHex("0a00"), 1, 36, true));
         var golden = "0a27 0a10 00000000000000010000000000000002 1003 1a0174 2004 2805 3006 3a020a00 4001 4824 5001";
-        assertEquals(new StepLog.Held(8, 9, parcel), decoded(golden, DelayCodec.encode(parcel)));
+        var content =
+                new DelayedBatch.Content(ByteString.fromHex("0a00"), 1, 36, true, OptionalLong.of(0xed6b1885b0b93dadL));
+        var identified = new DelayedBatch(address, 5, 6, content);
+        assertEquals(new StepLog.Held(8, 9, identified), decoded(golden, DelayCodec.encode(parcel)));
+        var moved = DelayCodec.encode(identified).getValue();
+        assertEquals(ByteString.fromHex("59ad3db9b085186bed"), moved.substring(moved.size() - 9));
+        assertEquals(new StepLog.Held(1, 2, identified), DelayCodec.decode(STEP, 1, 2, moved.asReadOnlyByteBuffer()));
     }
 
     @Test
@@ -42,6 +51,6 @@ class DelayCodecTest {
 
     @Test
     void anUnknownEntryIsNotSkipped() {
-        assertThrows(IOException.class, () -> DelayCodec.decode(0, 0, ByteBuffer.wrap(new byte[] {0x1a, 0})));
+        assertThrows(IOException.class, () -> DelayCodec.decode(STEP, 0, 0, ByteBuffer.wrap(new byte[] {0x1a, 0})));
     }
 }

@@ -2,6 +2,7 @@ package io.weirlog.server.grpc.admin;
 
 import io.weirlog.common.ArchiveHead;
 import io.weirlog.metadata.image.TopicImage;
+import io.weirlog.server.delay.DelayedTopic;
 import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.server.security.CallRights;
 import io.weirlog.server.status.ArchiveReporter;
@@ -36,13 +37,25 @@ record ArchiveDescriptions(TopicLookup topics, BrokerReports reports) {
                     - brokers.stream()
                             .mapToInt(BrokerArchiveStatus::getLedPartitions)
                             .sum();
+            int steps = DelayedTopic.TOPIC
+                    .in(image)
+                    .filter(_ -> ArchiveReporter.archived(image).findAny().isPresent())
+                    .map(topic -> topic.partitions().size())
+                    .orElse(0);
+            int uncounted = steps
+                    - brokers.stream()
+                            .mapToInt(BrokerArchiveStatus::getLedDelayPartitions)
+                            .sum();
             return DescribeArchiveResponse.newBuilder()
                     .setFolder(image.archivePrefix().orElse(""))
                     .addAllBrokers(brokers)
                     .setAtRiskRecords(brokers.stream()
                             .mapToLong(BrokerArchiveStatus::getAtRiskRecords)
                             .sum())
-                    .setAtRiskUnknownPartitions(Math.max(0, unreported))
+                    .setAtRiskDelayedJobs(brokers.stream()
+                            .mapToLong(BrokerArchiveStatus::getAtRiskDelayedJobs)
+                            .sum())
+                    .setAtRiskUnknownPartitions(Math.max(0, unreported) + Math.max(0, uncounted))
                     .addAllTopics(described.subList(0, shown))
                     .setOmittedTopics(described.size() - shown)
                     .build();

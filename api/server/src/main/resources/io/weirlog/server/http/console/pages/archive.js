@@ -9,7 +9,8 @@ import {table} from '../js/table.js';
  * @typedef {{topic: string, partition_count: number, reported_partitions?: number, overdue_partitions?: number,
  *   size_bytes?: string, lag_bytes?: string, lag?: string, problem?: string, losses?: {problem: string}[],
  *   verification_age?: string, verification_problem?: string}} Topic
- * @typedef {{folder?: string, brokers?: {url?: string}[], topics?: Topic[], omitted_topics?: number}} Archive
+ * @typedef {{folder?: string, brokers?: {url?: string}[], topics?: Topic[], omitted_topics?: number,
+ *   at_risk_records?: string, at_risk_delayed_jobs?: string, at_risk_unknown_partitions?: number}} Archive
  */
 
 const ROWS_MAX = 20;
@@ -22,10 +23,17 @@ const state = topic => topic.losses?.[0] ? span({class: 'tag bad', title: topic.
     : number(topic.reported_partitions) < topic.partition_count ? span({class: 'tag warn'}, 'unknown')
       : span({class: 'tag good'}, 'ok');
 
+/** @type {(answer: Archive) => string} */
+const risk = ({at_risk_records: records, at_risk_delayed_jobs: delayed, at_risk_unknown_partitions: unknown}) =>
+  `a restore would lack at most ${plural(number(records), 'record')}`
+  + (number(delayed) > 0 ? `, including ${plural(number(delayed), 'delayed job')}` : '')
+  + (unknown ? `, and an unknown number in ${plural(unknown, 'partition')}` : '');
+
 /** @type {(answer: Archive) => unknown} */
-const overview = ({folder, brokers = [], topics = [], omitted_topics: omitted = 0}) => folder && section(h2('Archive'),
+const overview = ({folder, brokers = [], topics = [], omitted_topics: omitted = 0, ...rest}) => folder && section(
+  h2('Archive'),
   div({class: 'summary'}, span(brokers.find(one => one.url)?.url), span(`folder ${folder}`),
-    span(plural(topics.length + omitted, 'archived topic'))),
+    span(plural(topics.length + omitted, 'archived topic')), rest.at_risk_records && span(risk(rest))),
   topics.length > 0 && table({
     label: 'Archive', rows: topics.slice(0, ROWS_MAX), key: one => one.topic,
     columns: [
