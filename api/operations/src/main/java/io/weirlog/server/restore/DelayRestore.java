@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -58,6 +59,10 @@ final class DelayRestore {
 
         Target(TopicRestore topic) {
             this.topic = topic;
+        }
+
+        synchronized void notePresent(long id) {
+            present.add(id);
         }
     }
 
@@ -112,12 +117,16 @@ final class DelayRestore {
         }
     }
 
+    /// Also finds the parcels of a deleted topic that a target continues, because their movers pass them on to it. A
+    /// cluster has those if it restores from its own former folder.
     private void findPresent() {
-        var steps = DelayedTopic.TOPIC.in(context.newestImage());
+        var before = context.newestImage();
+        var steps = DelayedTopic.TOPIC.in(before);
         if (steps.isEmpty()) {
             return;
         }
-        var byId = targets.stream().collect(Collectors.toMap(one -> Uuids.bytes(one.topic.id()), one -> one));
+        var byId = targets.stream().collect(Collectors.toMap(one -> one.topic.id(), one -> one));
+        var byAddress = new ConcurrentHashMap<ByteString, Optional<Target>>();
         var positions = Stream.generate(CheckpointStep::newBuilder)
                 .limit(steps.get().partitions().size())
                 .toList();
@@ -125,12 +134,12 @@ final class DelayRestore {
         var scan = new DelayScan(calls.services(), steps.get(), positions, (_, parcels) -> {
             read.addAndGet(parcels.size());
             for (var one : parcels) {
-                var target = byId.get(one.getParcel().getTopicId());
-                if (target != null) {
-                    synchronized (target) {
-                        target.present.add(one.getParcel().getId());
-                    }
-                }
+                var parcel = one.getParcel();
+                var found = byAddress.computeIfAbsent(
+                        parcel.getTopicId(),
+                        id -> DelayDepartures.target(before, id, parcel.getTopic())
+                                .map(topic -> byId.get(topic.id())));
+                found.ifPresent(target -> target.notePresent(parcel.getId()));
             }
         });
         calls.retry(

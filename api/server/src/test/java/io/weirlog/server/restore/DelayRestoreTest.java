@@ -173,6 +173,27 @@ class DelayRestoreTest {
         }
     }
 
+    @Test
+    void aRestoreFromAFormerFolderDoublesNoJobOfADeletedTopic() throws Exception {
+        try (var node = start("node")) {
+            node.create("mail", 1, TIERED);
+            put(node, "mail", 3, LONG);
+            flush(node);
+            var context = RestoreFaultsTest.contextOf(node);
+            var store = folder.resolve("store");
+            var checkpoint = store.resolve(context.own().checkpoints().getLast().text());
+            var former = Files.createDirectories(store.resolve(CheckpointKey.folder("former")));
+            Files.copy(checkpoint, former.resolve(checkpoint.getFileName()));
+            put(node, "mail", 1, LONG);
+            node.client().admin().deleteTopic("mail");
+
+            var report = restore(node.client(), topic("former", "mail", "mail"));
+            assertEquals(List.of(), report.problems());
+            assertEquals(Set.of("mail 3 0"), counts(report));
+            await(() -> waiting(node, "mail") == 4);
+        }
+    }
+
     /// Makes the newest checkpoint look like one of a lower feature level, or of an older version.
     private void forget(BackupFolder backup, Consumer<CheckpointDelays.Builder> change) throws IOException {
         var newest = backup.newest(backup.checkpoints(), _ -> {}).orElseThrow();
