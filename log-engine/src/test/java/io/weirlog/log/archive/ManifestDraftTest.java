@@ -9,6 +9,7 @@ import io.weirlog.common.ArchiveHead;
 import io.weirlog.common.Offset;
 import io.weirlog.log.OffsetRange;
 import io.weirlog.log.fault.FaultyStore;
+import io.weirlog.testing.Archives;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;

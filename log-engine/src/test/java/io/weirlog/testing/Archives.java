@@ -1,7 +1,11 @@
-package io.weirlog.log.archive;
+package io.weirlog.testing;
 
 import io.weirlog.common.ArchiveHead;
 import io.weirlog.common.Offset;
+import io.weirlog.log.archive.ArchiveCheck;
+import io.weirlog.log.archive.ArchivedObject;
+import io.weirlog.log.archive.Loss;
+import io.weirlog.log.archive.Manifest;
 import io.weirlog.log.store.ObjectStore;
 import java.io.IOException;
 import java.util.ArrayList;
