@@ -17,7 +17,6 @@ import io.weirlog.record.RecordBatch;
 import io.weirlog.replication.ReplicaManager;
 import io.weirlog.replication.execution.ReplicationClock;
 import io.weirlog.replication.partition.PartitionView;
-import io.weirlog.replication.scenario.LogContent;
 import io.weirlog.server.ListenerNames;
 import io.weirlog.server.NodeStartException;
 import io.weirlog.server.group.CoordinatorPort;
