@@ -6,7 +6,6 @@ import io.weirlog.client.PartitionRef;
 import io.weirlog.deploy.chaos.judge.Entry;
 import io.weirlog.deploy.chaos.judge.Event;
 import io.weirlog.deploy.chaos.judge.Judge;
-import io.weirlog.deploy.chaos.judge.Value;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
