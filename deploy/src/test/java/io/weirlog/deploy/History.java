@@ -75,7 +75,7 @@ public final class History {
     }
 
     /// Asserts that the acknowledged records are stored once and in order, and that readers got exactly the log. The
-    /// history must have the final read, and its values must come from [Value].
+    /// history must have the final read, and its values must come from `Value`.
     public synchronized void assertSound(int acksMin) {
         assertEquals(List.of(), Judge.judgeLog(events, acksMin));
     }

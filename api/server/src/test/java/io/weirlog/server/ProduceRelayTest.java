@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.v1.AppendOutcome;
+import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.ProduceResponse;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -58,16 +59,23 @@ class ProduceRelayTest extends StreamRelay {
         for (; sent < 200; sent++) {
             stream.append(sent, 2, "v" + sent);
         }
-        await(() -> leaderOf(2) == 2);
+        await(() -> leaderOf(2) == 2 && !cluster.node(2).fetch(orders, 2, 0).hasProblem());
         for (; sent < 300; sent++) {
             stream.append(sent, 2, "v" + sent);
         }
         List<String> acknowledged = new ArrayList<>();
+        List<String> refused = new ArrayList<>();
         for (; answered < 300; answered++) {
             var result = stream.responses.next(ProduceResponse::hasResult).getResult();
             assertEquals(answered, result.getCorrelationId());
             if (result.hasAppended()) {
                 acknowledged.add("v" + answered);
+            } else if (result.getFailure().getOutcome() == AppendOutcome.APPEND_OUTCOME_NOT_APPENDED) {
+                // The next leader had not taken its role yet.
+                assertEquals(
+                        ErrorReason.ERROR_REASON_NO_LEADER,
+                        result.getFailure().getProblem().getReason());
+                refused.add("v" + answered);
             } else {
                 // The leader gave its partition away before the append was replicated.
                 assertEquals(
@@ -79,6 +87,7 @@ class ProduceRelayTest extends StreamRelay {
         var read = cluster.node(2).values(orders, 2);
         assertTrue(acknowledged.contains("v299"));
         assertTrue(read.containsAll(acknowledged));
+        assertEquals(List.of(), refused.stream().filter(read::contains).toList());
         var inOrder = numbered("v", 300).stream().filter(read::contains).toList();
         assertEquals(inOrder, read);
     }
