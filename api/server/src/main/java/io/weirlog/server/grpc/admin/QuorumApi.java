@@ -44,6 +44,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /// `weirlog.v1.QuorumService`.
@@ -99,12 +100,33 @@ public final class QuorumApi {
     private CompletableFuture<DescribeQuorumResponse> describeQuorum(DescribeQuorumRequest request) {
         var other = elsewhere();
         if (other.isPresent()) {
-            return ServiceBuilder.responseOf(response -> other.get().describeQuorum(request, response));
+            return QuorumApi.<DescribeQuorumResponse>forward(
+                            response -> other.get().describeQuorum(request, response))
+                    .thenApply(answer -> {
+                        if (answer.getControllersCount() == 0) {
+                            throw withoutMetadata();
+                        }
+                        return answer;
+                    });
         }
         if (request.getActiveOnly() && !(own().role() instanceof QuorumRole.Active)) {
             throw new ProblemException(noneActive("no active controller is known"));
         }
         return CompletableFuture.completedFuture(encoded(own().describe()));
+    }
+
+    /// The controller that was active last may have started again with an empty disk. It then offers no other call than
+    /// the description of an empty quorum.
+    private static <R> CompletableFuture<R> forward(Consumer<StreamObserver<R>> call) {
+        return ServiceBuilder.responseOf(call)
+                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
+                        Status.fromThrowable(failure).getCode() == Status.Code.UNIMPLEMENTED
+                                ? withoutMetadata()
+                                : failure));
+    }
+
+    private static ProblemException withoutMetadata() {
+        return new ProblemException(noneActive("the controller that was active last has no metadata"));
     }
 
     private MetadataQuorum own() {
@@ -164,7 +186,7 @@ public final class QuorumApi {
         }
         var other = elsewhere();
         if (other.isPresent()) {
-            return ServiceBuilder.responseOf(response -> other.get().addController(request, response));
+            return forward(response -> other.get().addController(request, response));
         }
         return own().addVoter(new BrokerId(request.getNodeId()), endpoint.get())
                 .thenApply(result -> AddControllerResponse.newBuilder()
@@ -194,7 +216,7 @@ public final class QuorumApi {
         }
         var other = elsewhere();
         if (other.isPresent()) {
-            return ServiceBuilder.responseOf(response -> other.get().removeController(request, response));
+            return forward(response -> other.get().removeController(request, response));
         }
         return remove(own(), request)
                 .thenApply(result -> RemoveControllerResponse.newBuilder()
