@@ -152,15 +152,17 @@ class FailingDirectoriesTest {
         assertEquals(0, appended(ONE, FIRST));
         assertEquals(0, appended(ONE, SECOND));
         disks.fail(disk(ONE, "a"));
-        var unknown = assertInstanceOf(AppendResult.Unknown.class, append(ONE, FIRST));
-        assertEquals(AppendResult.UnknownCause.STORAGE_FAILED, unknown.cause());
+        var result = append(ONE, FIRST);
+        // The watermarks' checkpoint may meet the failure first. Otherwise this append does.
+        if (result instanceof AppendResult.Unknown unknown) {
+            assertEquals(AppendResult.UnknownCause.STORAGE_FAILED, unknown.cause());
+            assertFalse(unknown.message().contains(folder.toString()), unknown::message);
+            result = append(ONE, FIRST);
+        }
         var refusal = assertInstanceOf(
                 AppendRefusal.StorageFailed.class,
-                assertInstanceOf(AppendResult.NotAppended.class, append(ONE, FIRST))
-                        .refusal());
-        for (var told : List.of(unknown.message(), refusal.message())) {
-            assertFalse(told.contains(folder.toString()), () -> "clients learn where files are: " + told);
-        }
+                assertInstanceOf(AppendResult.NotAppended.class, result).refusal());
+        assertFalse(refusal.message().contains(folder.toString()), refusal::message);
         await(() -> broker(TWO).view(FIRST).orElseThrow() instanceof PartitionView.Leading);
         assertEquals(List.of(TWO), controller(FIRST).current().metadata().inSync());
         appended(TWO, FIRST);
