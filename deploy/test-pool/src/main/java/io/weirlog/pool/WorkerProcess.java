@@ -19,9 +19,9 @@ import java.util.concurrent.TimeUnit;
 /// The pool's handle of a [Worker].
 final class WorkerProcess {
     private static final Duration STOP_MAX = Duration.ofMinutes(2);
-    /// This command gives a worker its own process group. A session would do that too, but Linux divides the
-    /// processors by sessions: three nodes would get no more than one thread, and `nice` would have no effect.
-    private static final Path TIMEOUT = Path.of("/usr/bin/timeout");
+    /// Linux divides the processors by sessions, so the threads of one worker cannot delay those of the others for
+    /// long.
+    private static final Path SETSID = Path.of("/usr/bin/setsid");
 
     private final String module;
     private final Process process;
@@ -35,8 +35,8 @@ final class WorkerProcess {
         this.module = module;
         var command = new ArrayList<>(List.of(root.resolve(".ci/junit").toString(), module));
         command.addAll(properties);
-        if (Files.isExecutable(TIMEOUT)) {
-            command.addAll(0, List.of(TIMEOUT.toString(), "0"));
+        if (Files.isExecutable(SETSID)) {
+            command.addFirst(SETSID.toString());
         }
         process = new ProcessBuilder(command).redirectErrorStream(true).start();
     }
@@ -70,9 +70,9 @@ final class WorkerProcess {
     }
 
     /// Kills the worker's process group. That includes orphans, and spares the keeper of a Kubernetes node, which
-    /// has to clean up. macOS has no `timeout`.
+    /// has to clean up. macOS has no `setsid`.
     static void kill(ProcessHandle worker) {
-        if (!Files.isExecutable(TIMEOUT)) {
+        if (!Files.isExecutable(SETSID)) {
             worker.descendants().forEach(ProcessHandle::destroyForcibly);
         }
         worker.destroyForcibly();
