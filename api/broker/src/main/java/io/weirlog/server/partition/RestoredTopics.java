@@ -18,11 +18,57 @@ import java.util.stream.Stream;
 ///
 /// The id of a restored topic is half random, because no id may be used twice (M4). Its other half is a fingerprint of
 /// the source's id. So a repeated restore recognises its own topics, also below feature level 4.
+///
+/// The id of a topic from the trash also has a UUID version of its own, so every node knows such a topic by its id.
 public final class RestoredTopics {
+    /// The UUID versions of a deleted topic that the trash has brought back, and of a copy of deleted records.
+    private static final int UNDELETED_VERSION = 8;
+
+    private static final int RECORDS_VERSION = 9;
+    private static final int VERSION_SHIFT = 12;
+
     private RestoredTopics() {}
 
     public static TopicId newId(TopicId source) {
         return new TopicId(new UUID(UUID.randomUUID().getMostSignificantBits(), fingerprint(Uuids.bytes(source))));
+    }
+
+    /// Returns a new id for a restore from the trash.
+    ///
+    /// @param isDeleted whether the source is deleted, so that the new topic takes its place
+    public static TopicId trashId(TopicId source, boolean isDeleted) {
+        long version = isDeleted ? UNDELETED_VERSION : RECORDS_VERSION;
+        long random = UUID.randomUUID().getMostSignificantBits() & ~(0xFL << VERSION_SHIFT);
+        return new TopicId(new UUID(
+                random | (version << VERSION_SHIFT), isDeleted ? lineage(source) : fingerprint(Uuids.bytes(source))));
+    }
+
+    public static boolean isFromTrash(TopicId id) {
+        return id.value().version() == UNDELETED_VERSION || id.value().version() == RECORDS_VERSION;
+    }
+
+    /// Returns whether the trash has restored the source, or its deleted records, under this id.
+    public static boolean isFromTrash(TopicId id, TopicId source) {
+        return replaces(id, source)
+                || (id.value().version() == RECORDS_VERSION
+                        && sourceFingerprint(id) == fingerprint(Uuids.bytes(source)));
+    }
+
+    /// Returns whether the trash has brought the deleted topic back under this id, after one deletion or several.
+    public static boolean replaces(TopicId id, TopicId deleted) {
+        return id.value().version() == UNDELETED_VERSION
+                && !id.equals(deleted)
+                && sourceFingerprint(id) == lineage(deleted);
+    }
+
+    /// An undeleted topic passes its source's fingerprint on, because delayed jobs may still name that source.
+    private static long lineage(TopicId id) {
+        return id.value().version() == UNDELETED_VERSION ? sourceFingerprint(id) : fingerprint(Uuids.bytes(id));
+    }
+
+    /// Returns whether a restore from the trash still fills the topic. Groups and queues must not read it yet.
+    public static boolean isLeavingTrash(TopicImage topic) {
+        return isFromTrash(topic.id()) && isImporting(topic);
     }
 
     public static long fingerprint(ByteString sourceId) {
