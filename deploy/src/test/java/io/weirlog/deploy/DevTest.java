@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -22,16 +22,12 @@ class DevTest {
     @TempDir
     private static Path data;
 
+    @AutoClose
     private static DevNode node;
 
     @BeforeAll
     static void start() throws InterruptedException {
         node = DevNode.start(data);
-    }
-
-    @AfterAll
-    static void stop() {
-        node.close();
     }
 
     @Test

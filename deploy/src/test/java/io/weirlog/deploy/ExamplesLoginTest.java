@@ -15,7 +15,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -31,8 +31,12 @@ class ExamplesLoginTest {
     private static final String PASSWORD = "secret";
     private static final long BUILD_SECONDS = 300;
 
+    @AutoClose
     private static ServerProcesses node;
+
+    @AutoClose
     private static WeirlogClient admin;
+
     private static String token;
     private static Path passwordFile;
     private static Path wrongPasswordFile;
@@ -66,12 +70,6 @@ class ExamplesLoginTest {
                         AccessRule.allow("ann", AccessOperation.ALL, ResourceType.TOPIC, "lines-*"),
                         AccessRule.allow("ann", AccessOperation.ALL, ResourceType.TOPIC, "first")),
                 false);
-    }
-
-    @AfterAll
-    static void stop() {
-        admin.close();
-        node.close();
     }
 
     /// What goes before a command, by the way to log in.

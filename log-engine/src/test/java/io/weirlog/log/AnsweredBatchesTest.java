@@ -12,20 +12,16 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 class AnsweredBatchesTest {
+    @AutoClose
     private final PartitionLog log = CrashRun.open(
             CrashRun.newDisk(1), LogConfig.builder().indexIntervalBytes(200).build());
 
     AnsweredBatchesTest() throws IOException {
         log.beginEpoch(TestLogs.EPOCH);
-    }
-
-    @AfterEach
-    void close() throws IOException {
-        log.close();
     }
 
     private void append(long producer, int epoch, int sequence) throws IOException {

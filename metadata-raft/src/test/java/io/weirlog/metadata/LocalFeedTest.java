@@ -11,25 +11,22 @@ import io.weirlog.metadata.core.MetadataState;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(30)
 class LocalFeedTest {
+    @AutoClose
     private final LocalFeed feed = new LocalFeed();
+
     private final Recorder heard = new Recorder();
     private MetadataState state = MetadataState.EMPTY;
 
     @BeforeEach
     void registerABroker() {
         apply(Commands.register(1));
-    }
-
-    @AfterEach
-    void close() {
-        feed.close();
     }
 
     @Test

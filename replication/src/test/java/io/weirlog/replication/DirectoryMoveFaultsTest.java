@@ -1,18 +1,17 @@
 package io.weirlog.replication;
 
 import static io.weirlog.testing.Await.await;
+import static io.weirlog.testing.LogBatches.batchAt;
 import static io.weirlog.testing.Proxies.proxy;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.weirlog.common.Offset;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.log.CleanerConfig;
 import io.weirlog.log.CorruptLogException;
 import io.weirlog.log.LogConfig;
-import io.weirlog.log.ReadResult;
 import io.weirlog.log.fault.FaultyStorage;
 import io.weirlog.log.fault.LossMode;
 import io.weirlog.log.fault.Operation;
@@ -30,7 +29,6 @@ import io.weirlog.replication.execution.ThreadedExecution;
 import io.weirlog.replication.partition.PartitionView;
 import io.weirlog.replication.sync.SyncConfig;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -101,18 +99,8 @@ class DirectoryMoveFaultsTest {
                             PartitionView.Leading.class, broker.view(ID).orElseThrow(), crash.where())
                     .log();
             for (long offset = 0; offset < crash.acknowledged(); offset++) {
-                var read = log.read(new Offset(offset), 1, log.logEndOffset());
-                try (var slice = assertInstanceOf(ReadResult.Slice.class, read, crash.where())
-                        .slice()) {
-                    var bytes = ByteBuffer.allocate(slice.length());
-                    slice.copyTo(bytes);
-                    assertEquals(
-                            offset,
-                            new CheckedBatches(bytes.flip(), offset, offset + 1)
-                                    .next()
-                                    .baseOffset(),
-                            crash.where());
-                }
+                var batches = new CheckedBatches(batchAt(log, offset), offset, offset + 1);
+                assertEquals(offset, batches.next().baseOffset(), crash.where());
             }
         }
         var left = Stream.concat(disk.list(A).stream(), disk.list(B).stream())

@@ -22,7 +22,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -33,7 +33,10 @@ class EarlyFollowerTest {
     private static final BrokerId FOLLOWER = new BrokerId(2);
 
     private final CompletableFuture<LeaderMessage> answer = new CompletableFuture<>();
+
+    @AutoClose
     private LonePartition lone;
+
     private FollowerStream stream;
 
     @BeforeEach
@@ -55,11 +58,6 @@ class EarlyFollowerTest {
                 answer.completeExceptionally(new AssertionError(why));
             }
         });
-    }
-
-    @AfterEach
-    void stop() {
-        lone.close();
     }
 
     @Test

@@ -18,7 +18,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -31,17 +31,13 @@ class FollowerDiskWaitsTest {
     @TempDir
     private Path folder;
 
+    @AutoClose
     private LoneFollower follower;
 
     @BeforeEach
     void start() throws Exception {
         follower = new LoneFollower(folder);
         follower.assign(CONFIG);
-    }
-
-    @AfterEach
-    void close() {
-        follower.close();
     }
 
     /// Only for files of epochs and truncations: the owner itself looks at the segments for retention.

@@ -17,7 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.OptionalLong;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -29,7 +29,9 @@ class FullFollowerTest {
     @TempDir
     private Path folder;
 
+    @AutoClose
     private LoneFollower follower;
+
     private PartitionLog log;
 
     private static LogConfig.Builder config() {
@@ -49,11 +51,6 @@ class FullFollowerTest {
         follower.full = true;
         follower.sendRecord(session, 10, 11);
         await(() -> follower.view() instanceof PartitionView.Failed);
-    }
-
-    @AfterEach
-    void close() {
-        follower.close();
     }
 
     @Test

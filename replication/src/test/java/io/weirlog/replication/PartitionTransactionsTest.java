@@ -31,7 +31,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -43,6 +43,7 @@ class PartitionTransactionsTest {
     @TempDir
     private Path folder;
 
+    @AutoClose
     private LonePartition broker;
     /// What the leader wants to know of the transactions' coordinator.
     private final BlockingQueue<CompletableFuture<Optional<AppendRefusal>>> questions = new LinkedBlockingQueue<>();
@@ -51,11 +52,6 @@ class PartitionTransactionsTest {
     void host() throws Exception {
         broker = new LonePartition(folder);
         broker.host(LogConfig.defaults());
-    }
-
-    @AfterEach
-    void close() {
-        broker.close();
     }
 
     /// Two records of a transaction of producer 7.

@@ -5,13 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
+import ch.qos.logback.classic.Level;
 import io.weirlog.client.GroupOptions;
 import io.weirlog.kafka.KafkaPort;
 import io.weirlog.server.config.NodeKeys;
 import io.weirlog.server.config.TopicKeys;
+import io.weirlog.server.fixture.LogLines;
 import io.weirlog.server.fixture.NodeSetup;
 import io.weirlog.server.fixture.TestCluster;
 import java.io.IOException;
@@ -22,7 +21,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -33,7 +31,6 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.slf4j.LoggerFactory;
 
 /// Clients go wrong against two real brokers, of which only the first has a port for Kafka's clients.
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
@@ -129,19 +126,12 @@ class ClientTroublesTest {
 
     @Test
     void theLogNamesTheKafkaPortForAKafkaClientAtTheClientPort() throws IOException {
-        var lines = new ListAppender<ILoggingEvent>();
-        lines.list = new CopyOnWriteArrayList<>();
-        lines.start();
-        var logger = (Logger) LoggerFactory.getLogger("io.weirlog.server.tls");
-        logger.addAppender(lines);
-        try (var socket =
-                new Socket(InetAddress.getLoopbackAddress(), cluster.node(2).clientPort())) {
+        try (var lines = LogLines.collect("io.weirlog.server.tls", Level.INFO);
+                var socket = new Socket(
+                        InetAddress.getLoopbackAddress(), cluster.node(2).clientPort())) {
             var apiVersions = HexFormat.of().parseHex("0000000a0012000000000001ffff");
             socket.getOutputStream().write(apiVersions);
-            await(() -> lines.list.stream()
-                    .anyMatch(line -> line.getFormattedMessage().contains("served at kafka.port")));
-        } finally {
-            logger.detachAppender(lines);
+            await(() -> !lines.containing("served at kafka.port").isEmpty());
         }
     }
 

@@ -24,7 +24,7 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
@@ -43,7 +43,10 @@ import org.junit.jupiter.api.io.TempDir;
 class CommittedReadingTest {
     private static final String COMMITTED = " --isolation read_committed";
 
+    @AutoClose
     private final HttpClient http = HttpClient.newHttpClient();
+
+    @AutoClose
     private TestNode node;
 
     @BeforeAll
@@ -64,12 +67,6 @@ class CommittedReadingTest {
         commit("open", "a", 2);
         begin("open", "u");
         node.append("open", 0, "p");
-    }
-
-    @AfterAll
-    void stop() {
-        http.close();
-        node.close();
     }
 
     private void commit(String topic, String value, long end) {

@@ -1,13 +1,11 @@
 package io.weirlog.cli;
 
 import io.grpc.BindableService;
-import io.grpc.netty.NettyServerBuilder;
 import io.weirlog.cli.support.Streams;
+import io.weirlog.server.fixture.Loopback;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import picocli.CommandLine.Model.CommandSpec;
@@ -39,10 +37,7 @@ public record Console(int code, String out, String err) {
 
     /// Runs a command against a broker that has only this service.
     public static Console runAgainst(BindableService broker, String line) throws IOException {
-        var server = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
-                .addService(broker)
-                .build()
-                .start();
+        var server = Loopback.serve(broker.bindService());
         try {
             return run((line + " -b 127.0.0.1:" + server.getPort()).split(" ", -1));
         } finally {

@@ -2,16 +2,14 @@ package io.weirlog.cli;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
+import io.weirlog.server.fixture.Loopback;
 import io.weirlog.v1.CheckStopRequest;
 import io.weirlog.v1.CheckStopResponse;
 import io.weirlog.v1.ClusterServiceGrpc;
 import io.weirlog.v1.DrainBrokerRequest;
 import io.weirlog.v1.DrainBrokerResponse;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -33,10 +31,7 @@ class DeferredCancelTest {
 
     @Test
     void aBrokerThatStillDrainsIsNotReportedAsInService() throws IOException {
-        var server = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
-                .addService(new Deferring())
-                .build()
-                .start();
+        var server = Loopback.serve(new Deferring().bindService());
         try {
             var said = Console.run("broker", "drain", "2", "--cancel", "-b", "127.0.0.1:" + server.getPort());
             assertEquals(

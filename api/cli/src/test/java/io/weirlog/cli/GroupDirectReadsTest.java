@@ -29,8 +29,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -53,7 +53,9 @@ class GroupDirectReadsTest {
     private static final String RELAYED = "weirlog_relay_bytes_total.*consume.*";
     private static final String FROM_FOLLOWER = "weirlog_replication_follower_read_bytes_total.*";
 
+    @AutoClose
     private TestCluster nodes;
+
     private WeirlogClient client;
     private final List<LossyProxy> proxies = new ArrayList<>();
     private String topic = "t";
@@ -73,11 +75,6 @@ class GroupDirectReadsTest {
             nodes.with(id, ControllerKeys.BROKER_RACK, "rack-" + id);
         }
         nodes.startAll();
-    }
-
-    @AfterAll
-    void stop() {
-        nodes.close();
     }
 
     @BeforeEach

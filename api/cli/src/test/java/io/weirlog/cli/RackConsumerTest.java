@@ -18,7 +18,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -30,6 +30,7 @@ class RackConsumerTest {
     @TempDir
     private Path folder;
 
+    @AutoClose
     private TestCluster cluster;
 
     @BeforeEach
@@ -39,11 +40,6 @@ class RackConsumerTest {
                 .with(1, ControllerKeys.BROKER_RACK, "a")
                 .with(2, ControllerKeys.BROKER_RACK, "b")
                 .startAll();
-    }
-
-    @AfterEach
-    void stop() {
-        cluster.close();
     }
 
     @Test

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import com.google.protobuf.ByteString;
 import io.grpc.Server;
 import io.grpc.Status;
-import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
 import io.weirlog.v1.DeleteGroupRequest;
 import io.weirlog.v1.DeleteGroupResponse;
@@ -20,33 +19,26 @@ import io.weirlog.v1.OffsetReset;
 import io.weirlog.v1.SetOffsetsRequest;
 import io.weirlog.v1.SetOffsetsResponse;
 import io.weirlog.wire.Problems;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class GroupsTest {
     private final Pages broker = new Pages();
+
+    @AutoClose("shutdownNow")
     private Server server;
+
+    @AutoClose
     private WeirlogClient client;
 
     @BeforeEach
     void start() throws Exception {
-        server = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
-                .addService(broker)
-                .build()
-                .start();
+        server = Loopback.serve(broker);
         client = WeirlogClient.connect("127.0.0.1:" + server.getPort());
-    }
-
-    @AfterEach
-    void stop() {
-        client.close();
-        server.shutdownNow();
     }
 
     /// Two pages of groups; one coordinator cannot be asked for the first of them, and can for the second.

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.grpc.Status;
-import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
 import io.weirlog.common.BrokerId;
 import io.weirlog.v1.ClusterServiceGrpc;
@@ -16,7 +15,6 @@ import io.weirlog.v1.ErrorReason;
 import io.weirlog.wire.Problems;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.List;
@@ -24,7 +22,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -39,14 +37,11 @@ class OtherBrokersTest {
     private static final Address B = new Address("b", 1);
     private static final Address C = new Address("c", 1);
 
+    @AutoClose
     private final InMemoryBroker first = InMemoryBroker.start();
-    private final InMemoryBroker second = InMemoryBroker.start();
 
-    @AfterEach
-    void close() {
-        first.close();
-        second.close();
-    }
+    @AutoClose
+    private final InMemoryBroker second = InMemoryBroker.start();
 
     @Test
     void whoeverAsksLearnsOfOthers() {
@@ -113,9 +108,7 @@ class OtherBrokersTest {
     /// As the port between nodes does.
     @Test
     void aPortWithOtherCallsIsToldInWords() throws Exception {
-        var other = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
-                .build()
-                .start();
+        var other = Loopback.serve();
         try (var client = WeirlogClient.connect("127.0.0.1:" + other.getPort())) {
             var failure =
                     assertThrows(WeirlogException.class, () -> client.admin().listTopics());
@@ -129,20 +122,17 @@ class OtherBrokersTest {
     @Test
     void whyAnEarlierAttemptFailedIsToldWhenTheTimeIsOver() throws Exception {
         var asked = new AtomicInteger();
-        var busy = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
-                .addService(new ClusterServiceGrpc.ClusterServiceImplBase() {
-                    @Override
-                    public void drainBroker(DrainBrokerRequest request, StreamObserver<DrainBrokerResponse> response) {
-                        if (asked.incrementAndGet() == 1) {
-                            response.onError(Problems.toStatus(Problems.problem(
-                                    Status.Code.UNAVAILABLE,
-                                    ErrorReason.ERROR_REASON_METADATA_UNAVAILABLE,
-                                    "none of the controllers leads")));
-                        }
-                    }
-                })
-                .build()
-                .start();
+        var busy = Loopback.serve(new ClusterServiceGrpc.ClusterServiceImplBase() {
+            @Override
+            public void drainBroker(DrainBrokerRequest request, StreamObserver<DrainBrokerResponse> response) {
+                if (asked.incrementAndGet() == 1) {
+                    response.onError(Problems.toStatus(Problems.problem(
+                            Status.Code.UNAVAILABLE,
+                            ErrorReason.ERROR_REASON_METADATA_UNAVAILABLE,
+                            "none of the controllers leads")));
+                }
+            }
+        });
         try (var client = WeirlogClient.builder()
                 .bootstrap("127.0.0.1:" + busy.getPort())
                 .requestTimeout(Duration.ofSeconds(3))
@@ -160,18 +150,15 @@ class OtherBrokersTest {
     @Tag("slow")
     void aStoppedBrokerDoesNotEndTheWaitForASlowOne() throws Exception {
         var asked = new AtomicInteger();
-        var slow = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
-                .addService(new ClusterServiceGrpc.ClusterServiceImplBase() {
-                    @Override
-                    public void drainBroker(DrainBrokerRequest request, StreamObserver<DrainBrokerResponse> response) {
-                        if (asked.incrementAndGet() > 1) {
-                            response.onNext(DrainBrokerResponse.getDefaultInstance());
-                            response.onCompleted();
-                        }
-                    }
-                })
-                .build()
-                .start();
+        var slow = Loopback.serve(new ClusterServiceGrpc.ClusterServiceImplBase() {
+            @Override
+            public void drainBroker(DrainBrokerRequest request, StreamObserver<DrainBrokerResponse> response) {
+                if (asked.incrementAndGet() > 1) {
+                    response.onNext(DrainBrokerResponse.getDefaultInstance());
+                    response.onCompleted();
+                }
+            }
+        });
         var stopped = first.address();
         first.close();
         try (var client = WeirlogClient.connect(stopped, "127.0.0.1:" + slow.getPort())) {

@@ -14,17 +14,7 @@ class PartitionRoutesTest {
         var options = GroupOptions.builder("g").topic("t").bufferBytes(1000).build();
         try (var first = InMemoryBroker.start();
                 var later = InMemoryBroker.start();
-                var connections = new Connections(new ClientConfig(
-                        List.of(Address.parse(first.address())),
-                        false,
-                        false,
-                        "test",
-                        Duration.ofSeconds(20),
-                        Duration.ofMinutes(1),
-                        1 << 20,
-                        Optional.empty(),
-                        Optional.empty(),
-                        Tracing.OFF))) {
+                var connections = Loopback.connections(first, Optional.empty())) {
             var routes = new GroupSession(options, connections).routes;
             Await.until("the first source is connected", () -> connections.connect(Address.parse(first.address())));
             routes.renew(Duration.ofHours(1).toNanos());

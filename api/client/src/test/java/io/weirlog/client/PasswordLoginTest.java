@@ -88,17 +88,8 @@ class PasswordLoginTest {
     void aLoginThatTheBrokerHasForgottenIsRenewed() {
         var logins = logins();
         try (var broker = InMemoryBroker.start(logins);
-                var connections = new Connections(new ClientConfig(
-                        List.of(Address.parse(broker.address())),
-                        false,
-                        false,
-                        "test",
-                        PATIENCE,
-                        PATIENCE,
-                        1 << 20,
-                        Optional.empty(),
-                        Optional.of(ClientLogin.password("ann", "pencil".toCharArray())),
-                        Tracing.OFF))) {
+                var connections = Loopback.connections(
+                        broker, Optional.of(ClientLogin.password("ann", "pencil".toCharArray())))) {
             var calls = new UnaryCalls(connections);
             for (var i = 0; i < 3; i++) {
                 var answer = calls.callAt(

@@ -5,8 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.v1.ConsumeInitial;
 import io.weirlog.v1.ConsumeResponse;
-import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -14,7 +12,6 @@ import org.junit.jupiter.api.Timeout;
 
 @Timeout(60)
 class ReconnectingStreamTest {
-    private static final int MESSAGE_BYTES_MAX = 1024 * 1024;
 
     /// What the owner of a stream does not care for here; another thread closes it while its stream is being
     /// opened.
@@ -52,17 +49,7 @@ class ReconnectingStreamTest {
     @Test
     void aStreamThatIsOpenedDuringTheCloseIsEndedToo() throws Exception {
         try (var broker = InMemoryBroker.start();
-                var connections = new Connections(new ClientConfig(
-                        List.of(Address.parse(broker.address())),
-                        false,
-                        false,
-                        "test",
-                        Duration.ofSeconds(20),
-                        Duration.ofMinutes(1),
-                        MESSAGE_BYTES_MAX,
-                        Optional.empty(),
-                        Optional.empty(),
-                        Tracing.OFF))) {
+                var connections = Loopback.connections(broker, Optional.empty())) {
             var owner = new ClosedMeanwhile(connections);
             assertEquals(Optional.empty(), owner.life.next(TimeUnit.SECONDS.toNanos(10)));
             assertTrue(owner.over, "it would go on for ever");

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.grpc.Server;
 import io.grpc.Status;
-import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
 import io.weirlog.v1.AbortTransactionRequest;
 import io.weirlog.v1.AbortTransactionResponse;
@@ -15,10 +14,8 @@ import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.TransactionEnder;
 import io.weirlog.v1.TransactionServiceGrpc;
 import io.weirlog.wire.Problems;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
@@ -26,7 +23,11 @@ import org.junit.jupiter.api.function.Executable;
 /// The first attempt of an abort gets no answer, and the second finds no open transaction.
 class RepeatedAbortTest {
     private final Ended broker = new Ended();
+
+    @AutoClose("shutdownNow")
     private Server server;
+
+    @AutoClose
     private WeirlogClient client;
 
     private static final class Ended extends TransactionServiceGrpc.TransactionServiceImplBase {
@@ -60,17 +61,8 @@ class RepeatedAbortTest {
 
     @BeforeEach
     void start() throws Exception {
-        server = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
-                .addService(broker)
-                .build()
-                .start();
+        server = Loopback.serve(broker);
         client = WeirlogClient.connect("127.0.0.1:" + server.getPort(), "localhost:" + server.getPort());
-    }
-
-    @AfterEach
-    void stop() {
-        client.close();
-        server.shutdownNow();
     }
 
     private static void assertNotOpen(Executable abort) {

@@ -34,26 +34,23 @@ import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourcePatternFilter;
 import org.apache.kafka.common.resource.ResourceType;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Rules, quotas and passwords, as Kafka's tools show and change them.
 class AccessAdministrationTest {
+    @AutoClose
     private static TestNode node;
+
+    @AutoClose
     private static Admin admin;
 
     @BeforeAll
     static void start(@TempDir Path folder) throws NodeStartException {
         node = KafkaSetup.in(folder).start();
         admin = Admins.of(node);
-    }
-
-    @AfterAll
-    static void stop() {
-        admin.close();
-        node.close();
     }
 
     private static AclBinding rule(ResourceType type, String name, PatternType pattern, String principal) {

@@ -54,7 +54,7 @@ import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData;
 import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData.OffsetForLeaderPartition;
 import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData.OffsetForLeaderTopic;
 import org.apache.kafka.common.protocol.ApiKeys;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -70,8 +70,12 @@ class ArchivedReadsTest {
     private static final long FIRST_MILLIS = System.currentTimeMillis() - 100_000;
     private static final List<String> COMMITTED = new ArrayList<>();
 
+    @AutoClose
     private static TestCluster cluster;
+
+    @AutoClose
     private static Admin admin;
+
     private static Path store;
     private static long localStart;
 
@@ -109,12 +113,6 @@ class ArchivedReadsTest {
         for (var topic : TWINS) {
             await(() -> fetch(1, request(topic, 99)).getLastStableOffset() == 99);
         }
-    }
-
-    @AfterAll
-    static void stop() {
-        admin.close();
-        cluster.close();
     }
 
     private static void create(String topic, boolean tiered) throws Exception {

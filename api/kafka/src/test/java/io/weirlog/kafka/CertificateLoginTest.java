@@ -11,6 +11,7 @@ import io.weirlog.client.AccessOperation;
 import io.weirlog.client.AccessRule;
 import io.weirlog.client.ResourceType;
 import io.weirlog.server.config.SecurityKeys;
+import io.weirlog.server.fixture.LogLines;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.server.tls.DevelopmentCa;
 import java.nio.file.Path;

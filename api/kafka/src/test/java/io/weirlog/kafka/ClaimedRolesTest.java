@@ -40,7 +40,7 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.SaslAuthenticationException;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -60,7 +60,10 @@ class ClaimedRolesTest {
     @TempDir
     private static Path folder;
 
+    @AutoClose
     private MockProvider provider;
+
+    @AutoClose
     private TestNode node;
 
     @BeforeAll
@@ -84,12 +87,6 @@ class ClaimedRolesTest {
                 AccessRule.allowRole("sso:interns", AccessOperation.ALL, ResourceType.TOPIC, "*")
                         .denied());
         access.alterRules(List.of(), rules, true);
-    }
-
-    @AfterAll
-    void stop() {
-        node.close();
-        provider.close();
     }
 
     private String token(Object groups) {

@@ -25,8 +25,8 @@ import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -45,6 +45,8 @@ class ClientsWithoutLoginTest {
     private static final int RECORD_BYTES = 200_000;
 
     private final List<AutoCloseable> open = new ArrayList<>();
+
+    @AutoClose
     private TestNode node;
 
     @BeforeAll
@@ -71,11 +73,6 @@ class ClientsWithoutLoginTest {
                         .gauge()
                         .value()
                 < 10);
-    }
-
-    @AfterAll
-    void stop() {
-        node.close();
     }
 
     private RawHttp2 grpcStranger() throws IOException {

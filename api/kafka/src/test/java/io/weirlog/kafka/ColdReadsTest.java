@@ -31,7 +31,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.Records;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -52,7 +52,9 @@ class ColdReadsTest {
     private static final List<String> LARGE = Collections.nCopies(4, VALUE);
     private static final Duration WAIT = Duration.ofSeconds(30);
 
+    @AutoClose
     private static TestNode node;
+
     private static Path data;
 
     @BeforeAll
@@ -62,11 +64,6 @@ class ColdReadsTest {
                 .with(NodeKeys.HTTP_PORT, "0")
                 .with(NodeKeys.HTTP_RECORDS_ENABLE, "true")
                 .start();
-    }
-
-    @AfterAll
-    static void stop() {
-        node.close();
     }
 
     @Test

@@ -29,7 +29,7 @@ import org.apache.kafka.clients.admin.QuorumInfo;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -39,7 +39,10 @@ class ConfigToolsTest {
     private static final ConfigResource BROKER = new ConfigResource(ConfigResource.Type.BROKER, "1");
     private static final String THREE_DAYS = "259200000";
 
+    @AutoClose
     private static TestNode node;
+
+    @AutoClose
     private static Admin admin;
 
     @BeforeAll
@@ -49,12 +52,6 @@ class ConfigToolsTest {
                 .withVariable("WEIRLOG_TOPIC_DEFAULTS_DURABILITY", "page-cache")
                 .start();
         admin = Admins.of(node);
-    }
-
-    @AfterAll
-    static void stop() {
-        admin.close();
-        node.close();
     }
 
     private static ConfigResource topic(String name) {

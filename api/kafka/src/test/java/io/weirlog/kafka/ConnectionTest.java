@@ -10,6 +10,7 @@ import io.weirlog.kafka.api.ApiHandler.Pipelining;
 import io.weirlog.kafka.api.Reply;
 import io.weirlog.kafka.api.RequestContext;
 import io.weirlog.kafka.network.FailedRequestLog;
+import io.weirlog.server.fixture.LogLines;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.grpc.StatusRuntimeException;
 import io.weirlog.client.GroupOptions;
 import io.weirlog.server.config.NodeKeys;
+import io.weirlog.server.fixture.LogLines;
 import io.weirlog.server.fixture.Shared;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.v1.CreateQueueRequest;

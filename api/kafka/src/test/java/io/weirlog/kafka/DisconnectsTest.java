@@ -9,6 +9,7 @@ import io.weirlog.kafka.api.ApiHandler.Pipelining;
 import io.weirlog.kafka.api.Reply;
 import io.weirlog.kafka.network.KafkaListener;
 import io.weirlog.replication.execution.ReplicationClock;
+import io.weirlog.server.fixture.LogLines;
 import io.weirlog.server.request.Throttle;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

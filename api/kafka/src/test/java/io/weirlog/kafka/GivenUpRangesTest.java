@@ -29,7 +29,7 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.TopicPartition;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -49,7 +49,11 @@ class GivenUpRangesTest {
     private static final List<String> LEFT = List.of("1", "22");
 
     private final Path store;
+
+    @AutoClose
     private final TestNode node;
+
+    @AutoClose
     private final Admin admin;
 
     GivenUpRangesTest(@TempDir Path folder) throws Exception {
@@ -79,12 +83,6 @@ class GivenUpRangesTest {
         for (var object : objects.keySet()) {
             Files.delete(object);
         }
-    }
-
-    @AfterEach
-    void stop() {
-        admin.close();
-        node.close();
     }
 
     @Test

@@ -30,7 +30,7 @@ import org.apache.kafka.common.errors.GroupNotEmptyException;
 import org.apache.kafka.common.errors.GroupSubscribedToTopicException;
 import org.apache.kafka.common.errors.OffsetMetadataTooLarge;
 import org.apache.kafka.common.errors.UnknownMemberIdException;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -44,7 +44,10 @@ class GroupAdministrationTest {
     private static final TopicPartition FIRST = new TopicPartition(TOPIC, 0);
     private static final TopicPartition SECOND = new TopicPartition(TOPIC, 1);
 
+    @AutoClose
     private static TestNode node;
+
+    @AutoClose
     private static Admin admin;
 
     @BeforeAll
@@ -52,12 +55,6 @@ class GroupAdministrationTest {
         node = KafkaSetup.in(folder).start();
         node.create(TOPIC, 2);
         admin = Admins.of(node);
-    }
-
-    @AfterAll
-    static void stop() {
-        admin.close();
-        node.close();
     }
 
     private static void commit(String group, long first, long second) throws Exception {

@@ -29,7 +29,7 @@ import org.apache.kafka.common.errors.InvalidReplicaAssignmentException;
 import org.apache.kafka.common.errors.InvalidReplicationFactorException;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.errors.LogDirNotFoundException;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -43,8 +43,12 @@ class LogDirsTest {
     private static final ConfigResource BROKER = new ConfigResource(ConfigResource.Type.BROKER, "1");
     private static final String CORDONED = "cordoned.log.dirs";
 
+    @AutoClose
     private TestNode node;
+
+    @AutoClose
     private Admin admin;
+
     private Path first;
     private Path second;
 
@@ -57,12 +61,6 @@ class LogDirsTest {
                 .start();
         admin = Admins.of(node);
         node.create("t", 1);
-    }
-
-    @AfterEach
-    void stop() {
-        admin.close();
-        node.close();
     }
 
     private KafkaFuture<Void> set(OpType operation, String name, Object value) {

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.kafka.records.InvalidBatchLog;
 import io.weirlog.server.NodeStartException;
+import io.weirlog.server.fixture.LogLines;
 import io.weirlog.server.fixture.TestNode;
 import java.io.EOFException;
 import java.io.IOException;

@@ -9,6 +9,7 @@ import com.sun.management.UnixOperatingSystemMXBean;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.ByteBufAllocatorMetricProvider;
 import io.weirlog.kafka.network.KafkaListener;
+import io.weirlog.server.fixture.LogLines;
 import io.weirlog.server.request.Throttle;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;

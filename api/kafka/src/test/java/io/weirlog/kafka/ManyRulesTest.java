@@ -23,7 +23,7 @@ import org.apache.kafka.common.resource.Resource;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourcePatternFilter;
 import org.apache.kafka.common.resource.ResourceType;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -34,7 +34,10 @@ class ManyRulesTest {
     /// The node may propose commands of its own meanwhile.
     private static final int CHANGES_MAX = 5;
 
+    @AutoClose
     private static TestNode node;
+
+    @AutoClose
     private static Admin admin;
 
     @BeforeAll
@@ -46,12 +49,6 @@ class ManyRulesTest {
                 "ops", AccessOperation.ALL, io.weirlog.client.ResourceType.CLUSTER, AccessRule.CLUSTER);
         access.alterRules(List.of(), List.of(all), true);
         admin = Admins.of(node, Logged.scram("SCRAM-SHA-256", "ops", "secret"));
-    }
-
-    @AfterAll
-    static void stop() {
-        admin.close();
-        node.close();
     }
 
     private static AclBinding reads(String user, String topic, String host) {

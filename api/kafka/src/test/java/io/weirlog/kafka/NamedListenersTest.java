@@ -13,6 +13,7 @@ import io.weirlog.client.TlsOptions;
 import io.weirlog.server.config.KeyRules;
 import io.weirlog.server.config.NodeKeys;
 import io.weirlog.server.config.SecurityKeys;
+import io.weirlog.server.fixture.LogLines;
 import io.weirlog.server.fixture.NodeSetup;
 import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.server.tls.DevelopmentCa;

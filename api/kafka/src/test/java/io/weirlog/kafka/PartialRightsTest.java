@@ -28,8 +28,7 @@ import org.apache.kafka.common.requests.FetchResponse;
 import org.apache.kafka.common.requests.MetadataResponse;
 import org.apache.kafka.common.requests.OffsetFetchResponse;
 import org.apache.kafka.common.requests.ProduceResponse;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -41,8 +40,12 @@ class PartialRightsTest {
     private static final List<String> TOPICS = List.of("own-1", "own-2", FOREIGN, "own-3", "own-4");
     private static final String GROUP = "readers";
 
+    @AutoClose
     private static TestNode node;
+
     private static String token;
+
+    @AutoClose
     private Wire client;
 
     @BeforeAll
@@ -59,20 +62,10 @@ class PartialRightsTest {
                 true);
     }
 
-    @AfterAll
-    static void stop() {
-        node.close();
-    }
-
     @BeforeEach
     void connect() throws IOException {
         client = Wire.to(node);
         Logged.in(client, token);
-    }
-
-    @AfterEach
-    void disconnect() throws IOException {
-        client.close();
     }
 
     /// What becomes of the foreign topic, and `other` of the rest.

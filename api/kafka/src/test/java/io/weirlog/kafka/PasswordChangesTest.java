@@ -12,6 +12,7 @@ import io.weirlog.client.AccessRule;
 import io.weirlog.client.ResourceType;
 import io.weirlog.client.WeirlogClient;
 import io.weirlog.client.WeirlogException;
+import io.weirlog.server.fixture.LogLines;
 import io.weirlog.server.fixture.TestNode;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -26,7 +27,7 @@ import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.errors.ClusterAuthorizationException;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -39,8 +40,12 @@ import org.junit.jupiter.api.io.TempDir;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(180)
 class PasswordChangesTest {
+    @AutoClose
     private TestNode node;
+
     private Access access;
+
+    @AutoClose
     private Admin operator;
 
     @BeforeAll
@@ -57,12 +62,6 @@ class PasswordChangesTest {
                         "operators", AccessOperation.ALTER, ResourceType.CLUSTER, AccessRule.CLUSTER)),
                 false);
         operator = as("operator", "secret");
-    }
-
-    @AfterAll
-    void stop() {
-        operator.close();
-        node.close();
     }
 
     private Admin as(String user, String password) {

@@ -12,8 +12,7 @@ import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsTopic;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -24,18 +23,17 @@ import org.junit.jupiter.api.io.TempDir;
 class RecreatedTopicTest {
     private static final short BY_NAME = 11;
 
+    @AutoClose
     private static TestNode node;
+
+    @AutoClose
     private Wire client;
+
     private String topic;
 
     @BeforeAll
     static void start(@TempDir Path folder) throws Exception {
         node = KafkaSetup.in(folder).start();
-    }
-
-    @AfterAll
-    static void stop() {
-        node.close();
     }
 
     @BeforeEach
@@ -47,11 +45,6 @@ class RecreatedTopicTest {
         assertEquals(Errors.NONE, fetch(client, 0));
         node.client().admin().deleteTopic(topic);
         node.create(topic, 1);
-    }
-
-    @AfterEach
-    void close() throws IOException {
-        client.close();
     }
 
     private Errors fetch(Wire connection, long offset) throws IOException {

@@ -30,26 +30,23 @@ import org.apache.kafka.common.errors.NoReassignmentInProgressException;
 import org.apache.kafka.common.errors.OffsetOutOfRangeException;
 import org.apache.kafka.common.errors.PolicyViolationException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Kafka's own client moves partitions between brokers, and asks each for what it keeps.
 class ReplicaAdministrationTest {
+    @AutoClose
     private static TestCluster cluster;
+
+    @AutoClose
     private static Admin admin;
 
     @BeforeAll
     static void start(@TempDir Path folder) throws NodeStartException {
         cluster = KafkaSetup.cluster(folder, 3).startAll();
         admin = Admins.of(cluster.node(2));
-    }
-
-    @AfterAll
-    static void stop() {
-        admin.close();
-        cluster.close();
     }
 
     private static TopicPartition create(String topic, Integer... brokers) throws Exception {

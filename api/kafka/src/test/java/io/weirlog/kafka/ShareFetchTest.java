@@ -42,7 +42,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.common.requests.ShareFetchResponse;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -56,6 +56,8 @@ class ShareFetchTest {
     private static final Shared<TestNode> NODE = KafkaSetup.sharedNode();
 
     private String topic;
+
+    @AutoClose
     private ShareWire member;
 
     @BeforeEach
@@ -63,11 +65,6 @@ class ShareFetchTest {
         topic = NODE.name(test.getTestMethod().orElseThrow().getName());
         NODE.get().create(topic, 1, Map.of("durability", "page-cache"));
         member = ShareWire.joined(NODE.get(), topic);
-    }
-
-    @AfterEach
-    void disconnect() throws IOException {
-        member.close();
     }
 
     private void write(String... values) throws IOException {

@@ -40,7 +40,7 @@ import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.CreateTopicsResponse;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -51,7 +51,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 class TopicAdministrationTest {
     private static final Map<String, Integer> PAGED = Map.of("page-1", 3, "page-2", 1, "page-3", 2);
 
+    @AutoClose
     private static TestNode node;
+
+    @AutoClose
     private static Admin admin;
 
     @BeforeAll
@@ -59,12 +62,6 @@ class TopicAdministrationTest {
         node = KafkaSetup.in(folder).with(TopicKeys.NUM_PARTITIONS, "4").start();
         admin = Admins.of(node);
         PAGED.forEach((topic, partitions) -> node.create(topic, partitions));
-    }
-
-    @AfterAll
-    static void stop() {
-        admin.close();
-        node.close();
     }
 
     private static NewTopic topic(String name, int partitions) {

@@ -12,6 +12,7 @@ import io.weirlog.client.ResourceType;
 import io.weirlog.client.WeirlogClient;
 import io.weirlog.server.config.NodeKeys;
 import io.weirlog.server.config.SecurityKeys;
+import io.weirlog.server.fixture.LogLines;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.v1.CommitOffsetsRequest;
 import io.weirlog.v1.ConsumeRequest;

@@ -3,6 +3,7 @@ package io.weirlog.kafka;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.weirlog.server.fixture.LogLines;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;

@@ -10,6 +10,7 @@ import io.weirlog.server.NodeStartException;
 import io.weirlog.server.config.NodeKeys;
 import io.weirlog.server.config.RequestKeys;
 import io.weirlog.server.config.SecurityKeys;
+import io.weirlog.server.fixture.LogLines;
 import io.weirlog.server.fixture.NodeSetup;
 import io.weirlog.server.fixture.TestAuthority;
 import io.weirlog.server.fixture.TestNode;

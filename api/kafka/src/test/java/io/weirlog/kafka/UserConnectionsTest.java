@@ -46,7 +46,7 @@ import org.apache.kafka.common.message.SaslAuthenticateResponseData;
 import org.apache.kafka.common.message.SaslHandshakeRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -57,7 +57,10 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 @Timeout(120)
 class UserConnectionsTest {
+    @AutoClose
     private static TestNode node;
+
+    @AutoClose
     private static HttpClient http;
 
     @BeforeAll
@@ -68,12 +71,6 @@ class UserConnectionsTest {
                 .start();
         node.create("orders", 1);
         http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
-    }
-
-    @AfterAll
-    static void stop() {
-        http.close();
-        node.close();
     }
 
     /// Returns a token of the new user.

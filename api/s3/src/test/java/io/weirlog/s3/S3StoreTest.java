@@ -37,7 +37,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -57,16 +57,12 @@ class S3StoreTest {
     private static final Duration PATIENT = Duration.ofMinutes(1);
 
     @SuppressWarnings("NullAway.Init")
+    @AutoClose
     private static ScriptedService service;
 
     @BeforeAll
     static void start(@TempDir Path folder) throws Exception {
         service = new ScriptedService(folder);
-    }
-
-    @AfterAll
-    static void stop() {
-        service.close();
     }
 
     private static StoreLocation.Bucket bucket(URI endpoint, Optional<Path> ca, Duration timeout, Credentials source) {

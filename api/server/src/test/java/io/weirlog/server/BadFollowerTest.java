@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import io.grpc.ManagedChannel;
-import io.grpc.stub.StreamObserver;
 import io.weirlog.internal.v1.Caller;
 import io.weirlog.internal.v1.FollowAck;
 import io.weirlog.internal.v1.FollowAcks;
@@ -24,7 +23,6 @@ import io.weirlog.testing.Await;
 import io.weirlog.v1.Topic;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -39,38 +37,9 @@ class BadFollowerTest {
     @TempDir
     private Path folder;
 
-    /// What came, and how it ended.
-    private static final class Answers implements StreamObserver<FollowResponse> {
-        private final LinkedBlockingQueue<Object> came = new LinkedBlockingQueue<>();
-
-        @Override
-        public void onNext(FollowResponse response) {
-            if (!response.hasHeartbeat()) {
-                came.add(response);
-            }
-        }
-
-        @Override
-        public void onError(Throwable failure) {
-            came.add(String.valueOf(failure.getMessage()));
-        }
-
-        @Override
-        public void onCompleted() {
-            came.add("completed");
-        }
-
-        Object next() throws InterruptedException {
-            return Await.next(came);
-        }
-
-        void endsWith(String part) throws InterruptedException {
-            var last = next();
-            while (last instanceof FollowResponse) {
-                last = next();
-            }
-            assertTrue(last.toString().contains(part), last::toString);
-        }
+    private static void assertEnds(StreamProbe<FollowResponse> answers, String part) throws InterruptedException {
+        var message = answers.failure().getMessage();
+        assertTrue(message.contains(part), message);
     }
 
     @Test
@@ -106,43 +75,41 @@ class BadFollowerTest {
     }
 
     private static void strangers(ManagedChannel channel) throws InterruptedException {
-        open(channel, caller("another-cluster", 2, 1)).endsWith("another-cluster");
-        open(channel, caller("test-cluster", 99, 1)).endsWith("99 is not registered");
-        open(channel, caller("test-cluster", 2, 7)).endsWith("this is node 1");
-        open(
+        assertEnds(open(channel, caller("another-cluster", 2, 1)), "another-cluster");
+        assertEnds(open(channel, caller("test-cluster", 99, 1)), "99 is not registered");
+        assertEnds(open(channel, caller("test-cluster", 2, 7)), "this is node 1");
+        assertEnds(
+                open(
                         channel,
                         FollowRequest.newBuilder()
-                                .setCredit(FollowCredit.newBuilder().setBytes(1)))
-                .endsWith("`initial`");
+                                .setCredit(FollowCredit.newBuilder().setBytes(1))),
+                "`initial`");
     }
 
     private static void violations(ManagedChannel channel, Topic topic) throws InterruptedException {
         int epoch = topic.getPartitions(0).getLeaderEpoch();
-        var answers = new Answers();
+        var answers = new StreamProbe<FollowResponse>();
         var requests = ReplicationServiceGrpc.newStub(channel).follow(answers);
         requests.onNext(caller("test-cluster", 2, 1).build());
         requests.onNext(opening(topic, 1, epoch, 0));
         assertEquals(
                 FollowRefusal.FOLLOW_REFUSAL_STALE_BROKER_EPOCH,
-                ((FollowResponse) answers.next()).getRefused().getReason());
+                answers.next(one -> !one.hasHeartbeat()).getRefused().getReason());
         requests.onNext(opening(topic, 2, epoch, BROKER_EPOCH_LATER));
-        assertTrue(((FollowResponse) answers.next()).hasAccepted());
+        assertTrue(answers.next(one -> !one.hasHeartbeat()).hasAccepted());
         requests.onNext(FollowRequest.newBuilder()
                 .setAcks(FollowAcks.newBuilder()
                         .addAcks(
                                 FollowAck.newBuilder().setAlias(1).setSession(2).setEnd(1_000)))
                 .build());
-        var refused = (FollowResponse) answers.next();
-        while (!refused.hasRefused()) {
-            refused = (FollowResponse) answers.next();
-        }
+        var refused = answers.next(FollowResponse::hasRefused);
         assertEquals(
                 FollowRefusal.FOLLOW_REFUSAL_PROTOCOL_VIOLATION,
                 refused.getRefused().getReason());
         requests.onNext(FollowRequest.newBuilder()
                 .setCredit(FollowCredit.newBuilder().setBytes(1L << 40))
                 .build());
-        answers.endsWith("credit for " + (1L << 40) + " bytes");
+        assertEnds(answers, "credit for " + (1L << 40) + " bytes");
         nonsense(
                 channel,
                 FollowRequest.newBuilder().setCredit(FollowCredit.newBuilder().setBytes(-1)),
@@ -157,15 +124,15 @@ class BadFollowerTest {
 
     private static void nonsense(ManagedChannel channel, FollowRequest.Builder request, String answer)
             throws InterruptedException {
-        var answers = new Answers();
+        var answers = new StreamProbe<FollowResponse>();
         var requests = ReplicationServiceGrpc.newStub(channel).follow(answers);
         requests.onNext(caller("test-cluster", 2, 1).build());
         requests.onNext(request.build());
-        answers.endsWith(answer);
+        assertEnds(answers, answer);
     }
 
-    private static Answers open(ManagedChannel channel, FollowRequest.Builder first) {
-        var answers = new Answers();
+    private static StreamProbe<FollowResponse> open(ManagedChannel channel, FollowRequest.Builder first) {
+        var answers = new StreamProbe<FollowResponse>();
         ReplicationServiceGrpc.newStub(channel).follow(answers).onNext(first.build());
         return answers;
     }

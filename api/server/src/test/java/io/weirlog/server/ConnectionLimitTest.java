@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.grpc.Attributes;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -13,6 +12,7 @@ import io.grpc.netty.NettyChannelBuilder;
 import io.weirlog.server.config.NodeKeys;
 import io.weirlog.server.config.RequestKeys;
 import io.weirlog.server.config.SecurityKeys;
+import io.weirlog.server.fixture.Loopback;
 import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.server.tls.DevelopmentCa;
 import io.weirlog.server.tls.DevelopmentCa.Validity;
@@ -23,9 +23,7 @@ import io.weirlog.v1.ErrorReason;
 import io.weirlog.wire.Problems;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.Socket;
-import java.net.SocketAddress;
 import java.net.SocketException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -83,13 +81,7 @@ class ConnectionLimitTest {
     }
 
     private ManagedChannel channel(String from, UnaryOperator<NettyChannelBuilder> security) {
-        var channel = security.apply(NettyChannelBuilder.forAddress(ONE, port())
-                        .localSocketPicker(new NettyChannelBuilder.LocalSocketPicker() {
-                            @Override
-                            public InetSocketAddress createSocketAddress(SocketAddress remote, Attributes attributes) {
-                                return new InetSocketAddress(from, 0);
-                            }
-                        }))
+        var channel = security.apply(Loopback.builder(port(), InetAddress.ofLiteral(from)))
                 .build();
         channels.add(channel);
         return channel;

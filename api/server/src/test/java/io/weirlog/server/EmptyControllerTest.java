@@ -3,9 +3,6 @@ package io.weirlog.server;
 import static io.weirlog.server.fixture.Refusals.refusal;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.grpc.Server;
-import io.grpc.ServerServiceDefinition;
-import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
 import io.weirlog.common.BrokerId;
 import io.weirlog.server.fixture.Loopback;
@@ -17,8 +14,6 @@ import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.QuorumServiceGrpc;
 import io.weirlog.v1.RemoveControllerRequest;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.util.Optional;
 import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Test;
@@ -27,7 +22,7 @@ import org.junit.jupiter.api.Test;
 class EmptyControllerTest {
     @Test
     void theClientIsToldToTryAgain() throws IOException {
-        var empty = serve(
+        var empty = Loopback.serve(
                 new QuorumServiceGrpc.QuorumServiceImplBase() {
                     @Override
                     public void describeQuorum(
@@ -44,7 +39,7 @@ class EmptyControllerTest {
                 Assertions::fail,
                 _ -> Assertions.fail(),
                 () -> Optional.of(QuorumServiceGrpc.newStub(toEmpty)));
-        var node = serve(api.definition());
+        var node = Loopback.serve(api.definition());
         var toNode = Loopback.channel(node.getPort());
         try {
             var quorum = QuorumServiceGrpc.newBlockingStub(toNode);
@@ -63,12 +58,5 @@ class EmptyControllerTest {
             node.shutdownNow();
             empty.shutdownNow();
         }
-    }
-
-    private static Server serve(ServerServiceDefinition service) throws IOException {
-        return NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
-                .addService(service)
-                .build()
-                .start();
     }
 }

@@ -13,6 +13,7 @@ import io.grpc.Metadata;
 import io.grpc.stub.StreamObserver;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.testing.Await;
+import io.weirlog.testing.Callbacks;
 import io.weirlog.v1.ConsumeInitial;
 import io.weirlog.v1.ConsumeRequest;
 import io.weirlog.v1.ConsumeResponse;
@@ -252,22 +253,14 @@ class HostileConsumersTest {
         var failed = new AtomicInteger();
         List<StreamObserver<ConsumeRequest>> streams = new ArrayList<>();
         for (int i = 0; i < IDLE_STREAMS; i++) {
-            var requests = ConsumerServiceGrpc.newStub(node.channel).consume(new StreamObserver<>() {
-                @Override
-                public void onNext(ConsumeResponse response) {
-                    if (response.hasAssigned()) {
-                        assigned.incrementAndGet();
-                    }
-                }
-
-                @Override
-                public void onError(Throwable failure) {
-                    failed.incrementAndGet();
-                }
-
-                @Override
-                public void onCompleted() {}
-            });
+            var requests = ConsumerServiceGrpc.newStub(node.channel)
+                    .consume(new Callbacks<>(
+                            response -> {
+                                if (response.hasAssigned()) {
+                                    assigned.incrementAndGet();
+                                }
+                            },
+                            _ -> failed.incrementAndGet()));
             requests.onNext(openConsume(readerOf(LARGE)));
             streams.add(requests);
         }

@@ -1,9 +1,9 @@
 package io.weirlog.server;
 
+import static io.weirlog.server.SomeBrokers.brokerImage;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
-import io.weirlog.common.BrokerEpoch;
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.TopicId;
@@ -12,8 +12,6 @@ import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.command.MetadataEvent;
 import io.weirlog.metadata.command.RequestId;
 import io.weirlog.metadata.core.MetadataState;
-import io.weirlog.metadata.image.BrokerImage;
-import io.weirlog.metadata.image.Cordon;
 import io.weirlog.metadata.image.FeatureRange;
 import io.weirlog.metadata.image.PartitionImage;
 import io.weirlog.metadata.image.TopicImage;
@@ -33,18 +31,8 @@ class InternalTopicRulesTest {
     private MetadataState state = MetadataState.EMPTY;
 
     private void register(int id, String rack, boolean fenced) {
-        state = state.evolve(new MetadataEvent.BrokerRegistered(new BrokerImage(
-                new BrokerId(id),
-                new BrokerEpoch(id),
-                Optional.of(rack),
-                Map.of(),
-                fenced,
-                false,
-                new UUID(2, id),
-                List.of(),
-                FeatureRange.SUPPORTED,
-                Optional.empty(),
-                Cordon.NONE)));
+        state = state.evolve(new MetadataEvent.BrokerRegistered(
+                brokerImage(new BrokerId(id), id, fenced, Optional.of(rack), FeatureRange.SUPPORTED)));
     }
 
     private static List<BrokerId> brokers(int count) {

@@ -1,25 +1,19 @@
 package io.weirlog.server;
 
+import static io.weirlog.server.SomeBrokers.partitionsIn;
 import static io.weirlog.server.fixture.SomeRequests.creditOf;
 import static io.weirlog.server.fixture.SomeRequests.openConsume;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.grpc.netty.NettyServerBuilder;
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.TopicId;
-import io.weirlog.log.storage.FileStorage;
 import io.weirlog.metadata.LocalFeed;
 import io.weirlog.metadata.command.MetadataEvent;
 import io.weirlog.metadata.core.MetadataState;
 import io.weirlog.metadata.image.PartitionImage;
 import io.weirlog.metadata.image.TopicImage;
-import io.weirlog.replication.ReplicaManager;
-import io.weirlog.replication.execution.ReplicationClock;
-import io.weirlog.replication.link.ReplicaTransport;
-import io.weirlog.replication.partition.IsrController;
 import io.weirlog.server.config.NodeConfig;
-import io.weirlog.server.fixture.LedPartition;
 import io.weirlog.server.fixture.Loopback;
 import io.weirlog.server.group.GroupPort;
 import io.weirlog.server.grpc.OpenStreams;
@@ -42,8 +36,6 @@ import io.weirlog.v1.LeaveResponse;
 import io.weirlog.v1.TopicPartitions;
 import io.weirlog.wire.BufferSource;
 import io.weirlog.wire.DataPlane;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -113,16 +105,6 @@ class LateTopicTest {
         feed.publish(metadata, List.of(created));
     }
 
-    private ReplicaManager partitions() throws Exception {
-        return new ReplicaManager(
-                SELF,
-                new FileStorage(),
-                LedPartition.replicasIn(folder),
-                ReplicationClock.SYSTEM,
-                ReplicaTransport.NONE,
-                IsrController.NONE);
-    }
-
     private static List<String> topics(ConsumeResponse response) {
         return response.getAssigned().getPartitionsList().stream()
                 .map(AssignedPartition::getTopic)
@@ -134,7 +116,7 @@ class LateTopicTest {
         learn("known", KNOWN);
         var facts = new NodeFacts("c", SELF, "0", NodeConfig.embedded(folder).limits());
         try (var executor = Executors.newVirtualThreadPerTaskExecutor();
-                var partitions = partitions();
+                var partitions = partitionsIn(folder);
                 var streams = new OpenStreams();
                 var consumer = new ConsumerApi(
                         facts,
@@ -145,10 +127,7 @@ class LateTopicTest {
                         Optional.empty(),
                         new MemoryPlan(NodeConfig.embedded(folder)),
                         new DataPlane(BufferSource.HEAP))) {
-            var server = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
-                    .addService(consumer.definition(Optional.of(new Coordinator())))
-                    .build()
-                    .start();
+            var server = Loopback.serve(consumer.definition(Optional.of(new Coordinator())));
             var channel = Loopback.channel(server.getPort());
             try {
                 var responses = new StreamProbe<ConsumeResponse>();

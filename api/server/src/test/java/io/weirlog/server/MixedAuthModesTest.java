@@ -17,13 +17,13 @@ import io.grpc.ClientInterceptors;
 import io.grpc.Metadata;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.MetadataUtils;
-import io.grpc.stub.StreamObserver;
 import io.weirlog.record.Compression;
 import io.weirlog.record.RecordBatch;
 import io.weirlog.record.RecordBatchBuilder;
 import io.weirlog.server.config.SecurityKeys;
 import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.server.fixture.TestNode;
+import io.weirlog.testing.Callbacks;
 import io.weirlog.v1.AccessServiceGrpc;
 import io.weirlog.v1.AclOperation;
 import io.weirlog.v1.AclResourceType;
@@ -32,7 +32,6 @@ import io.weirlog.v1.AdminServiceGrpc;
 import io.weirlog.v1.AlterRulesRequest;
 import io.weirlog.v1.AppendRequest;
 import io.weirlog.v1.Appended;
-import io.weirlog.v1.ConsumeResponse;
 import io.weirlog.v1.ConsumerServiceGrpc;
 import io.weirlog.v1.DeleteUserRequest;
 import io.weirlog.v1.ErrorReason;
@@ -257,22 +256,13 @@ class MixedAuthModesTest {
         Set<Integer> read = ConcurrentHashMap.newKeySet();
         var end = new CompletableFuture<ErrorReason>();
         ConsumerServiceGrpc.newStub(as("eva", ON))
-                .consume(new StreamObserver<>() {
-                    @Override
-                    public void onNext(ConsumeResponse response) {
-                        if (response.hasBatch()) {
-                            read.add(response.getBatch().getAssignment());
-                        }
-                    }
-
-                    @Override
-                    public void onError(Throwable failure) {
-                        end.complete(Problems.fromThrowable(failure).getReason());
-                    }
-
-                    @Override
-                    public void onCompleted() {}
-                })
+                .consume(new Callbacks<>(
+                        response -> {
+                            if (response.hasBatch()) {
+                                read.add(response.getBatch().getAssignment());
+                            }
+                        },
+                        failure -> end.complete(Problems.fromThrowable(failure).getReason())))
                 .onNext(openConsume(readerOf("orders").setCredit(creditOf(1_000, 1 << 20))));
         await(() -> read.size() == PARTITIONS);
         assertFalse(end.isDone());

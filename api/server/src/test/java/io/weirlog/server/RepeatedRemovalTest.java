@@ -5,11 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
 import io.weirlog.client.WeirlogClient;
 import io.weirlog.common.BrokerId;
 import io.weirlog.server.config.RequestKeys;
+import io.weirlog.server.fixture.Loopback;
 import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.testing.Await;
@@ -21,8 +21,6 @@ import io.weirlog.v1.RemoveControllerRequest;
 import io.weirlog.v1.RemoveControllerResponse;
 import io.weirlog.wire.Problems;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -70,10 +68,7 @@ class RepeatedRemovalTest {
     /// Returns the voters that the client reports.
     private static List<Integer> removeLosingAnAnswer(TestNode node, int controller, Runnable beforeRetry)
             throws IOException {
-        var relay = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
-                .addService(new Relay(node, beforeRetry))
-                .build()
-                .start();
+        var relay = Loopback.serve(new Relay(node, beforeRetry).bindService());
         try (var client = WeirlogClient.connect("127.0.0.1:" + relay.getPort())) {
             return client.controllers().remove(new BrokerId(controller)).stream()
                     .map(BrokerId::value)

@@ -7,9 +7,8 @@ import static io.weirlog.server.fixture.SomeRequests.topicRequestOn;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.AppenderBase;
 import com.google.protobuf.ByteString;
 import io.grpc.Channel;
 import io.grpc.ClientInterceptors;
@@ -17,6 +16,7 @@ import io.grpc.Metadata;
 import io.grpc.stub.MetadataUtils;
 import io.weirlog.server.config.NodeKeys;
 import io.weirlog.server.config.RequestKeys;
+import io.weirlog.server.fixture.LogLines;
 import io.weirlog.server.fixture.Loopback;
 import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.server.fixture.TestNode;
@@ -28,19 +28,15 @@ import io.weirlog.v1.Record;
 import java.net.InetAddress;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Queue;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
-import org.slf4j.LoggerFactory;
 
 /// What is told of requests, where a broker passes them on to the leader.
 @Timeout(120)
@@ -53,28 +49,8 @@ class RequestWatchTest {
             .setValue(ByteString.copyFromUtf8("the producer's own"))
             .build();
 
-    private final Queue<ILoggingEvent> logged = new ConcurrentLinkedQueue<>();
-    private final AppenderBase<ILoggingEvent> appender = new AppenderBase<>() {
-        @Override
-        protected void append(ILoggingEvent event) {
-            logged.add(event);
-        }
-    };
-
-    @BeforeEach
-    void listen() {
-        appender.start();
-        logger().addAppender(appender);
-    }
-
-    @AfterEach
-    void stopListening() {
-        logger().detachAppender(appender);
-    }
-
-    private static Logger logger() {
-        return (Logger) LoggerFactory.getLogger("io.weirlog.server.metrics.SlowRequests");
-    }
+    @AutoClose
+    private final LogLines logged = LogLines.collect("io.weirlog.server.metrics.SlowRequests", Level.INFO);
 
     @Test
     @Tag("slow")
@@ -84,7 +60,7 @@ class RequestWatchTest {
             cluster.start(1, 2);
             cluster.node(1).admin().createTopic(topicRequestOn("orders", 2));
             var sent = appendUntil(cluster.node(1), this::isTold);
-            var told = logged.stream()
+            var told = logged.events().stream()
                     .filter(RequestWatchTest::isOfTheAppend)
                     .findFirst()
                     .orElseThrow();
@@ -110,7 +86,7 @@ class RequestWatchTest {
     }
 
     private boolean isTold() {
-        return logged.stream().anyMatch(RequestWatchTest::isOfTheAppend);
+        return logged.events().stream().anyMatch(RequestWatchTest::isOfTheAppend);
     }
 
     private static boolean isOfTheAppend(ILoggingEvent event) {

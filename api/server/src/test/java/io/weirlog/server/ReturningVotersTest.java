@@ -32,7 +32,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -46,6 +46,7 @@ class ReturningVotersTest {
     @TempDir
     private Path folder;
 
+    @AutoClose
     private TestCluster cluster;
 
     @BeforeEach
@@ -53,11 +54,6 @@ class ReturningVotersTest {
         cluster = new TestCluster(folder, 3, 3)
                 .with(RequestKeys.SHUTDOWN_GRACE, "0ms")
                 .startAll();
-    }
-
-    @AfterEach
-    void stop() {
-        cluster.close();
     }
 
     @Test

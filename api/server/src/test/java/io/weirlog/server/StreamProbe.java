@@ -57,11 +57,16 @@ public final class StreamProbe<T> implements StreamObserver<T> {
     }
 
     public Problem failure() throws InterruptedException {
+        return failureBefore(_ -> false);
+    }
+
+    /// Asserts that the stream fails, and sends no such message until then.
+    public Problem failureBefore(Predicate<T> forbidden) throws InterruptedException {
         for (var event = Await.next(events); ; event = Await.next(events)) {
             if (event instanceof Event.Failed<T>(var failure)) {
                 return Problems.fromThrowable(failure);
             }
-            assertTrue(event instanceof Event.Message<T>, "the stream completed instead of failing");
+            assertTrue(event instanceof Event.Message<T>(var message) && !forbidden.test(message), event::toString);
         }
     }
 

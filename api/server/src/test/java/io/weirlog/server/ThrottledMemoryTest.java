@@ -6,17 +6,16 @@ import static io.weirlog.server.fixture.SomeRequests.recordOfSize;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.grpc.stub.StreamObserver;
 import io.weirlog.server.config.RequestKeys;
 import io.weirlog.server.fixture.NodeSetup;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.testing.Await;
+import io.weirlog.testing.Callbacks;
 import io.weirlog.v1.AccessServiceGrpc;
 import io.weirlog.v1.AppendRequest;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.ProduceAppend;
 import io.weirlog.v1.ProduceRequest;
-import io.weirlog.v1.ProduceResponse;
 import io.weirlog.v1.ProducerServiceGrpc;
 import io.weirlog.v1.QuotaSubject;
 import io.weirlog.wire.Problems;
@@ -60,22 +59,14 @@ class ThrottledMemoryTest {
     /// Opens a stream, and sends a large append once it is held.
     private static void produce(TestNode node, Queue<ErrorReason> ends) throws InterruptedException {
         var held = new CountDownLatch(1);
-        var requests = ProducerServiceGrpc.newStub(node.channel).produce(new StreamObserver<>() {
-            @Override
-            public void onNext(ProduceResponse response) {
-                if (response.hasThrottled()) {
-                    held.countDown();
-                }
-            }
-
-            @Override
-            public void onError(Throwable failure) {
-                ends.add(Problems.fromThrowable(failure).getReason());
-            }
-
-            @Override
-            public void onCompleted() {}
-        });
+        var requests = ProducerServiceGrpc.newStub(node.channel)
+                .produce(new Callbacks<>(
+                        response -> {
+                            if (response.hasThrottled()) {
+                                held.countDown();
+                            }
+                        },
+                        failure -> ends.add(Problems.fromThrowable(failure).getReason())));
         requests.onNext(openProduce("slow"));
         requests.onNext(append(50_000));
         Await.await("the stream is held", () -> held.getCount() == 0);

@@ -12,7 +12,6 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Duration;
 import io.grpc.ManagedChannel;
 import io.grpc.Server;
-import io.grpc.netty.NettyServerBuilder;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.weirlog.metadata.MetadataClient;
 import io.weirlog.record.TransactionMarker;
@@ -51,8 +50,6 @@ import io.weirlog.v1.RecordList;
 import io.weirlog.v1.StartPosition;
 import io.weirlog.wire.BufferSource;
 import io.weirlog.wire.DataPlane;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -112,11 +109,7 @@ class TransactionalClientsTest {
                 new RequestMonitor(LedPartition.SELF, facts.limits(), new SimpleMeterRegistry()),
                 Optional.empty(),
                 methods);
-        server = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
-                .addService(consumers.definition(Optional.empty()))
-                .addService(producers.definition())
-                .build()
-                .start();
+        server = Loopback.serve(consumers.definition(Optional.empty()), producers.definition());
         channel = Loopback.channel(server.getPort());
     }
 

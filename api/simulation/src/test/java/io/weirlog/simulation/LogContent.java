@@ -1,15 +1,10 @@
 package io.weirlog.simulation;
 
-import io.weirlog.common.Offset;
-import io.weirlog.log.PartitionLog;
-import io.weirlog.log.ReadResult;
 import io.weirlog.record.CheckedBatches;
 import io.weirlog.record.MalformedBatchException;
 import io.weirlog.record.RecordBatch;
 import io.weirlog.record.RecordReader;
 import io.weirlog.server.grpc.consume.ReadPort;
-import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.util.function.Consumer;
 
 /// Reads logs for the oracle.
@@ -42,30 +37,6 @@ final class LogContent {
 
     interface Visitor {
         void visit(long offset, Entry entry);
-    }
-
-    static void forEachBatch(PartitionLog log, long from, long upTo, Consumer<RecordBatch> visitor) throws IOException {
-        var at = from;
-        while (at < upTo) {
-            if (!(log.read(new Offset(at), 1 << 20, new Offset(upTo)) instanceof ReadResult.Slice(var slice))) {
-                return;
-            }
-            ByteBuffer bytes;
-            try (slice) {
-                bytes = ByteBuffer.allocate(slice.length());
-                slice.copyTo(bytes);
-                at = slice.nextOffset().value();
-            }
-            bytes.flip();
-            if (!bytes.hasRemaining()) {
-                return;
-            }
-            while (bytes.hasRemaining()) {
-                var batch = RecordBatch.of(bytes);
-                visitor.accept(batch);
-                bytes.position(bytes.position() + batch.sizeBytes());
-            }
-        }
     }
 
     /// Visits the batches of a read up to a damaged one, as a client does. Brokers send them unchecked.

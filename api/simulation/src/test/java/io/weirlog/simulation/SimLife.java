@@ -24,6 +24,7 @@ import io.weirlog.server.grpc.consume.ReadPort;
 import io.weirlog.server.node.BrokerPort;
 import io.weirlog.server.peer.NodeIdentity;
 import io.weirlog.simulation.runtime.SimExecutor;
+import io.weirlog.testing.LogBatches;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.LinkedHashSet;
@@ -178,7 +179,7 @@ final class SimLife extends SimHost {
             if (cluster.mayHaveDamage()) {
                 cluster.rot.flips.forEach(node, log, from, upTo, visitor);
             } else {
-                LogContent.forEachBatch(log, from, upTo, visitor);
+                LogBatches.forEachBatch(log, from, upTo, visitor);
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);

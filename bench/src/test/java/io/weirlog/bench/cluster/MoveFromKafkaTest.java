@@ -45,7 +45,7 @@ import org.apache.kafka.common.quota.ClientQuotaFilter;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -65,10 +65,18 @@ class MoveFromKafkaTest {
     @TempDir
     private static Path folder;
 
+    @AutoClose
     private static KafkaNodes kafka;
+
+    @AutoClose
     private static WeirlogNodes weirlog;
+
+    @AutoClose
     private static WeirlogClient client;
+
+    @AutoClose
     private static Admin admin;
+
     private static int kafkaPort;
 
     @BeforeAll
@@ -97,14 +105,6 @@ class MoveFromKafkaTest {
         kafka.startAll();
         client = WeirlogClient.connect(weirlog.address(1));
         admin = Admin.create(Map.of("bootstrap.servers", kafka.addresses()));
-    }
-
-    @AfterAll
-    static void stop() {
-        admin.close();
-        client.close();
-        weirlog.close();
-        kafka.close();
     }
 
     // The command.

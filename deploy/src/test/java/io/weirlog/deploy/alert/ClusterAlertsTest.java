@@ -15,8 +15,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestInstance;
@@ -36,7 +36,9 @@ class ClusterAlertsTest implements Watched {
     @TempDir
     private Path folder;
 
+    @AutoClose
     private WatchedCluster cluster;
+
     private @Nullable WatchedCluster other;
     private boolean hasLossyTopic;
 
@@ -67,11 +69,6 @@ class ClusterAlertsTest implements Watched {
             other.close();
             other = null;
         }
-    }
-
-    @AfterAll
-    void stop() {
-        cluster.close();
     }
 
     @Fires({

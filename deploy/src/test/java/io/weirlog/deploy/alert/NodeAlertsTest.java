@@ -25,7 +25,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
@@ -47,6 +47,7 @@ class NodeAlertsTest implements Watched {
     @TempDir
     private Path folder;
 
+    @AutoClose
     private WatchedCluster cluster;
 
     @BeforeEach
@@ -57,11 +58,6 @@ class NodeAlertsTest implements Watched {
                 "metrics.group.lag.interval=1s",
                 "log.cleaner.backoff.ms=100",
                 "scrub.bytes.per.second=64KiB");
-    }
-
-    @AfterEach
-    void stop() {
-        cluster.close();
     }
 
     @Override

@@ -16,8 +16,8 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestInstance;
@@ -41,6 +41,7 @@ class ReplicationAlertsTest implements Watched {
     private static final Duration BREATH = Duration.ofMillis(500);
     private static final int TRIES = 20;
 
+    @AutoClose
     private WatchedCluster cluster;
 
     @BeforeAll
@@ -57,11 +58,6 @@ class ReplicationAlertsTest implements Watched {
     @AfterEach
     void heal() throws Exception {
         cluster.heal();
-    }
-
-    @AfterAll
-    void stop() {
-        cluster.close();
     }
 
     @Fires("WeirlogReplicationLag")

@@ -18,7 +18,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -30,16 +30,12 @@ import org.junit.jupiter.api.io.TempDir;
 @Needs(Tool.SEAWEEDFS)
 class BucketTest {
     @SuppressWarnings("NullAway.Init")
+    @AutoClose
     private static SeaweedFs service;
 
     @BeforeAll
     static void start(@TempDir Path folder) throws Exception {
         service = SeaweedFs.start(folder);
-    }
-
-    @AfterAll
-    static void stop() throws IOException {
-        service.close();
     }
 
     @Test

@@ -18,7 +18,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.stream.Collectors;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -37,7 +37,9 @@ class DamageAfterCrashTest {
     @TempDir
     private Path copies;
 
+    @AutoClose
     private LoadedCluster cluster;
+
     private DiskFaults faults;
 
     private record Loss(String name, Age age, Harm harm) {}
@@ -47,11 +49,6 @@ class DamageAfterCrashTest {
         // The replay of a journal would undo the damage to recent batches, and leave the replicas nothing to repair.
         cluster = new LoadedCluster(folder, "scrub.interval=10s", "log.sync.journal.enable=false");
         faults = new DiskFaults(cluster);
-    }
-
-    @AfterEach
-    void stop() {
-        cluster.close();
     }
 
     @Test

@@ -10,7 +10,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -27,7 +27,9 @@ class FlippedBitsTest {
     @TempDir
     private Path folder;
 
+    @AutoClose
     private LoadedCluster cluster;
+
     private DiskFaults faults;
     private final List<String> rounds = new ArrayList<>();
 
@@ -35,11 +37,6 @@ class FlippedBitsTest {
     void create() {
         cluster = new LoadedCluster(folder, "scrub.interval=15s");
         faults = new DiskFaults(cluster);
-    }
-
-    @AfterEach
-    void stop() {
-        cluster.close();
     }
 
     @Test

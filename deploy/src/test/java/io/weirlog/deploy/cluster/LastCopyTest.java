@@ -18,7 +18,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -34,6 +34,8 @@ class LastCopyTest {
     private Path folder;
 
     private final Map<Integer, List<String>> prefixes = new HashMap<>();
+
+    @AutoClose
     private ServerProcesses servers;
 
     @BeforeEach
@@ -41,11 +43,6 @@ class LastCopyTest {
         var network = "127.91." + Networks.claim() + ".";
         servers = new ServerProcesses(
                 folder, 1, id -> network + id, id -> prefixes.getOrDefault(id, List.of()), List.of());
-    }
-
-    @AfterEach
-    void stop() {
-        servers.close();
     }
 
     @Test

@@ -26,7 +26,7 @@ import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -40,6 +40,7 @@ class LoginProgramsTest {
     private static final String HOST = "127.80." + ProcessHandle.current().pid() % 250 + ".1";
     private static final String BOOTSTRAP = HOST + ":9092";
 
+    @AutoClose
     private static ServerProcesses node;
 
     @BeforeAll
@@ -76,11 +77,6 @@ class LoginProgramsTest {
         return new AclBinding(
                 new ResourcePattern(type, "ann-", PatternType.PREFIXED),
                 new AccessControlEntry("User:ann", "*", AclOperation.ALL, AclPermissionType.ALLOW));
-    }
-
-    @AfterAll
-    static void stop() {
-        node.close();
     }
 
     private static Run kcat(String arguments) {

@@ -33,7 +33,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.stream.Collectors;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
@@ -64,8 +64,13 @@ class HostsTest {
                     "\"$JAVA\" -Xmx256m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -cp 'spring/*:client/*' SpringHost.java");
 
     private final String adminToken = UUID.randomUUID().toString();
+
+    @AutoClose
     private ServerProcesses servers;
+
+    @AutoClose
     private WeirlogClient client;
+
     private Installation installation;
 
     @BeforeAll
@@ -97,12 +102,6 @@ class HostsTest {
 
     private WeirlogClient.Builder builder() {
         return WeirlogClient.builder().bootstrap(servers.addresses()).token(adminToken);
-    }
-
-    @AfterAll
-    void stop() {
-        client.close();
-        servers.close();
     }
 
     /// This test runs last, because its broker stays down.

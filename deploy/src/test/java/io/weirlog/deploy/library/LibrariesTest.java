@@ -12,7 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -30,7 +30,9 @@ class LibrariesTest {
     @TempDir
     private Path folder;
 
+    @AutoClose
     private LibraryNodes nodes;
+
     private Installation installation;
 
     @BeforeEach
@@ -38,11 +40,6 @@ class LibrariesTest {
         nodes = new LibraryNodes(folder);
         nodes.start();
         installation = new Installation(folder, nodes.environment());
-    }
-
-    @AfterEach
-    void stop() {
-        nodes.close();
     }
 
     @Test

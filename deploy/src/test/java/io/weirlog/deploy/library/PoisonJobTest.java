@@ -18,7 +18,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -34,19 +34,16 @@ import org.junit.jupiter.api.io.TempDir;
 class PoisonJobTest {
     private static final int JOBS = 1000;
 
+    @AutoClose
     private DevNode node;
+
+    @AutoClose
     private WeirlogClient client;
 
     @BeforeAll
     void start(@TempDir Path folder) throws InterruptedException {
         node = DevNode.start(folder);
         client = WeirlogClient.connect(node.address);
-    }
-
-    @AfterAll
-    void stop() {
-        client.close();
-        node.close();
     }
 
     @Test

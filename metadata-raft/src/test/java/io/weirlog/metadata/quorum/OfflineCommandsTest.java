@@ -18,7 +18,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -33,7 +33,9 @@ class OfflineCommandsTest {
     @TempDir
     private Path directory;
 
+    @AutoClose
     private QuorumCluster cluster;
+
     private Path metadata;
 
     @BeforeEach
@@ -47,11 +49,6 @@ class OfflineCommandsTest {
             cluster.stop(1);
             cluster.stop(2);
         }
-    }
-
-    @AfterEach
-    void stop() {
-        cluster.close();
     }
 
     @Test

@@ -29,7 +29,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -43,6 +43,8 @@ class KnownWatermarksTest {
     private Path folder;
 
     private final FileStorage storage = new FileStorage();
+
+    @AutoClose
     private PartitionLog log;
 
     @BeforeEach
@@ -57,11 +59,6 @@ class KnownWatermarksTest {
             batches.add(builder.build());
         }
         log.append(batches, new LeaderEpoch(0), 1);
-    }
-
-    @AfterEach
-    void close() throws IOException {
-        log.close();
     }
 
     private KnownWatermarks take(Map<TopicPartition, Offset> noted) throws IOException {

@@ -28,6 +28,7 @@ import io.weirlog.metadata.image.FeatureRange;
 import io.weirlog.server.peer.NodeConnections;
 import io.weirlog.server.peer.NodeIdentity;
 import io.weirlog.server.tls.NodeTls;
+import io.weirlog.testing.Callbacks;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -96,31 +97,21 @@ class ControllerSearchTest {
         @Override
         public StreamObserver<HeartbeatRequest> heartbeat(StreamObserver<HeartbeatResponse> response) {
             int stream = streams.incrementAndGet();
-            return new StreamObserver<>() {
-                @Override
-                public void onNext(HeartbeatRequest request) {
-                    heartbeats.incrementAndGet();
-                    events.add("heard " + stream);
-                    if (stream <= unansweredStreams) {
-                        return;
-                    }
-                    response.onNext(HeartbeatResponse.newBuilder()
-                            .setStanding(BrokerStanding.newBuilder()
-                                    .setMayStop(request.getWish() == BrokerWish.BROKER_WISH_DRAIN)
-                                    .setNextHeartbeatMillis(intervalMillis))
-                            .build());
-                }
-
-                @Override
-                public void onError(Throwable failure) {
-                    events.add("broken " + stream);
-                }
-
-                @Override
-                public void onCompleted() {
-                    response.onCompleted();
-                }
-            };
+            return new Callbacks<>(
+                    request -> {
+                        heartbeats.incrementAndGet();
+                        events.add("heard " + stream);
+                        if (stream <= unansweredStreams) {
+                            return;
+                        }
+                        response.onNext(HeartbeatResponse.newBuilder()
+                                .setStanding(BrokerStanding.newBuilder()
+                                        .setMayStop(request.getWish() == BrokerWish.BROKER_WISH_DRAIN)
+                                        .setNextHeartbeatMillis(intervalMillis))
+                                .build());
+                    },
+                    _ -> events.add("broken " + stream),
+                    response::onCompleted);
         }
 
         @Override

@@ -1,12 +1,11 @@
 package io.weirlog.server.controller;
 
+import static io.weirlog.server.SomeBrokers.registration;
 import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.grpc.stub.StreamObserver;
 import io.weirlog.common.BrokerEpoch;
 import io.weirlog.common.BrokerId;
-import io.weirlog.internal.v1.HeartbeatResponse;
 import io.weirlog.metadata.LocalFeed;
 import io.weirlog.metadata.QuorumRole;
 import io.weirlog.metadata.Submission;
@@ -18,12 +17,10 @@ import io.weirlog.metadata.controller.BrokerLiveness;
 import io.weirlog.metadata.controller.LeaderBalancer;
 import io.weirlog.metadata.core.MetadataMachine;
 import io.weirlog.metadata.core.MetadataState;
-import io.weirlog.metadata.image.Endpoint;
-import io.weirlog.metadata.image.FeatureRange;
+import io.weirlog.testing.Callbacks;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -43,19 +40,7 @@ class ControllerTest {
     }
 
     private static MetadataCommand register(boolean fenced) {
-        return new MetadataCommand.RegisterBroker(
-                request(),
-                BROKER,
-                UUID.randomUUID(),
-                Optional.empty(),
-                Map.of("client", new Endpoint("broker-2", 7171)),
-                fenced,
-                Optional.empty(),
-                List.of(),
-                FeatureRange.SUPPORTED,
-                Optional.empty(),
-                Map.of(),
-                OptionalLong.empty());
+        return registration(BROKER, fenced, OptionalLong.empty());
     }
 
     @Test
@@ -143,7 +128,7 @@ class ControllerTest {
                 // The heartbeat still waits for the controller's thread when the drain comes.
                 synchronized (busy) {
                     controller
-                            .open(new Unread())
+                            .open(new Callbacks<>(_ -> {}))
                             .heard(new Controller.Beat(
                                     BROKER, epoch, incarnation, 2, BrokerLiveness.Wish.SERVE, List.of()));
                     var _ = controller.submit(again);
@@ -152,16 +137,5 @@ class ControllerTest {
                 assertEquals(List.of(false, true), areDrains);
             }
         }
-    }
-
-    private static final class Unread implements StreamObserver<HeartbeatResponse> {
-        @Override
-        public void onNext(HeartbeatResponse answer) {}
-
-        @Override
-        public void onError(Throwable failure) {}
-
-        @Override
-        public void onCompleted() {}
     }
 }

@@ -1,5 +1,6 @@
 package io.weirlog.server.partition;
 
+import static io.weirlog.server.SomeBrokers.partitionsIn;
 import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -8,7 +9,6 @@ import io.weirlog.common.BrokerId;
 import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
-import io.weirlog.log.CleanerConfig;
 import io.weirlog.log.storage.FileStorage;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.command.MetadataEvent;
@@ -18,25 +18,15 @@ import io.weirlog.metadata.image.PartitionImage;
 import io.weirlog.metadata.image.Recovery;
 import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.replication.ReplicaManager;
-import io.weirlog.replication.ReplicaManagerConfig;
-import io.weirlog.replication.directory.AbsentDirectories;
-import io.weirlog.replication.directory.DataDirectory;
-import io.weirlog.replication.directory.DiskSpace;
-import io.weirlog.replication.execution.ReplicationClock;
-import io.weirlog.replication.link.ReplicaTransport;
-import io.weirlog.replication.partition.IsrController;
 import io.weirlog.replication.partition.PartitionView;
-import io.weirlog.replication.sync.SyncConfig;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -65,30 +55,7 @@ class BrokerSnapshotTest {
     }
 
     private ReplicaManager open() throws Exception {
-        return open(folder);
-    }
-
-    static ReplicaManager open(Path... folders) throws Exception {
-        return new ReplicaManager(
-                SELF,
-                new FileStorage(),
-                new ReplicaManagerConfig(
-                        Stream.of(folders).map(DataDirectory::of).toList(),
-                        AbsentDirectories.NONE,
-                        1,
-                        1024,
-                        new SyncConfig(1, true),
-                        1,
-                        Duration.ofMinutes(1),
-                        Duration.ofMinutes(1),
-                        Duration.ofSeconds(30),
-                        Duration.ofSeconds(1),
-                        CleanerConfig.DEFAULTS,
-                        OptionalLong.empty(),
-                        DiskSpace.UNKNOWN),
-                ReplicationClock.SYSTEM,
-                ReplicaTransport.NONE,
-                IsrController.NONE);
+        return partitionsIn(folder);
     }
 
     @Test

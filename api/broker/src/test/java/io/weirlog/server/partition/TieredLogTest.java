@@ -42,7 +42,7 @@ import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 /// The archive has a record at offset 0, and then a gap up to 20, in epoch 3. The log has offset 20, in epoch 5.
@@ -55,7 +55,10 @@ class TieredLogTest {
     private static final AbortedTransaction ABORTED = new AbortedTransaction(7, 0, 20, 21);
 
     private final FaultyStore store = new FaultyStore();
+
+    @AutoClose("shutdownNow")
     private final ScheduledExecutorService timers = Executors.newSingleThreadScheduledExecutor();
+
     private final FaultyStorage disk = new FaultyStorage(1);
     private final TieredLog log;
 
@@ -87,11 +90,6 @@ class TieredLogTest {
                     new Manifest.Entry(object, 0), List.of(new Manifest.EpochStart(ARCHIVED, Offset.ZERO)));
             store.objects().put(manifestKey, ManifestCodec.encode(manifest));
         }
-    }
-
-    @AfterEach
-    void stop() {
-        timers.shutdownNow();
     }
 
     private static ByteBuffer batch(long millis) {

@@ -1,22 +1,16 @@
 package io.weirlog.server.peer;
 
+import static io.weirlog.server.SomeBrokers.brokerImage;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
-import io.weirlog.common.BrokerEpoch;
 import io.weirlog.common.BrokerId;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.command.MetadataEvent;
 import io.weirlog.metadata.core.MetadataState;
-import io.weirlog.metadata.image.BrokerImage;
-import io.weirlog.metadata.image.Cordon;
-import io.weirlog.metadata.image.FeatureRange;
 import io.weirlog.server.tls.NodeTls;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.UUID;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
@@ -28,18 +22,7 @@ class BrokerFanOutTest {
     private static final BrokerId SELF = new BrokerId(1);
 
     private static MetadataImage alone() {
-        var self = new BrokerImage(
-                SELF,
-                new BrokerEpoch(1),
-                Optional.empty(),
-                Map.of(),
-                false,
-                false,
-                new UUID(2, 1),
-                List.of(),
-                FeatureRange.SUPPORTED,
-                Optional.empty(),
-                Cordon.NONE);
+        var self = brokerImage(SELF, 1, false);
         return MetadataImage.of(MetadataState.EMPTY.followed(1, List.of(new MetadataEvent.BrokerRegistered(self))));
     }
 

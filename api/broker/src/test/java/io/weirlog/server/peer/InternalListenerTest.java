@@ -14,6 +14,7 @@ import io.weirlog.internal.v1.HeartbeatResponse;
 import io.weirlog.server.network.InboundRequestLimiter;
 import io.weirlog.server.request.RequestMemory;
 import io.weirlog.server.tls.RawStreams;
+import io.weirlog.testing.Callbacks;
 import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -33,20 +34,8 @@ class InternalListenerTest {
         var controller = new ControllerServiceGrpc.ControllerServiceImplBase() {
             @Override
             public StreamObserver<HeartbeatRequest> heartbeat(StreamObserver<HeartbeatResponse> answers) {
-                return new StreamObserver<>() {
-                    @Override
-                    public void onNext(HeartbeatRequest request) {
-                        answers.onNext(HeartbeatResponse.getDefaultInstance());
-                    }
-
-                    @Override
-                    public void onError(Throwable failure) {}
-
-                    @Override
-                    public void onCompleted() {
-                        answers.onCompleted();
-                    }
-                };
+                return new Callbacks<>(
+                        _ -> answers.onNext(HeartbeatResponse.getDefaultInstance()), _ -> {}, answers::onCompleted);
             }
         };
         try (var listener = new InternalListener(

@@ -4,6 +4,7 @@ import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.grpc.BindableService;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
@@ -44,6 +45,13 @@ import org.junit.jupiter.api.Timeout;
 class NodeConnectionsTest {
     private static final Duration WAIT = Duration.ofSeconds(20);
 
+    private static Server serve(BindableService service, int port) throws IOException {
+        return NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), port))
+                .addService(service)
+                .build()
+                .start();
+    }
+
     private static final class Answering extends BrokerServiceGrpc.BrokerServiceImplBase {
         @Override
         public void describeBroker(DescribeBrokerRequest request, StreamObserver<DescribeBrokerResponse> answer) {
@@ -61,10 +69,7 @@ class NodeConnectionsTest {
         try (var connections = new NodeConnections(NodeTls.off(new SimpleMeterRegistry()), Runnable::run)) {
             var earlier = BrokerServiceGrpc.newBlockingStub(connections.channel(address));
             assertThrows(StatusRuntimeException.class, () -> earlier.describeBroker(question));
-            var server = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), port))
-                    .addService(new Answering())
-                    .build()
-                    .start();
+            var server = serve(new Answering(), port);
             try {
                 var answer = connections.brokerService(address, WAIT).describeBroker(question);
                 assertEquals(7, answer.getLoadingMillis());
@@ -85,10 +90,7 @@ class NodeConnectionsTest {
             assertThrows(StatusRuntimeException.class, () -> stub.describeBroker(question));
             // The call fails a moment before the channel tells its state.
             await(() -> connections.channel(address).getState(false) == ConnectivityState.TRANSIENT_FAILURE);
-            var server = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), port))
-                    .addService(new Answering())
-                    .build()
-                    .start();
+            var server = serve(new Answering(), port);
             try {
                 connections.retryNow(address);
                 assertEquals(7, stub.describeBroker(question).getLoadingMillis());
@@ -119,10 +121,7 @@ class NodeConnectionsTest {
 
     @Test
     void aCallThatRacesWithIdleModeIsMadeAgain() throws Exception {
-        var server = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
-                .addService(new Answering())
-                .build()
-                .start();
+        var server = serve(new Answering(), 0);
         try (var connections = new NodeConnections(NodeTls.off(new SimpleMeterRegistry()), Runnable::run)) {
             var idling = new Idling();
             var answer = connections
@@ -154,13 +153,6 @@ class NodeConnectionsTest {
                 answer.onCompleted();
             }
         }
-
-        Server start() throws IOException {
-            return NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
-                    .addService(this)
-                    .build()
-                    .start();
-        }
     }
 
     /// As where nodes 1 and 2 come back with each other's addresses, and the name of node 2 leads to node 1 for a
@@ -171,8 +163,8 @@ class NodeConnectionsTest {
         var toNode2 = DescribeBrokerRequest.newBuilder()
                 .setCaller(new NodeIdentity("cluster", new BrokerId(3)).callerTo(new BrokerId(2)))
                 .build();
-        var node1 = new Node(1).start();
-        var node2 = new Node(2).start();
+        var node1 = serve(new Node(1), 0);
+        var node2 = serve(new Node(2), 0);
         try (var name = new LossyProxy(
                         new InetSocketAddress(address.host(), address.port()),
                         new InetSocketAddress(InetAddress.getLoopbackAddress(), node1.getPort()));
@@ -194,7 +186,7 @@ class NodeConnectionsTest {
     /// gRPC refuses a name such as `weirlog_broker_1`, and this one for the same reason; here it leads somewhere.
     @Test
     void aNodeIsReachedWhateverItsName() throws Exception {
-        var node = new Node(2).start();
+        var node = serve(new Node(2), 0);
         var toNode2 = DescribeBrokerRequest.newBuilder()
                 .setCaller(new NodeIdentity("cluster", new BrokerId(3)).callerTo(new BrokerId(2)))
                 .build();

@@ -1,12 +1,11 @@
 package io.weirlog.server.replication;
 
+import static io.weirlog.server.SomeBrokers.brokerImage;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
-import io.weirlog.common.BrokerEpoch;
 import io.weirlog.common.BrokerId;
 import io.weirlog.metadata.image.BrokerImage;
-import io.weirlog.metadata.image.Cordon;
 import io.weirlog.metadata.image.Endpoint;
 import io.weirlog.metadata.image.FeatureRange;
 import io.weirlog.replication.link.FromLeader;
@@ -21,9 +20,7 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -72,18 +69,7 @@ class VanishedLeaderTest {
     }
 
     static Optional<BrokerImage> leader(FeatureRange features) {
-        return Optional.of(new BrokerImage(
-                LEADER,
-                new BrokerEpoch(7),
-                Optional.empty(),
-                Map.of(),
-                false,
-                false,
-                new UUID(1, 1),
-                List.of(),
-                features,
-                Optional.empty(),
-                Cordon.NONE));
+        return Optional.of(brokerImage(LEADER, 7, false, Optional.empty(), features));
     }
 
     private BrokerTransport transport(FeatureRange features, Supplier<Optional<Endpoint>> address) {

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.grpc.stub.StreamObserver;
 import io.weirlog.server.ServerProblems;
+import io.weirlog.testing.Callbacks;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.wire.Problems;
 import java.util.ArrayList;
@@ -14,22 +15,8 @@ import org.junit.jupiter.api.Test;
 
 class ServiceBuilderTest {
     private final List<Object> said = new ArrayList<>();
-    private final StreamObserver<String> response = new StreamObserver<>() {
-        @Override
-        public void onNext(String answer) {
-            said.add(answer);
-        }
-
-        @Override
-        public void onError(Throwable failure) {
-            said.add(Problems.fromThrowable(failure).getReason());
-        }
-
-        @Override
-        public void onCompleted() {
-            said.add("end");
-        }
-    };
+    private final StreamObserver<String> response = new Callbacks<>(
+            said::add, failure -> said.add(Problems.fromThrowable(failure).getReason()), () -> said.add("end"));
 
     @Test
     void aResponseEndsTheCall() {

@@ -29,7 +29,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
@@ -43,16 +43,12 @@ class ClusterCommandsTest {
     @TempDir
     private static Path folder;
 
+    @AutoClose
     private TestNode node;
 
     @BeforeAll
     void start() throws NodeStartException {
         node = TestNode.start(folder.resolve("data"));
-    }
-
-    @AfterAll
-    void stop() {
-        node.close();
     }
 
     @Test

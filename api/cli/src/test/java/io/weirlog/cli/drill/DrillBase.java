@@ -10,6 +10,7 @@ import io.weirlog.client.WeirlogClient;
 import io.weirlog.server.config.ControllerKeys;
 import io.weirlog.server.config.RequestKeys;
 import io.weirlog.server.fixture.TestCluster;
+import io.weirlog.testing.Folders;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -161,13 +162,8 @@ abstract class DrillBase {
     }
 
     Path copyOfStopped(int node) throws IOException {
-        var original = dataDir(node);
         var copy = Files.createTempDirectory(folder, "copy").resolve("data");
-        try (var files = Files.walk(original)) {
-            for (var file : files.toList()) {
-                Files.copy(file, copy.resolve(original.relativize(file)));
-            }
-        }
+        Folders.copy(dataDir(node), copy);
         return copy;
     }
 

@@ -29,7 +29,7 @@ import java.util.OptionalDouble;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -43,8 +43,13 @@ class MigrateAccessTest {
     private static final QuotaSubject ANN = new QuotaSubject(Optional.of(Part.named("ann")), Optional.of(Part.DEFAULT));
 
     private final int kafkaPort = FreePorts.next();
+
+    @AutoClose
     private TestNode source;
+
+    @AutoClose
     private TestNode target;
+
     private Access original;
     private Access copy;
 
@@ -54,12 +59,6 @@ class MigrateAccessTest {
         target = TestNode.start(folder.resolve("target"));
         original = source.client().admin().access();
         copy = target.client().admin().access();
-    }
-
-    @AfterEach
-    void stop() {
-        target.close();
-        source.close();
     }
 
     private Console migrate(String... options) {

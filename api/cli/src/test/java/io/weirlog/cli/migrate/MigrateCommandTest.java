@@ -25,7 +25,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -43,9 +43,16 @@ class MigrateCommandTest {
     @TempDir
     private static Path folder;
 
+    @AutoClose
     private TestNode source;
+
+    @AutoClose
     private TestNode target;
+
+    @AutoClose
     private WeirlogClient original;
+
+    @AutoClose
     private WeirlogClient copy;
 
     @BeforeAll
@@ -56,14 +63,6 @@ class MigrateCommandTest {
                 .start();
         original = WeirlogClient.connect(source.clientAddress());
         copy = WeirlogClient.connect(target.clientAddress());
-    }
-
-    @AfterAll
-    void stop() {
-        original.close();
-        copy.close();
-        target.close();
-        source.close();
     }
 
     private Console migrate(String topic, String... options) {

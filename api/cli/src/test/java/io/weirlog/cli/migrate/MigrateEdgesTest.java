@@ -24,7 +24,7 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -39,8 +39,14 @@ import org.junit.jupiter.api.io.TempDir;
 class MigrateEdgesTest {
     private final int kafkaPort = FreePorts.next();
     private final String from = "127.0.0.1:" + kafkaPort;
+
+    @AutoClose
     private TestNode source;
+
+    @AutoClose
     private TestNode target;
+
+    @AutoClose
     private Admin kafka;
 
     /// Kafka's Java client refuses negative offsets, which other clients commit.
@@ -64,13 +70,6 @@ class MigrateEdgesTest {
         source = TwoClusters.servingKafka(folder.resolve("source"), kafkaPort).start();
         target = NodeSetup.in(folder.resolve("target")).start();
         kafka = Admin.create(Map.of("bootstrap.servers", from));
-    }
-
-    @AfterAll
-    void stop() {
-        kafka.close();
-        target.close();
-        source.close();
     }
 
     private Console migrate(int code, String topic, String... options) {

@@ -32,8 +32,8 @@ import java.util.concurrent.CancellationException;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -53,7 +53,9 @@ class MigrateSchemasTest {
     @TempDir
     private static Path folder;
 
+    @AutoClose
     private TestNode target;
+
     private Schemas schemas;
     private FakeRegistry source;
 
@@ -73,11 +75,6 @@ class MigrateSchemasTest {
         source.close();
         schemas.setMode("", SchemaMode.SCHEMA_MODE_UNSPECIFIED, false);
         schemas.setLevel("", CompatibilityLevel.COMPATIBILITY_LEVEL_UNSPECIFIED);
-    }
-
-    @AfterAll
-    void stop() {
-        target.close();
     }
 
     private static Console run(int code, TestNode node, String input, String line) {

@@ -30,7 +30,7 @@ import org.apache.kafka.common.message.MetadataRequestData.MetadataRequestTopic;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.MetadataResponse;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -39,8 +39,12 @@ import org.junit.jupiter.api.io.TempDir;
 class AutoTopicCreationTest {
     private static final int CLIENTS = 40;
 
+    @AutoClose
     private static TestCluster cluster;
+
     private static TestNode node;
+
+    @AutoClose
     private static Admin admin;
 
     @BeforeAll
@@ -51,12 +55,6 @@ class AutoTopicCreationTest {
                 .startAll();
         node = cluster.node(1);
         admin = Admins.of(node);
-    }
-
-    @AfterAll
-    static void stop() {
-        admin.close();
-        cluster.close();
     }
 
     @Test

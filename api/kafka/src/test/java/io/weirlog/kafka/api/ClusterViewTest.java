@@ -20,26 +20,23 @@ import org.apache.kafka.common.TopicCollection;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.security.authorizer.AclEntry;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// What Kafka's own client for administration finds out.
 class ClusterViewTest {
+    @AutoClose
     private static TestNode node;
+
+    @AutoClose
     private static Admin admin;
 
     @BeforeAll
     static void start(@TempDir Path folder) throws NodeStartException {
         node = KafkaSetup.in(folder).start();
         admin = Admins.of(node);
-    }
-
-    @AfterAll
-    static void stop() {
-        admin.close();
-        node.close();
     }
 
     @Test

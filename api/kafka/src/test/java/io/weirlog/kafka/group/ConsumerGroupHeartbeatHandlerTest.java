@@ -29,8 +29,8 @@ import org.apache.kafka.common.message.DeleteGroupsResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ConsumerGroupHeartbeatResponse;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -42,6 +42,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ConsumerGroupHeartbeatHandlerTest {
     private static final AtomicInteger GROUPS = new AtomicInteger();
 
+    @AutoClose
     private static TestNode common;
 
     private final String group = "readers-" + GROUPS.incrementAndGet();
@@ -69,11 +70,6 @@ class ConsumerGroupHeartbeatHandlerTest {
         if (!node.equals(common)) {
             node.close();
         }
-    }
-
-    @AfterAll
-    static void stop() {
-        common.close();
     }
 
     private ConsumerGroupHeartbeatRequestData first(String member) {

@@ -1,5 +1,6 @@
 package io.weirlog.server.archive;
 
+import static io.weirlog.testing.LogBatches.batchAt;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -24,7 +25,6 @@ import io.weirlog.record.RecordBatch;
 import io.weirlog.record.RecordReader;
 import io.weirlog.record.TransactionMarker;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -37,7 +37,7 @@ import java.util.Queue;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -45,7 +45,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// Logs that get their front back from real uploads.
 class BackfillTest {
+    @AutoClose("shutdownNow")
     private static final ScheduledExecutorService TIMERS = Executors.newSingleThreadScheduledExecutor();
+
     private static final String PADDING = "=" + "x".repeat(250);
 
     private final UploadScene scene;
@@ -56,11 +58,6 @@ class BackfillTest {
         scene = UploadScene.of();
         log = scene.log();
         keep(OptionalLong.empty(), OptionalLong.empty());
-    }
-
-    @AfterAll
-    static void stopTimers() {
-        TIMERS.shutdownNow();
     }
 
     private void keep(OptionalLong millis, OptionalLong bytes) {
@@ -134,14 +131,6 @@ class BackfillTest {
 
     private PartitionIdentity identity() {
         return new PartitionIdentity("t", new TopicPartition(scene.topic().id(), 0));
-    }
-
-    private static ByteBuffer batchAt(PartitionLog from, long offset) throws IOException {
-        try (var slice = ((ReadResult.Slice) from.read(new Offset(offset), 1, from.logEndOffset())).slice()) {
-            var bytes = ByteBuffer.allocate(slice.length());
-            slice.copyTo(bytes);
-            return bytes.flip();
-        }
     }
 
     /// The keys that a reader of committed records gets. Each batch has one offset.

@@ -1,5 +1,6 @@
 package io.weirlog.server.archive;
 
+import static io.weirlog.server.SomeBrokers.registration;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -28,8 +29,6 @@ import io.weirlog.metadata.command.NewTopic;
 import io.weirlog.metadata.command.RequestId;
 import io.weirlog.metadata.core.MetadataMachine;
 import io.weirlog.metadata.core.MetadataState;
-import io.weirlog.metadata.image.Endpoint;
-import io.weirlog.metadata.image.FeatureRange;
 import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.record.Compression;
 import io.weirlog.record.RecordBatch;
@@ -139,19 +138,7 @@ final class UploadScene implements ReplicationClock {
     }
 
     private void register() {
-        apply(new MetadataCommand.RegisterBroker(
-                request(),
-                BROKER,
-                request().value(),
-                Optional.empty(),
-                Map.of("client", new Endpoint("host", 1)),
-                false,
-                Optional.empty(),
-                List.of(),
-                FeatureRange.SUPPORTED,
-                Optional.empty(),
-                Map.of(),
-                OptionalLong.of(state.index())));
+        apply(registration(BROKER, false, OptionalLong.of(state.index())));
     }
 
     /// Starts a new uploader in a new leader epoch. The tasks of the former one still run.

@@ -1,22 +1,18 @@
 package io.weirlog.server.explain;
 
+import static io.weirlog.server.SomeBrokers.brokerImage;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
-import io.weirlog.common.BrokerEpoch;
 import io.weirlog.common.BrokerId;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.command.MetadataEvent;
 import io.weirlog.metadata.core.MetadataState;
-import io.weirlog.metadata.image.BrokerImage;
-import io.weirlog.metadata.image.Cordon;
 import io.weirlog.metadata.image.FeatureRange;
 import io.weirlog.server.metrics.ClusterMeters;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
 class LayoutNoticesTest {
@@ -27,18 +23,8 @@ class LayoutNoticesTest {
     }
 
     private static MetadataEvent broker(int id, int levelMax) {
-        return new MetadataEvent.BrokerRegistered(new BrokerImage(
-                new BrokerId(id),
-                new BrokerEpoch(0),
-                Optional.empty(),
-                Map.of(),
-                false,
-                false,
-                new UUID(2, id),
-                List.of(),
-                new FeatureRange(1, levelMax),
-                Optional.empty(),
-                Cordon.NONE));
+        return new MetadataEvent.BrokerRegistered(
+                brokerImage(new BrokerId(id), 0, false, Optional.empty(), new FeatureRange(1, levelMax)));
     }
 
     @Test

@@ -1,9 +1,9 @@
 package io.weirlog.server.explain;
 
+import static io.weirlog.server.SomeBrokers.brokerImage;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.weirlog.common.BrokerEpoch;
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.TopicId;
@@ -13,7 +13,6 @@ import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.command.MetadataEvent;
 import io.weirlog.metadata.core.MetadataState;
 import io.weirlog.metadata.image.BrokerImage;
-import io.weirlog.metadata.image.Cordon;
 import io.weirlog.metadata.image.FeatureRange;
 import io.weirlog.metadata.image.PartitionImage;
 import io.weirlog.metadata.image.TopicImage;
@@ -176,18 +175,7 @@ class ProductionChecksTest {
     }
 
     private BrokerImage broker(BrokerId id) {
-        return new BrokerImage(
-                id,
-                new BrokerEpoch(1),
-                Optional.of(racks.get(id.value() - 1)),
-                Map.of(),
-                false,
-                false,
-                new UUID(2, id.value()),
-                List.of(),
-                FeatureRange.SUPPORTED,
-                Optional.empty(),
-                Cordon.NONE);
+        return brokerImage(id, 1, false, Optional.of(racks.get(id.value() - 1)), FeatureRange.SUPPORTED);
     }
 
     private BrokerReport report(BrokerId id) {

@@ -1,9 +1,9 @@
 package io.weirlog.server.health;
 
+import static io.weirlog.server.SomeBrokers.brokerImage;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.weirlog.common.BrokerEpoch;
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.TopicId;
@@ -14,8 +14,6 @@ import io.weirlog.metadata.command.MetadataEvent;
 import io.weirlog.metadata.controller.LogEnd;
 import io.weirlog.metadata.core.MetadataState;
 import io.weirlog.metadata.image.BrokerImage;
-import io.weirlog.metadata.image.Cordon;
-import io.weirlog.metadata.image.FeatureRange;
 import io.weirlog.metadata.image.PartitionImage;
 import io.weirlog.metadata.image.PartitionReview;
 import io.weirlog.metadata.image.Reassignment;
@@ -108,18 +106,7 @@ class ClusterHealthTest {
     }
 
     private static BrokerImage broker(BrokerId id, boolean fenced) {
-        return new BrokerImage(
-                id,
-                new BrokerEpoch(id.value()),
-                Optional.empty(),
-                Map.of(),
-                fenced,
-                false,
-                new UUID(2, id.value()),
-                List.of(),
-                FeatureRange.SUPPORTED,
-                Optional.empty(),
-                Cordon.NONE);
+        return brokerImage(id, id.value(), fenced);
     }
 
     @Test

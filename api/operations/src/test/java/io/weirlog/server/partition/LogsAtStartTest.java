@@ -1,5 +1,6 @@
 package io.weirlog.server.partition;
 
+import static io.weirlog.server.SomeBrokers.partitionsIn;
 import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -92,7 +93,7 @@ class LogsAtStartTest {
     }
 
     private void run(MetadataState state) throws Exception {
-        try (var partitions = BrokerSnapshotTest.open(first, second)) {
+        try (var partitions = partitionsIn(first, second)) {
             follow(partitions, state);
         }
     }
@@ -209,7 +210,7 @@ class LogsAtStartTest {
             }
             return CompletableFuture.completedFuture(new MetadataReply.Done(state.index()));
         };
-        try (var partitions = BrokerSnapshotTest.open(first, second);
+        try (var partitions = partitionsIn(first, second);
                 var timers = Executors.newSingleThreadScheduledExecutor()) {
             var feed = new FixedFeed(MetadataImage.of(state));
             assertTrue(new BrokerRecovery(SELF, feed, client, partitions, timers, timers)

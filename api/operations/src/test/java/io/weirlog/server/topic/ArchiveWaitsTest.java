@@ -1,5 +1,6 @@
 package io.weirlog.server.topic;
 
+import static io.weirlog.server.SomeBrokers.registration;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
@@ -10,12 +11,8 @@ import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.command.RequestId;
 import io.weirlog.metadata.core.MetadataMachine;
 import io.weirlog.metadata.core.MetadataState;
-import io.weirlog.metadata.image.Endpoint;
-import io.weirlog.metadata.image.FeatureRange;
 import io.weirlog.server.request.ProblemException;
-import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
@@ -38,19 +35,7 @@ class ArchiveWaitsTest {
 
     @Test
     void anOvertakenDeletionSparesANewTopicOfTheSameName() {
-        apply(new MetadataCommand.RegisterBroker(
-                request(),
-                new BrokerId(1),
-                UUID.randomUUID(),
-                Optional.empty(),
-                Map.of("client", new Endpoint("host", 1)),
-                false,
-                Optional.empty(),
-                List.of(),
-                FeatureRange.SUPPORTED,
-                Optional.empty(),
-                Map.of(),
-                OptionalLong.empty()));
+        apply(registration(new BrokerId(1), false, OptionalLong.empty()));
         var flushed = create().topic("t").orElseThrow();
         var slow = new MetadataCommand.DeleteTopic(request(), "t");
         var fast = new MetadataCommand.DeleteTopic(request(), "t");

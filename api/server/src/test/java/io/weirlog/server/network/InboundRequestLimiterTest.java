@@ -30,6 +30,7 @@ import io.weirlog.server.grpc.consume.UnreadAnswers;
 import io.weirlog.server.metrics.RequestMonitor;
 import io.weirlog.server.request.RequestMemory;
 import io.weirlog.server.tls.NodeTls;
+import io.weirlog.testing.Callbacks;
 import io.weirlog.testing.RawHttp2;
 import io.weirlog.v1.AdminServiceGrpc;
 import io.weirlog.v1.DescribeTopicRequest;
@@ -95,28 +96,21 @@ class InboundRequestLimiterTest {
         @Override
         public StreamObserver<ProduceRequest> produce(StreamObserver<ProduceResponse> responses) {
             var unread = new UnreadAnswers(unreadMemory, Optional.empty());
-            return new StreamObserver<>() {
-                @Override
-                public void onNext(ProduceRequest request) {
-                    if (request.getInitial().getClientId().equals(LARGE)) {
-                        responses.onNext(ProduceResponse.newBuilder()
-                                .setInitial(ProduceInitialized.newBuilder().setClusterId("x".repeat(WINDOW_BYTES + 1)))
-                                .build());
-                        unread.add(WINDOW_BYTES);
-                        unread.end();
-                        responses.onCompleted();
-                        endedUnread.complete(unread);
-                    }
-                }
-
-                @Override
-                public void onError(Throwable cancelled) {}
-
-                @Override
-                public void onCompleted() {
-                    responses.onCompleted();
-                }
-            };
+            return new Callbacks<>(
+                    request -> {
+                        if (request.getInitial().getClientId().equals(LARGE)) {
+                            responses.onNext(ProduceResponse.newBuilder()
+                                    .setInitial(
+                                            ProduceInitialized.newBuilder().setClusterId("x".repeat(WINDOW_BYTES + 1)))
+                                    .build());
+                            unread.add(WINDOW_BYTES);
+                            unread.end();
+                            responses.onCompleted();
+                            endedUnread.complete(unread);
+                        }
+                    },
+                    _ -> {},
+                    responses::onCompleted);
         }
     }
 
@@ -402,20 +396,7 @@ class InboundRequestLimiterTest {
     }
 
     private static StreamObserver<ProduceResponse> observer(CompletableFuture<Throwable> ended) {
-        return new StreamObserver<>() {
-            @Override
-            public void onNext(ProduceResponse response) {}
-
-            @Override
-            public void onError(Throwable failure) {
-                ended.complete(failure);
-            }
-
-            @Override
-            public void onCompleted() {
-                ended.complete(Status.OK.asRuntimeException());
-            }
-        };
+        return new Callbacks<>(_ -> {}, ended::complete, () -> ended.complete(Status.OK.asRuntimeException()));
     }
 
     /// Nothing is left over of requests that are answered, whatever their size, and whether they are compressed.

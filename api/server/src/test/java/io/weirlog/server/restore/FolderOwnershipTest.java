@@ -1,5 +1,6 @@
 package io.weirlog.server.restore;
 
+import static io.weirlog.server.SomeBrokers.registration;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -25,8 +26,6 @@ import io.weirlog.metadata.command.MetadataReply;
 import io.weirlog.metadata.command.NewTopic;
 import io.weirlog.metadata.core.MetadataMachine;
 import io.weirlog.metadata.core.MetadataState;
-import io.weirlog.metadata.image.Endpoint;
-import io.weirlog.metadata.image.FeatureRange;
 import io.weirlog.metadata.image.MetadataLineage;
 import io.weirlog.server.Uuids;
 import io.weirlog.server.store.ClusterMarker;
@@ -37,7 +36,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -61,19 +59,7 @@ class FolderOwnershipTest {
         state = state.evolve(new MetadataEvent.FeatureLevelFinalized(level));
         elect();
         for (int id = 1; id <= 2; id++) {
-            apply(new MetadataCommand.RegisterBroker(
-                    Uuids.newRequestId(),
-                    new BrokerId(id),
-                    UUID.randomUUID(),
-                    Optional.empty(),
-                    Map.of("client", new Endpoint("host", id)),
-                    false,
-                    Optional.empty(),
-                    List.of(),
-                    FeatureRange.SUPPORTED,
-                    Optional.empty(),
-                    Map.of(),
-                    OptionalLong.of(state.index())));
+            apply(registration(new BrokerId(id), false, OptionalLong.of(state.index())));
         }
         apply(new ArchiveRequest.Claim("own"));
         ClusterMarker.put(store, "own", "own");

@@ -12,6 +12,7 @@ import io.weirlog.server.config.ArchiveKeys;
 import io.weirlog.server.config.NodeKeys;
 import io.weirlog.server.fixture.NodeSetup;
 import io.weirlog.server.fixture.TestNode;
+import io.weirlog.testing.Folders;
 import io.weirlog.testing.FreePorts;
 import io.weirlog.v1.BrokerArchiveStatus;
 import io.weirlog.v1.CheckHealthRequest;
@@ -117,10 +118,6 @@ abstract class RivalScene {
     }
 
     void copy(String from, String to) throws IOException {
-        try (var files = Files.walk(folder.resolve(from))) {
-            for (var file : files.toList()) {
-                Files.copy(file, folder.resolve(to).resolve(folder.resolve(from).relativize(file)));
-            }
-        }
+        Folders.copy(folder.resolve(from), folder.resolve(to));
     }
 }

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
-import io.grpc.stub.StreamObserver;
 import io.weirlog.metadata.access.AccessEvent;
 import io.weirlog.metadata.access.AccessImage;
 import io.weirlog.metadata.access.AccessToken;
@@ -21,6 +20,7 @@ import io.weirlog.server.grpc.auth.LoginCall;
 import io.weirlog.server.request.ClientIdentity;
 import io.weirlog.server.request.ClientIdentity.Principal;
 import io.weirlog.server.request.LoginMethod;
+import io.weirlog.testing.Callbacks;
 import io.weirlog.v1.LoginRequest;
 import io.weirlog.v1.LoginResponse;
 import io.weirlog.v1.PasswordMechanism;
@@ -307,20 +307,7 @@ class AuthenticatorTest {
         var refusals = new ArrayList<Throwable>();
         var login = new LoginCall(
                 authenticator,
-                new StreamObserver<>() {
-                    @Override
-                    public void onNext(LoginResponse answer) {
-                        answers.add(answer);
-                    }
-
-                    @Override
-                    public void onError(Throwable refused) {
-                        refusals.add(refused);
-                    }
-
-                    @Override
-                    public void onCompleted() {}
-                },
+                new Callbacks<>(answers::add, refusals::add),
                 Authorizer.OPEN,
                 ClientIdentity.at("client", Optional.empty()),
                 _ -> CompletableFuture.completedFuture(false));

@@ -1,12 +1,12 @@
 package io.weirlog.server.transaction;
 
+import static io.weirlog.server.SomeBrokers.relayTo;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.coordinator.transaction.Producer;
 import io.weirlog.coordinator.transaction.TransactionReply;
@@ -19,11 +19,8 @@ import io.weirlog.server.InternalTopics;
 import io.weirlog.server.coordinator.Coordinators;
 import io.weirlog.server.coordinator.LoneBroker;
 import io.weirlog.server.fixture.LedPartition;
-import io.weirlog.server.peer.NodeIdentity;
-import io.weirlog.server.relay.Relay;
 import io.weirlog.server.request.ProblemException;
 import io.weirlog.server.security.CallRights;
-import io.weirlog.server.tls.NodeTls;
 import io.weirlog.v1.AbortTransactionRequest;
 import io.weirlog.v1.ErrorReason;
 import java.nio.file.Path;
@@ -149,9 +146,7 @@ class LostMarkersTest {
 
     @Test
     void aLeaderThatMayBeDeposedDoesNotSayWhatIsOpen(@TempDir Path folder) throws Exception {
-        var meters = new SimpleMeterRegistry();
-        var self = new NodeIdentity("c", LedPartition.SELF);
-        try (var relay = new Relay(self, NodeTls.off(meters), _ -> Optional.empty(), 1 << 20, 1, meters);
+        try (var relay = relayTo(Optional.empty(), 1);
                 var cutOff = new LedPartition(folder, List.of(LedPartition.SELF, LoneBroker.ANOTHER))) {
             var calls = new LostMarkerCalls(cutOff.topics, cutOff.partitions, coordinators(), relay);
             assertEquals(ErrorReason.ERROR_REASON_NO_LEADER, refusal(calls.find(LedPartition.ID, PRODUCER)));

@@ -1,30 +1,20 @@
 package io.weirlog.server.coordinator;
 
-import io.weirlog.common.BrokerEpoch;
+import static io.weirlog.server.SomeBrokers.brokerImage;
+import static io.weirlog.server.SomeBrokers.partitionsIn;
+
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.TopicId;
-import io.weirlog.log.CleanerConfig;
-import io.weirlog.log.storage.FileStorage;
 import io.weirlog.metadata.LocalFeed;
 import io.weirlog.metadata.command.Election;
 import io.weirlog.metadata.command.ElectionReason;
 import io.weirlog.metadata.command.MetadataEvent;
 import io.weirlog.metadata.core.MetadataState;
-import io.weirlog.metadata.image.BrokerImage;
-import io.weirlog.metadata.image.Cordon;
 import io.weirlog.metadata.image.FeatureRange;
 import io.weirlog.metadata.image.PartitionImage;
 import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.replication.ReplicaManager;
-import io.weirlog.replication.ReplicaManagerConfig;
-import io.weirlog.replication.directory.AbsentDirectories;
-import io.weirlog.replication.directory.DataDirectory;
-import io.weirlog.replication.directory.DiskSpace;
-import io.weirlog.replication.execution.ReplicationClock;
-import io.weirlog.replication.link.ReplicaTransport;
-import io.weirlog.replication.partition.IsrController;
-import io.weirlog.replication.sync.SyncConfig;
 import io.weirlog.server.partition.BrokerMetadataPublisher;
 import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.server.partition.TopicSettings;
@@ -35,7 +25,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
@@ -58,41 +47,11 @@ public final class LoneBroker implements AutoCloseable {
     private MetadataState metadata = MetadataState.EMPTY;
 
     public LoneBroker(Path folder) throws Exception {
-        partitions = new ReplicaManager(
-                SELF,
-                new FileStorage(),
-                new ReplicaManagerConfig(
-                        List.of(DataDirectory.of(folder)),
-                        AbsentDirectories.NONE,
-                        1,
-                        1024,
-                        new SyncConfig(1, true),
-                        1,
-                        Duration.ofMinutes(1),
-                        Duration.ofMinutes(1),
-                        Duration.ofSeconds(30),
-                        Duration.ofSeconds(1),
-                        CleanerConfig.DEFAULTS,
-                        OptionalLong.empty(),
-                        DiskSpace.UNKNOWN),
-                ReplicationClock.SYSTEM,
-                ReplicaTransport.NONE,
-                IsrController.NONE);
+        partitions = partitionsIn(folder);
         faults = new FaultyPartitions(CoordinatorPartitions.of(partitions));
         broker = new BrokerMetadataPublisher(SELF, partitions, new TopicSettings(Duration.ofDays(1)));
         broker.onSnapshot(feed.image());
-        apply(List.of(new MetadataEvent.BrokerRegistered(new BrokerImage(
-                SELF,
-                new BrokerEpoch(1),
-                Optional.empty(),
-                Map.of(),
-                false,
-                false,
-                new UUID(0, 1),
-                List.of(),
-                FeatureRange.SUPPORTED,
-                Optional.empty(),
-                Cordon.NONE))));
+        apply(List.of(new MetadataEvent.BrokerRegistered(brokerImage(SELF, 1, false))));
     }
 
     public FaultyPartitions faults() {

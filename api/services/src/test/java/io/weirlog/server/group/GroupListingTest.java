@@ -1,16 +1,13 @@
 package io.weirlog.server.group;
 
+import static io.weirlog.server.SomeBrokers.relayTo;
 import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.weirlog.coordinator.group.GroupConfig;
 import io.weirlog.server.coordinator.LoneBroker;
-import io.weirlog.server.peer.NodeIdentity;
-import io.weirlog.server.relay.Relay;
 import io.weirlog.server.security.CallRights;
-import io.weirlog.server.tls.NodeTls;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.ListGroupsRequest;
 import io.weirlog.v1.Problem;
@@ -32,9 +29,7 @@ class GroupListingTest {
     @Test
     @Timeout(60)
     void aPartitionWithoutALeaderIsAProblem(@TempDir Path folder) throws Exception {
-        var meters = new SimpleMeterRegistry();
-        var self = new NodeIdentity("c", LoneBroker.SELF);
-        try (var relay = new Relay(self, NodeTls.off(meters), _ -> Optional.empty(), 1 << 20, 1, meters);
+        try (var relay = relayTo(Optional.empty(), 1);
                 var broker = new LoneBroker(folder)) {
             broker.create(OffsetsTopic.NAME, 2);
             var coordinators = broker.coordinate(new GroupKind(GroupConfig.DEFAULT));

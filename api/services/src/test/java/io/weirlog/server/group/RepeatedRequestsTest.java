@@ -1,11 +1,11 @@
 package io.weirlog.server.group;
 
+import static io.weirlog.server.SomeBrokers.relayTo;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.weirlog.coordinator.group.GroupConfig;
 import io.weirlog.coordinator.group.GroupReply;
 import io.weirlog.coordinator.group.GroupRequest;
@@ -21,11 +21,9 @@ import io.weirlog.server.coordinator.Coordinators;
 import io.weirlog.server.coordinator.LoneBroker;
 import io.weirlog.server.coordinator.TopicCreation;
 import io.weirlog.server.partition.TopicLookup;
-import io.weirlog.server.peer.NodeIdentity;
 import io.weirlog.server.relay.Relay;
 import io.weirlog.server.relay.RelayedRpc;
 import io.weirlog.server.request.ProblemException;
-import io.weirlog.server.tls.NodeTls;
 import io.weirlog.v1.CommitOffsetsRequest;
 import io.weirlog.v1.DeleteGroupRequest;
 import io.weirlog.v1.ErrorReason;
@@ -60,13 +58,7 @@ class RepeatedRequestsTest {
     private static final long END = 1_000;
     private static final long WAIT_MILLIS = 30_000;
 
-    private final Relay relay = new Relay(
-            new NodeIdentity("c", LoneBroker.SELF),
-            NodeTls.off(new SimpleMeterRegistry()),
-            _ -> Optional.empty(),
-            1 << 20,
-            1,
-            new SimpleMeterRegistry());
+    private final Relay relay = relayTo(Optional.empty(), 1);
     private LoneBroker broker;
     private Coordinators<GroupRequest, GroupReply> coordinators;
     private CoordinatorCalls<GroupRequest, GroupReply> calls;

@@ -1,9 +1,9 @@
 package io.weirlog.server.schema;
 
+import static io.weirlog.server.SomeBrokers.relayTo;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.weirlog.metadata.LocalFeed;
 import io.weirlog.metadata.MetadataClient;
 import io.weirlog.server.config.NodeConfig;
@@ -11,10 +11,7 @@ import io.weirlog.server.coordinator.CoordinatorCalls;
 import io.weirlog.server.coordinator.LoneBroker;
 import io.weirlog.server.coordinator.TopicCreation;
 import io.weirlog.server.partition.TopicLookup;
-import io.weirlog.server.peer.NodeIdentity;
-import io.weirlog.server.relay.Relay;
 import io.weirlog.server.relay.RelayedRpc;
-import io.weirlog.server.tls.NodeTls;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -27,13 +24,11 @@ class SchemaArchiverTest {
     /// Checkpoints and uploads of records without schemas go on after an IOException, and after no other.
     @Test
     void aSaveWithoutControllersFailsLikeAnyOther(@TempDir Path folder) throws Exception {
-        var meters = new SimpleMeterRegistry();
-        var self = new NodeIdentity("c", LoneBroker.SELF);
         var away = new IOException("no quorum");
         MetadataClient metadata = _ -> CompletableFuture.failedFuture(away);
         try (var broker = new LoneBroker(folder);
                 var feed = new LocalFeed();
-                var relay = new Relay(self, NodeTls.off(meters), _ -> Optional.empty(), 1 << 20, 1, meters)) {
+                var relay = relayTo(Optional.empty(), 1)) {
             var executor = broker.executor();
             var topics = new TopicLookup(feed, LoneBroker.SELF, () -> CompletableFuture.failedFuture(away), executor);
             var kind = new SchemaKind(1 << 20, new SchemaIds(topics::image, metadata, Optional.empty()));

@@ -1,5 +1,6 @@
 package io.weirlog.server.transaction;
 
+import static io.weirlog.server.SomeBrokers.relayTo;
 import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -10,7 +11,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.ByteString;
 import io.grpc.Context;
 import io.grpc.Status;
-import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.record.TransactionMarker.Outcome;
 import io.weirlog.server.InternalTopics;
@@ -19,11 +19,9 @@ import io.weirlog.server.Uuids;
 import io.weirlog.server.coordinator.CoordinatorCalls;
 import io.weirlog.server.coordinator.LoneBroker;
 import io.weirlog.server.coordinator.TopicCreation;
-import io.weirlog.server.peer.NodeIdentity;
 import io.weirlog.server.relay.Relay;
 import io.weirlog.server.relay.RelayedRpc;
 import io.weirlog.server.request.ProblemException;
-import io.weirlog.server.tls.NodeTls;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.GroupOffsets;
 import io.weirlog.v1.OffsetCommit;
@@ -62,13 +60,7 @@ class AtomicWritesTest {
     private final AtomicInteger begun = new AtomicInteger();
     private final SomeLogs logs = new SomeLogs();
     private final SomeLeaders leaders = new SomeLeaders();
-    private final Relay relay = new Relay(
-            new NodeIdentity("c", LoneBroker.SELF),
-            NodeTls.off(new SimpleMeterRegistry()),
-            _ -> Optional.empty(),
-            1 << 20,
-            1,
-            new SimpleMeterRegistry());
+    private final Relay relay = relayTo(Optional.empty(), 1);
     private LoneBroker broker;
     private WritePlans plans;
     private AtomicWrites writes;

@@ -1,10 +1,10 @@
 package io.weirlog.server.transaction;
 
+import static io.weirlog.server.SomeBrokers.relayTo;
 import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
-import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.coordinator.transaction.Producer;
@@ -18,10 +18,8 @@ import io.weirlog.server.coordinator.Coordinators;
 import io.weirlog.server.coordinator.LoneBroker;
 import io.weirlog.server.coordinator.TopicCreation;
 import io.weirlog.server.partition.OpenTransactions.Confirmation;
-import io.weirlog.server.peer.NodeIdentity;
 import io.weirlog.server.relay.Relay;
 import io.weirlog.server.relay.RelayedRpc;
-import io.weirlog.server.tls.NodeTls;
 import io.weirlog.testing.Await;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -46,13 +44,7 @@ class PartitionConfirmationsTest {
 
     private final ScheduledExecutorService timers = Executors.newSingleThreadScheduledExecutor();
     private final BlockingQueue<Runnable> questions = new LinkedBlockingQueue<>();
-    private final Relay relay = new Relay(
-            new NodeIdentity("c", LoneBroker.SELF),
-            NodeTls.off(new SimpleMeterRegistry()),
-            _ -> Optional.empty(),
-            1 << 20,
-            1,
-            new SimpleMeterRegistry());
+    private final Relay relay = relayTo(Optional.empty(), 1);
     private LoneBroker broker;
     private Coordinators<TransactionRequest, TransactionReply> coordinators;
     private TopicId topic;

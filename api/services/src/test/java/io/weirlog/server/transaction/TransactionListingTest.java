@@ -1,16 +1,13 @@
 package io.weirlog.server.transaction;
 
+import static io.weirlog.server.SomeBrokers.relayTo;
 import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.weirlog.server.InternalTopics;
 import io.weirlog.server.coordinator.LoneBroker;
-import io.weirlog.server.peer.NodeIdentity;
-import io.weirlog.server.relay.Relay;
 import io.weirlog.server.security.CallRights;
-import io.weirlog.server.tls.NodeTls;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.ListTransactionsRequest;
 import io.weirlog.v1.Problem;
@@ -33,9 +30,7 @@ class TransactionListingTest {
 
     @Test
     void aPartitionWithoutALeaderIsAProblem(@TempDir Path folder) throws Exception {
-        var meters = new SimpleMeterRegistry();
-        var self = new NodeIdentity("c", LoneBroker.SELF);
-        try (var relay = new Relay(self, NodeTls.off(meters), _ -> Optional.empty(), 1 << 20, 1, meters);
+        try (var relay = relayTo(Optional.empty(), 1);
                 var broker = new LoneBroker(folder)) {
             broker.raiseFeatureLevel();
             broker.create(InternalTopics.TRANSACTIONS, 2);

@@ -7,15 +7,14 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.grpc.Channel;
-import io.grpc.stub.StreamObserver;
 import io.weirlog.server.config.RequestKeys;
+import io.weirlog.testing.Callbacks;
 import io.weirlog.v1.AclOperation;
 import io.weirlog.v1.AclResourceType;
 import io.weirlog.v1.AdminServiceGrpc;
 import io.weirlog.v1.CommitOffsetsRequest;
 import io.weirlog.v1.CommitResult;
 import io.weirlog.v1.ConsumeInitial;
-import io.weirlog.v1.ConsumeResponse;
 import io.weirlog.v1.ConsumerServiceGrpc;
 import io.weirlog.v1.GroupSubscription;
 import io.weirlog.v1.GroupsServiceGrpc;
@@ -49,24 +48,16 @@ class GroupSharesTest {
     /// The message with which a stream of the group ends; empty text if it is served.
     private static String refusalOfStream(Channel user, String group) {
         var outcome = new CompletableFuture<String>();
-        var stream = ConsumerServiceGrpc.newStub(user).consume(new StreamObserver<>() {
-            @Override
-            public void onNext(ConsumeResponse response) {
-                if (response.hasAssigned()) {
-                    outcome.complete("");
-                }
-            }
-
-            @Override
-            public void onError(Throwable failure) {
-                outcome.complete(Problems.fromThrowable(failure).getMessage());
-            }
-
-            @Override
-            public void onCompleted() {
-                outcome.complete("the stream has ended");
-            }
-        });
+        var stream = ConsumerServiceGrpc.newStub(user)
+                .consume(new Callbacks<>(
+                        response -> {
+                            if (response.hasAssigned()) {
+                                outcome.complete("");
+                            }
+                        },
+                        failure ->
+                                outcome.complete(Problems.fromThrowable(failure).getMessage()),
+                        () -> outcome.complete("the stream has ended")));
         var subscription = GroupSubscription.newBuilder().setGroupId(group).addTopics(TOPIC);
         stream.onNext(openConsume(ConsumeInitial.newBuilder().setGroup(subscription)));
         var message = outcome.join();

@@ -2,13 +2,12 @@ package io.weirlog.server.grpc.auth;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.grpc.stub.StreamObserver;
 import io.weirlog.server.fixture.NodeSetup;
 import io.weirlog.testing.Await;
+import io.weirlog.testing.Callbacks;
 import io.weirlog.v1.AclOperation;
 import io.weirlog.v1.AclResourceType;
 import io.weirlog.v1.ErrorReason;
-import io.weirlog.v1.ProduceResponse;
 import io.weirlog.v1.ProducerServiceGrpc;
 import io.weirlog.wire.Problems;
 import java.io.BufferedReader;
@@ -137,18 +136,7 @@ class HttpLoginsTest {
     @Test
     void aReplacedAdminTokenCountsWithoutARestart() throws Exception {
         var ended = new CompletableFuture<Throwable>();
-        var _ = ProducerServiceGrpc.newStub(node.admin()).produce(new StreamObserver<>() {
-            @Override
-            public void onNext(ProduceResponse response) {}
-
-            @Override
-            public void onError(Throwable failure) {
-                ended.complete(failure);
-            }
-
-            @Override
-            public void onCompleted() {}
-        });
+        var _ = ProducerServiceGrpc.newStub(node.admin()).produce(new Callbacks<>(_ -> {}, ended::complete));
         node.token("ann"); // Follows the stream on the same connection, so the stream has logged in.
 
         Files.writeString(folder.resolve("admin-token"), SECOND_TOKEN + "\n");

@@ -11,20 +11,17 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.Message;
 import io.grpc.Channel;
-import io.grpc.stub.StreamObserver;
 import io.weirlog.metadata.access.ScramMechanism;
+import io.weirlog.server.StreamProbe;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.server.security.BrokerAuthenticator;
 import io.weirlog.server.security.ScramClient;
-import io.weirlog.testing.Await;
 import io.weirlog.v1.AccessServiceGrpc;
 import io.weirlog.v1.AclOperation;
 import io.weirlog.v1.AclResourceType;
 import io.weirlog.v1.AdminServiceGrpc;
 import io.weirlog.v1.AppendRequest;
-import io.weirlog.v1.Assigned;
 import io.weirlog.v1.CommitOffsetsRequest;
 import io.weirlog.v1.ConsumeResponse;
 import io.weirlog.v1.ConsumerServiceGrpc;
@@ -41,7 +38,6 @@ import io.weirlog.v1.MeasureTopicsRequest;
 import io.weirlog.v1.MemberSubscription;
 import io.weirlog.v1.OffsetCommit;
 import io.weirlog.v1.PasswordMechanism;
-import io.weirlog.v1.PasswordVerifier;
 import io.weirlog.v1.ProduceRequest;
 import io.weirlog.v1.ProduceResponse;
 import io.weirlog.v1.ProducerSequence;
@@ -54,7 +50,6 @@ import io.weirlog.v1.TopicRecords;
 import io.weirlog.v1.TopicSummary;
 import io.weirlog.v1.TransactionServiceGrpc;
 import io.weirlog.v1.WriteRequest;
-import io.weirlog.wire.Problems;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -64,8 +59,6 @@ import java.nio.file.Path;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -106,70 +99,41 @@ class SecuredCallsTest {
                 .toList();
     }
 
-    /// What comes back on a stream: messages, and in the end an error.
-    private static final class Answers<R> implements StreamObserver<R> {
-        private final BlockingQueue<Object> all = new LinkedBlockingQueue<>();
-
-        @Override
-        public void onNext(R answer) {
-            all.add(answer);
-        }
-
-        @Override
-        public void onError(Throwable failure) {
-            all.add(Problems.fromThrowable(failure).getReason());
-        }
-
-        @Override
-        public void onCompleted() {
-            all.add("completed");
-        }
-
-        Object next() throws InterruptedException {
-            return Await.next(all);
-        }
-    }
-
     private void addUser(String name, String password) throws Exception {
-        var mechanism = ScramMechanism.SCRAM_SHA_256;
-        var credential = ScramClient.credential(mechanism, password);
         node.access()
                 .createUser(CreateUserRequest.newBuilder()
                         .setName(name)
-                        .addVerifiers(PasswordVerifier.newBuilder()
-                                .setMechanism(PasswordMechanism.PASSWORD_MECHANISM_SCRAM_SHA_256)
-                                .setSalt(ByteString.copyFrom(credential.salt().toByteArray()))
-                                .setIterations(credential.iterations())
-                                .setStoredKey(ByteString.copyFrom(
-                                        credential.storedKey().toByteArray()))
-                                .setServerKey(ByteString.copyFrom(
-                                        credential.serverKey().toByteArray())))
+                        .addVerifiers(Callers.verifier(password))
                         .build());
     }
 
     @Test
     void anExchangeGivesATokenForTheCallsThatFollow() throws Exception {
         addUser("eva", "pencil");
-        assertEquals(ErrorReason.ERROR_REASON_LOGIN_REFUSED, login("eva", "wrong"));
-        assertEquals(ErrorReason.ERROR_REASON_LOGIN_REFUSED, login("nobody", "pencil"));
-        var token = ((LoginResponse) login("eva", "pencil")).getToken();
+        assertEquals(ErrorReason.ERROR_REASON_LOGIN_REFUSED, refusalOfLogin("eva", "wrong"));
+        assertEquals(ErrorReason.ERROR_REASON_LOGIN_REFUSED, refusalOfLogin("nobody", "pencil"));
+        var token = login("eva", "pencil").next().getToken();
         allow("eva", AclOperation.ACL_OPERATION_DESCRIBE, "orders");
         assertEquals(List.of("orders"), topics(node.showing("bearer " + token)));
     }
 
-    private Object login(String user, String password) throws Exception {
-        var answers = new Answers<LoginResponse>();
+    private ErrorReason refusalOfLogin(String user, String password) throws Exception {
+        return login(user, password).failureBefore(_ -> true).getReason();
+    }
+
+    private StreamProbe<LoginResponse> login(String user, String password) throws Exception {
+        var answers = new StreamProbe<LoginResponse>();
         var requests = AccessServiceGrpc.newStub(node.channel).login(answers);
         var client = new ScramClient(ScramMechanism.SCRAM_SHA_256, user, password, "abc");
         requests.onNext(LoginRequest.newBuilder()
                 .setMechanism(PasswordMechanism.PASSWORD_MECHANISM_SCRAM_SHA_256)
                 .setMessage(ByteString.copyFrom(client.first()))
                 .build());
-        var challenge = ((LoginResponse) answers.next()).getMessage().toByteArray();
+        var challenge = answers.next().getMessage().toByteArray();
         requests.onNext(LoginRequest.newBuilder()
                 .setMessage(ByteString.copyFrom(client.last(challenge)))
                 .build());
-        return answers.next();
+        return answers;
     }
 
     @Test
@@ -197,19 +161,15 @@ class SecuredCallsTest {
     @Test
     void anAppendThatIsRefusedDoesNotEndItsStream() throws Exception {
         allow("writer", AclOperation.ACL_OPERATION_WRITE, "orders");
-        var answers = new Answers<ProduceResponse>();
+        var answers = new StreamProbe<ProduceResponse>();
         var requests = ProducerServiceGrpc.newStub(node.as("writer")).produce(answers);
         requests.onNext(openProduce());
-        assertTrue(((ProduceResponse) answers.next()).hasInitial());
+        assertTrue(answers.next().hasInitial());
         for (var topic : List.of("secrets", "not-there")) {
             requests.onNext(append(1, topic));
             assertEquals(
                     ErrorReason.ERROR_REASON_NOT_ALLOWED,
-                    ((ProduceResponse) answers.next())
-                            .getResult()
-                            .getFailure()
-                            .getProblem()
-                            .getReason());
+                    answers.next().getResult().getFailure().getProblem().getReason());
         }
         var named = append(3, "orders").toBuilder();
         named.getAppendBuilder().setProducer(ProducerSequence.newBuilder().setClientId("meter-1"));
@@ -217,34 +177,24 @@ class SecuredCallsTest {
         assertEquals(
                 "another user could choose the same `producer.client_id`: use a random UUID, or give 'writer' the"
                         + " right to WRITE transactional id meter-1",
-                ((ProduceResponse) answers.next())
-                        .getResult()
-                        .getFailure()
-                        .getProblem()
-                        .getMessage());
+                answers.next().getResult().getFailure().getProblem().getMessage());
         requests.onNext(append(2, "orders"));
-        assertTrue(((ProduceResponse) answers.next()).getResult().hasAppended());
+        assertTrue(answers.next().getResult().hasAppended());
         node.withdraw(Callers.rule(
                 "writer", AclOperation.ACL_OPERATION_WRITE, AclResourceType.ACL_RESOURCE_TYPE_TOPIC, "orders"));
-        assertEquals(ErrorReason.ERROR_REASON_NOT_ALLOWED, end(answers), "there is nothing left that it may write to");
+        assertEquals(
+                ErrorReason.ERROR_REASON_NOT_ALLOWED,
+                answers.failure().getReason(),
+                "there is nothing left that it may write to");
     }
 
-    private Answers<ConsumeResponse> reading(Channel channel) throws Exception {
-        var answers = new Answers<ConsumeResponse>();
+    private StreamProbe<ConsumeResponse> reading(Channel channel) throws Exception {
+        var answers = new StreamProbe<ConsumeResponse>();
         var requests = ConsumerServiceGrpc.newStub(channel).consume(answers);
         requests.onNext(openConsume(readerOf("orders")));
-        assertTrue(((ConsumeResponse) answers.next()).hasInitial());
-        assertTrue(((ConsumeResponse) answers.next()).hasAssigned());
+        assertTrue(answers.next().hasInitial());
+        assertTrue(answers.next().hasAssigned());
         return answers;
-    }
-
-    /// Passes by what a stream says until then, such as that it lives.
-    private static Object end(Answers<?> answers) throws Exception {
-        var next = answers.next();
-        while (next instanceof Message) {
-            next = answers.next();
-        }
-        return next;
     }
 
     @Test
@@ -253,7 +203,7 @@ class SecuredCallsTest {
         var answers = reading(node.as("reader"));
         node.withdraw(Callers.rule(
                 "reader", AclOperation.ACL_OPERATION_READ, AclResourceType.ACL_RESOURCE_TYPE_TOPIC, "orders"));
-        assertEquals(ErrorReason.ERROR_REASON_NOT_ALLOWED, end(answers));
+        assertEquals(ErrorReason.ERROR_REASON_NOT_ALLOWED, answers.failure().getReason());
     }
 
     @Test
@@ -268,7 +218,7 @@ class SecuredCallsTest {
                         .setRole("readers")
                         .setUser("teammate")
                         .build());
-        assertEquals(ErrorReason.ERROR_REASON_NOT_ALLOWED, end(answers));
+        assertEquals(ErrorReason.ERROR_REASON_NOT_ALLOWED, answers.failure().getReason());
     }
 
     @Test
@@ -280,7 +230,7 @@ class SecuredCallsTest {
                 .revokeToken(RevokeTokenRequest.newBuilder()
                         .setId(io.weirlog.metadata.access.AccessToken.idOf(BrokerAuthenticator.hash(token)))
                         .build());
-        assertEquals(ErrorReason.ERROR_REASON_LOGIN_EXPIRED, end(answers));
+        assertEquals(ErrorReason.ERROR_REASON_LOGIN_EXPIRED, answers.failure().getReason());
     }
 
     /// `Heartbeat` changes a member's subscription, and takes only the right to describe the topics.
@@ -291,10 +241,10 @@ class SecuredCallsTest {
         node.allow(
                 Callers.rule("nosy", AclOperation.ACL_OPERATION_READ, AclResourceType.ACL_RESOURCE_TYPE_GROUP, "own"));
         var channel = node.as("nosy");
-        var answers = new Answers<ConsumeResponse>();
+        var answers = new StreamProbe<ConsumeResponse>();
         ConsumerServiceGrpc.newStub(channel).consume(answers).onNext(openConsume(memberOf("own", "orders")));
-        var member = ((ConsumeResponse) answers.next()).getInitial().getMemberId();
-        var first = (Assigned) assignedOrEnd(answers);
+        var member = answers.next().getInitial().getMemberId();
+        var first = answers.next(ConsumeResponse::hasAssigned).getAssigned();
         GroupsServiceGrpc.newBlockingStub(channel)
                 .heartbeat(HeartbeatRequest.newBuilder()
                         .setGroupId("own")
@@ -307,18 +257,9 @@ class SecuredCallsTest {
                                 .addTopics("orders")
                                 .addTopics("secrets"))
                         .build());
-        assertEquals(ErrorReason.ERROR_REASON_NOT_ALLOWED, assignedOrEnd(answers));
-    }
-
-    private static Object assignedOrEnd(Answers<ConsumeResponse> answers) throws Exception {
-        var next = answers.next();
-        while (next instanceof ConsumeResponse response) {
-            if (response.hasAssigned()) {
-                return response.getAssigned();
-            }
-            next = answers.next();
-        }
-        return next;
+        assertEquals(
+                ErrorReason.ERROR_REASON_NOT_ALLOWED,
+                answers.failureBefore(ConsumeResponse::hasAssigned).getReason());
     }
 
     /// Outside a transaction nobody checks the right to the transactional id.

@@ -1,25 +1,24 @@
 package io.weirlog.server.grpc.consume;
 
+import static io.weirlog.server.SomeBrokers.relayTo;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.grpc.Context;
 import io.grpc.Server;
 import io.grpc.ServerServiceDefinition;
-import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
-import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.metadata.image.Endpoint;
 import io.weirlog.server.fixture.LedPartition;
+import io.weirlog.server.fixture.Loopback;
 import io.weirlog.server.partition.IsolationLevel;
-import io.weirlog.server.peer.NodeIdentity;
 import io.weirlog.server.relay.Relay;
 import io.weirlog.server.request.RequestMemory;
-import io.weirlog.server.tls.NodeTls;
 import io.weirlog.testing.Await;
+import io.weirlog.testing.Callbacks;
 import io.weirlog.v1.Assigned;
 import io.weirlog.v1.Batch;
 import io.weirlog.v1.ConsumeRequest;
@@ -31,8 +30,6 @@ import io.weirlog.wire.BufferSource;
 import io.weirlog.wire.DataPlane;
 import io.weirlog.wire.Framed;
 import io.weirlog.wire.Payload;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -139,36 +136,17 @@ class RemoteSourcesTest {
         var service = ServerServiceDefinition.builder(ConsumerServiceGrpc.SERVICE_NAME)
                 .addMethod(methods.consume(), ServerCalls.asyncBidiStreamingCall(this::consume))
                 .build();
-        return NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
-                .addService(service)
-                .build()
-                .start();
+        return Loopback.serve(service);
     }
 
     private StreamObserver<ConsumeRequest> consume(StreamObserver<Framed<ConsumeResponse>> responses) {
         answers.add(responses);
-        return new StreamObserver<>() {
-            @Override
-            public void onNext(ConsumeRequest request) {
-                streams.add(request.getInitial().getPartitions().getPartitionsCount());
-            }
-
-            @Override
-            public void onError(Throwable failure) {}
-
-            @Override
-            public void onCompleted() {}
-        };
+        return new Callbacks<>(
+                request -> streams.add(request.getInitial().getPartitions().getPartitionsCount()));
     }
 
     private static Relay relay(int port) {
-        return new Relay(
-                new NodeIdentity("c", LedPartition.SELF),
-                NodeTls.off(new SimpleMeterRegistry()),
-                _ -> Optional.of(new Endpoint("127.0.0.1", port)),
-                1 << 20,
-                100,
-                new SimpleMeterRegistry());
+        return relayTo(Optional.of(new Endpoint("127.0.0.1", port)), 100);
     }
 
     private static final class Client implements RemoteSources.Listener {

@@ -1,5 +1,6 @@
 package io.weirlog.server.grpc.produce;
 
+import static io.weirlog.server.SomeBrokers.relayTo;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -8,10 +9,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.grpc.Context;
 import io.grpc.Server;
 import io.grpc.ServerServiceDefinition;
-import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
-import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
@@ -22,17 +21,17 @@ import io.weirlog.record.RecordBatchBuilder;
 import io.weirlog.replication.append.Acks;
 import io.weirlog.replication.execution.ReplicationClock;
 import io.weirlog.server.ServerProblems;
+import io.weirlog.server.fixture.Loopback;
 import io.weirlog.server.partition.BatchAppend;
 import io.weirlog.server.partition.CheckedBatch;
 import io.weirlog.server.partition.MemoryShare;
 import io.weirlog.server.partition.TopicLookup;
-import io.weirlog.server.peer.NodeIdentity;
 import io.weirlog.server.relay.Relay;
 import io.weirlog.server.relay.RelayedRpc;
 import io.weirlog.server.request.ProblemException;
 import io.weirlog.server.request.RequestMemory;
-import io.weirlog.server.tls.NodeTls;
 import io.weirlog.testing.Await;
+import io.weirlog.testing.Callbacks;
 import io.weirlog.v1.AppendOutcome;
 import io.weirlog.v1.AppendResult;
 import io.weirlog.v1.ErrorReason;
@@ -47,7 +46,6 @@ import io.weirlog.wire.Framed;
 import io.weirlog.wire.Payload;
 import io.weirlog.wire.Problems;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.util.List;
 import java.util.Optional;
@@ -94,13 +92,7 @@ class ProduceLinkTest {
     }
 
     private Relay relay(int port) {
-        return new Relay(
-                new NodeIdentity("c", new BrokerId(1)),
-                NodeTls.off(new SimpleMeterRegistry()),
-                _ -> Optional.of(new Endpoint("127.0.0.1", port)),
-                1 << 20,
-                1,
-                new SimpleMeterRegistry());
+        return relayTo(Optional.of(new Endpoint("127.0.0.1", port)), 1);
     }
 
     private void use(int port) {
@@ -154,32 +146,20 @@ class ProduceLinkTest {
         var service = ServerServiceDefinition.builder(ProducerServiceGrpc.SERVICE_NAME)
                 .addMethod(methods.produce(), ServerCalls.asyncBidiStreamingCall(this::produce))
                 .build();
-        return NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
-                .addService(service)
-                .build()
-                .start();
+        return Loopback.serve(service);
     }
 
     private StreamObserver<Framed<ProduceRequest>> produce(StreamObserver<ProduceResponse> responses) {
-        return new StreamObserver<>() {
-            @Override
-            public void onNext(Framed<ProduceRequest> request) {
-                received.add(request.message());
-                request.close();
-                if (request.message().hasInitial()) {
-                    responses.onNext(ProduceResponse.newBuilder()
-                            .setInitial(ProduceInitialized.getDefaultInstance())
-                            .build());
-                    opened.add(responses);
-                }
+        return new Callbacks<>(request -> {
+            received.add(request.message());
+            request.close();
+            if (request.message().hasInitial()) {
+                responses.onNext(ProduceResponse.newBuilder()
+                        .setInitial(ProduceInitialized.getDefaultInstance())
+                        .build());
+                opened.add(responses);
             }
-
-            @Override
-            public void onError(Throwable failure) {}
-
-            @Override
-            public void onCompleted() {}
-        };
+        });
     }
 
     @Test

@@ -23,7 +23,7 @@ import java.nio.file.Path;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -36,8 +36,12 @@ class RegistryRoutesTest {
     private static final String SECOND = order("{'name':'a','type':'int'},{'name':'b','type':'int','default':0}");
     private static final String BREAKING = order("{'name':'c','type':'int'}");
 
+    @AutoClose
     private static TestNode node;
+
+    @AutoClose
     private static HttpClient http;
+
     private static Rest stranger;
     private static Rest admin;
 
@@ -59,12 +63,6 @@ class RegistryRoutesTest {
         http = TestHttps.client(authority.trusting());
         stranger = new Rest(http, node.node.schemasAddress().orElseThrow());
         admin = stranger.with("Authorization", "Bearer " + NodeSetup.ADMIN_TOKEN);
-    }
-
-    @AfterAll
-    static void stop() {
-        http.close();
-        node.close();
     }
 
     @Test

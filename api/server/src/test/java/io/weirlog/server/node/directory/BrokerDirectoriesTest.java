@@ -12,6 +12,7 @@ import io.weirlog.replication.directory.AbsentDirectories;
 import io.weirlog.replication.directory.DataDirectory;
 import io.weirlog.server.NodeStartException;
 import io.weirlog.server.peer.NodeIdentity;
+import io.weirlog.testing.Folders;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -55,7 +56,7 @@ class BrokerDirectoriesTest {
             assertEquals(ids, open(home, mounted, List.of(true, true)));
             assertFalse(Files.exists(home.resolve("partitions").resolve("partitions")));
         } finally {
-            delete(disk);
+            Folders.delete(disk);
         }
     }
 
@@ -77,7 +78,7 @@ class BrokerDirectoriesTest {
         var home = Files.createDirectory(folder.resolve("home"));
         var other = folder.resolve("other");
         var ids = open(home, other, List.of(true, true));
-        delete(other);
+        Folders.delete(other);
         var after = open(home, other, List.of(true, true));
         assertEquals(2, after.size());
         assertTrue(!ids.equals(after));
@@ -95,7 +96,7 @@ class BrokerDirectoriesTest {
         var moved = Files.move(other, folder.resolve("moved"));
         assertEquals(AbsentDirectories.NONE, absent(home, moved));
 
-        delete(moved);
+        Folders.delete(moved);
         assertEquals(Set.of(moved), absent(home, moved).giveUpCommands().keySet());
         assertEquals(List.of(), KnownDirectories.giveUp(other, moved), "no node is there");
         assertEquals(1, KnownDirectories.giveUp(home, moved).size());
@@ -163,14 +164,6 @@ class BrokerDirectoriesTest {
                             .map(problem -> problem.isEmpty())
                             .toList());
             return folders.ids();
-        }
-    }
-
-    private static void delete(Path directory) throws Exception {
-        try (var all = Files.walk(directory)) {
-            for (var path : all.sorted((one, latter) -> latter.compareTo(one)).toList()) {
-                Files.delete(path);
-            }
         }
     }
 }
