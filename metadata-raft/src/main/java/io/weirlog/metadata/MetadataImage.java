@@ -19,6 +19,7 @@ import io.weirlog.metadata.image.HistoryPosition;
 import io.weirlog.metadata.image.MetadataLineage;
 import io.weirlog.metadata.image.PartitionImage;
 import io.weirlog.metadata.image.TopicImage;
+import io.weirlog.metadata.image.TrashTable;
 import java.util.Collection;
 import java.util.HexFormat;
 import java.util.List;
@@ -139,6 +140,10 @@ public final class MetadataImage {
         return state.topics().deleted().stream()
                 .filter(id -> topic(id).isEmpty())
                 .collect(Collectors.toSet());
+    }
+
+    public TrashTable trash() {
+        return state.trash();
     }
 
     /// How many partitions all topics have together.

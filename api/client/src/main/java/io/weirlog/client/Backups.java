@@ -1,6 +1,7 @@
 package io.weirlog.client;
 
 import io.grpc.Context;
+import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.weirlog.v1.AdoptBackupRequest;
 import io.weirlog.v1.AdoptBackupResponse;
@@ -20,6 +21,7 @@ import io.weirlog.v1.RepairArchiveResponse;
 import io.weirlog.v1.RestoreOverview;
 import io.weirlog.v1.RestoreProgress;
 import io.weirlog.v1.RestoreRequest;
+import io.weirlog.v1.RestoreResponse;
 import io.weirlog.v1.RestoredTopic;
 import io.weirlog.v1.ResumeArchiveRequest;
 import io.weirlog.v1.ResumeArchiveResponse;
@@ -163,13 +165,23 @@ public final class Backups {
     }
 
     private RestoreReport run(RestoreRequest request, Duration timeout, Consumer<RestoreProgress> progress) {
+        return report(calls, BackupServiceGrpc.getRestoreMethod(), request, timeout, progress);
+    }
+
+    /// Runs a restore, and collects its responses.
+    static <Q> RestoreReport report(
+            UnaryCalls calls,
+            MethodDescriptor<Q, RestoreResponse> method,
+            Q request,
+            Duration timeout,
+            Consumer<RestoreProgress> progress) {
         var overview = RestoreOverview.newBuilder();
         var topics = new ArrayList<RestoredTopic>();
         var notes = new ArrayList<String>();
         var failures = new ArrayList<String>();
         // Closing the context cancels the restore if the progress listener throws.
         try (var context = Context.current().withCancellation()) {
-            context.run(() -> calls.stream(BackupServiceGrpc.getRestoreMethod(), request, timeout, response -> {
+            context.run(() -> calls.stream(method, request, timeout, response -> {
                 switch (response.getResponseCase()) {
                     case OVERVIEW -> overview.mergeFrom(response.getOverview());
                     case PROGRESS -> progress.accept(response.getProgress());

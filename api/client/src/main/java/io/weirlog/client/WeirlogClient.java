@@ -100,6 +100,11 @@ public final class WeirlogClient implements AutoCloseable {
         return new Backups(calls);
     }
 
+    /// Returns the API for the deleted topics and records that can still be restored.
+    public Trash trash() {
+        return new Trash(calls);
+    }
+
     /// Returns the API for administering consumer groups.
     public Groups groups() {
         return groups;

@@ -69,6 +69,7 @@ public final class CommandCodec {
             case ElectLeaders elect -> record.setElectLeaders(PlacementCodec.encoded(elect));
             case AlterReassignments alter -> record.setAlterReassignments(PlacementCodec.encoded(alter));
             case MetadataCommand.AlterArchive alter -> record.setAlterArchive(ArchiveCodec.encoded(alter.request()));
+            case MetadataCommand.AlterTrash alter -> record.setAlterTrash(TrashCodec.encoded(alter.request()));
             case MetadataCommand.AlterHistory alter -> record.setAlterHistory(HistoryCodec.encoded(alter.request()));
             case AlterRebalance alter -> record.setAlterRebalance(RebalanceCodec.encoded(alter.request()));
             case AllocateProducerIds allocate ->
@@ -119,6 +120,7 @@ public final class CommandCodec {
             case ALTER_REASSIGNMENTS -> PlacementCodec.decoded(requestId, record.getAlterReassignments());
             case ALTER_ARCHIVE ->
                 new MetadataCommand.AlterArchive(requestId, ArchiveCodec.request(record.getAlterArchive()));
+            case ALTER_TRASH -> new MetadataCommand.AlterTrash(requestId, TrashCodec.request(record.getAlterTrash()));
             case ALTER_HISTORY ->
                 new MetadataCommand.AlterHistory(requestId, HistoryCodec.decoded(record.getAlterHistory()));
             case ALTER_REBALANCE -> new AlterRebalance(requestId, RebalanceCodec.decoded(record.getAlterRebalance()));

@@ -65,6 +65,7 @@ public final class EventCodec {
             case MetadataEvent.ArchivePrefixesChanged(var prefix, var adopted) ->
                 record.setArchivePrefixesChanged(ArchiveCodec.encoded(prefix, adopted));
             case MetadataEvent.ArchivesForgotten(var upTo) -> record.setArchivesForgottenUpToIndex(upTo);
+            case MetadataEvent.TrashChanged(var request) -> record.setTrashChanged(TrashCodec.encoded(request));
             case MetadataEvent.RestoreAdvanced(var step) -> record.setRestoreAdvanced(RestoreCodec.encoded(step));
             case MetadataEvent.SchemaIdsReserved(var next) -> record.setNextSchemaId(next);
             case MetadataEvent.ProducerIdsAllocated(var next) ->
@@ -109,6 +110,7 @@ public final class EventCodec {
             case ARCHIVE_PREFIXES_CHANGED -> ArchiveCodec.event(record.getArchivePrefixesChanged());
             case ARCHIVES_FORGOTTEN_UP_TO_INDEX ->
                 new MetadataEvent.ArchivesForgotten(record.getArchivesForgottenUpToIndex());
+            case TRASH_CHANGED -> new MetadataEvent.TrashChanged(TrashCodec.request(record.getTrashChanged()));
             case RESTORE_ADVANCED -> new MetadataEvent.RestoreAdvanced(RestoreCodec.step(record.getRestoreAdvanced()));
             case NEXT_SCHEMA_ID -> new MetadataEvent.SchemaIdsReserved(record.getNextSchemaId());
             case PRODUCER_IDS_ALLOCATED ->

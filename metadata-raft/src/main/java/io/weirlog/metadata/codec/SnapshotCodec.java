@@ -10,6 +10,7 @@ import io.weirlog.metadata.core.MetadataState;
 import io.weirlog.metadata.core.RequestLog;
 import io.weirlog.metadata.image.FeatureRange;
 import io.weirlog.metadata.image.MetadataLineage;
+import io.weirlog.metadata.image.TrashTable;
 import io.weirlog.storage.v1.AnswerRecord;
 import io.weirlog.storage.v1.SnapshotRecord;
 import java.nio.ByteBuffer;
@@ -101,6 +102,9 @@ public final class SnapshotCodec {
             record.setHistory(HistoryCodec.encoded(state.history()));
         }
         ArchiveCodec.addTable(state.archives(), record);
+        if (!state.trash().equals(TrashTable.EMPTY)) {
+            record.setTrash(TrashCodec.encoded(state.trash()));
+        }
         var access = state.access();
         access.users().forEach(user -> record.addUsers(AccessRecords.record(user)));
         access.tokens().forEach(token -> record.addTokens(AccessRecords.record(token)));
@@ -158,7 +162,8 @@ public final class SnapshotCodec {
                 .toList();
         return MetadataState.restore(record.getIndex(), events, answers)
                 .remembering(deleted)
-                .withArchives(ArchiveCodec.table(record));
+                .withArchives(ArchiveCodec.table(record))
+                .withTrash(TrashCodec.table(record.getTrash()));
     }
 
     private static void addAccess(SnapshotRecord record, List<MetadataEvent> events) throws MalformedRecordException {

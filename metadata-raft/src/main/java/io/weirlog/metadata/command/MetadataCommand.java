@@ -190,6 +190,9 @@ public sealed interface MetadataCommand {
     /// Changes the heads of the archive or its folders, or restores a topic from it.
     record AlterArchive(RequestId requestId, ArchiveRequest request) implements MetadataCommand {}
 
+    /// Expires or erases entries of the trash, or records a restore from it.
+    record AlterTrash(RequestId requestId, TrashRequest request) implements MetadataCommand {}
+
     /// Begins an era of the history, or opens, advances or ends a recovery.
     record AlterHistory(RequestId requestId, HistoryRequest request) implements MetadataCommand {}
 

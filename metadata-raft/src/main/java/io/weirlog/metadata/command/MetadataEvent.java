@@ -90,6 +90,9 @@ public sealed interface MetadataEvent {
 
     record RestoreAdvanced(RestoreStep step) implements MetadataEvent {}
 
+    /// Deletions of topics, and changes of configs or settings, also change the trash table, without this event.
+    record TrashChanged(TrashRequest request) implements MetadataEvent {}
+
     /// @param next the lowest producer id that is still free
     record ProducerIdsAllocated(long next) implements MetadataEvent {}
 

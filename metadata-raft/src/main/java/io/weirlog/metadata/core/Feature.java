@@ -145,6 +145,8 @@ public enum Feature {
     PLAIN_FILE_NAMES(5, "The files that a log needs no longer have names that end in .deleted or .cleaned."),
     /// The metadata machine interprets the setting `cluster.defaults`, and marks the topics ([SafeDefaults]).
     SAFE_DEFAULTS(5, "The setting cluster.defaults=safe can switch on safer defaults for all topics and groups."),
+    /// The metadata keep the trash table, and data directories have a trash folder ([TrashRules]).
+    TRASH(5, "With the setting trash.keep.ms, deleted topics and records can be restored for a while."),
     /// Queues store how many of their dead letters were deleted before a kick.
     DELETED_LETTERS(5, "Queues count the dead letters that expire or are deleted."),
     /// A leader that makes a follower cut its log names the common part, and says whether it overwrote the rest.

@@ -74,6 +74,7 @@ public final class FeatureGate {
                     AlterReassignments _,
                     AlterRebalance _,
                     AlterArchive _,
+                    MetadataCommand.AlterTrash _,
                     MetadataCommand.AlterHistory _,
                     MetadataCommand.ReserveSchemaIds _,
                     AllocateProducerIds _,
@@ -127,6 +128,7 @@ public final class FeatureGate {
             case FenceBrokers _ -> 2;
             case AlterArchive(var _, ArchiveRequest.Move _), AlterArchive(var _, ArchiveRequest.TakeHeads _) ->
                 Feature.ARCHIVE_OWNERS.since();
+            case MetadataCommand.AlterTrash _ -> Feature.TRASH.since();
             case MetadataCommand.AlterHistory _ -> Feature.HISTORY.since();
             case MetadataCommand.ReserveSchemaIds _ -> Feature.SCHEMAS.since();
             case AlterArchive(var _, ArchiveRequest.RecordRestore _) -> Feature.RECORDED_RESTORES.since();

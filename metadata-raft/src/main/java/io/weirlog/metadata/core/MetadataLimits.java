@@ -46,6 +46,11 @@ public final class MetadataLimits {
     /// The partitions of all deleted topics that can be restored. The oldest topics are forgotten first.
     public static final int DELETED_ARCHIVE_PARTITIONS_MAX = 50_000;
 
+    /// The trash keeps this many deleted topics and partitions. The oldest go first.
+    public static final int TRASH_TOPICS_MAX = 5_000;
+
+    public static final int TRASH_PARTITIONS_MAX = 50_000;
+
     public static final int ADOPTED_PREFIXES_MAX = 100;
 
     /// The recorded restores of whole backups. The oldest is forgotten first.

@@ -63,6 +63,7 @@ public final class MetadataMachine {
             case MetadataCommand.AlterReassignments alter -> ReassignmentRules.alter(state, alter);
             case MetadataCommand.AlterRebalance alter -> RebalanceRules.alter(state, alter);
             case MetadataCommand.AlterArchive alter -> ArchiveRules.alter(state, alter.request());
+            case MetadataCommand.AlterTrash alter -> TrashRules.alter(state, alter.request());
             case MetadataCommand.AlterHistory alter -> HistoryRules.alter(state, alter, formerIndex);
             case MetadataCommand.AllocateProducerIds allocate -> IdRules.allocate(state, allocate);
             case MetadataCommand.ReserveSchemaIds reserve -> IdRules.reserve(state, reserve);

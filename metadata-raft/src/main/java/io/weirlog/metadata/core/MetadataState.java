@@ -15,6 +15,7 @@ import io.weirlog.metadata.image.MetadataLineage;
 import io.weirlog.metadata.image.RebalanceImage;
 import io.weirlog.metadata.image.ReplicaDirectories;
 import io.weirlog.metadata.image.SettingImage;
+import io.weirlog.metadata.image.TrashTable;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -168,6 +169,14 @@ public final class MetadataState {
         return with(nodes.withArchives(changed));
     }
 
+    public TrashTable trash() {
+        return nodes.trash();
+    }
+
+    public MetadataState withTrash(TrashTable changed) {
+        return with(nodes.withTrash(changed));
+    }
+
     /// Counts the broker's replicas, including those that reassignments are adding or removing.
     public int replicaCount(BrokerId broker) {
         return load(broker).replicas();
@@ -198,11 +207,14 @@ public final class MetadataState {
     public MetadataState evolve(MetadataEvent event) {
         return switch (event) {
             case MetadataEvent.TopicCreated(var topic) ->
-                with(topics.plus(topic)).withArchives(archives().afterCreation(topic));
+                with(topics.plus(topic))
+                        .withArchives(archives().afterCreation(topic))
+                        .withTrash(TrashRules.afterCreation(this, topic));
             case MetadataEvent.TopicDeleted deleted -> without(deleted.id());
             case MetadataEvent.PartitionsCreated created -> with(topics.grown(created.topicId(), created.added()));
             case MetadataEvent.TopicConfigsChanged changed ->
-                with(topics.configured(changed.topicId(), changed.configs()));
+                with(topics.configured(changed.topicId(), changed.configs()))
+                        .withTrash(TrashRules.afterChange(this, changed.topicId(), changed.configs()));
             case MetadataEvent.PartitionChanged(var topic, var _, var partition, var _) ->
                 with(nodes.withDirectories(
                                 DirectoryRules.afterRemoval(this, topic, List.of(partition), partition.replicas())))
@@ -226,8 +238,8 @@ public final class MetadataState {
             case MetadataEvent.ControllerUnregistered(var id) ->
                 with(nodes.withControllers(controllers().minus(id))).withoutSettingsOfFormerNodes();
             case MetadataEvent.SettingsChanged changed ->
-                with(nodes.withSettings(SettingRules.evolved(settings(), changed)));
-            case MetadataEvent.FeatureLevelFinalized(var level) -> with(nodes.withFeatureLevel(level));
+                withSetting(nodes.withSettings(SettingRules.evolved(settings(), changed)));
+            case MetadataEvent.FeatureLevelFinalized(var level) -> withSetting(nodes.withFeatureLevel(level));
             case MetadataEvent.HistoryChanged(var history) -> with(nodes.withHistory(history));
             case MetadataEvent.RebalanceChanged(var rebalance) -> with(nodes.withRebalance(rebalance));
             case MetadataEvent.ArchiveHeadChanged(var partition, var head) -> with(topics.archived(partition, head));
@@ -239,12 +251,18 @@ public final class MetadataState {
                         archives().restores()));
             case MetadataEvent.ArchivesForgotten(var upTo) ->
                 withArchives(archives().without(one -> one.index() <= upTo));
+            case MetadataEvent.TrashChanged(var request) -> withTrash(TrashRules.after(this, request));
             case MetadataEvent.RestoreAdvanced(var step) -> after(step);
             case MetadataEvent.ProducerIdsAllocated(var next) -> with(new NextIds(next, ids.schema()));
             case MetadataEvent.SchemaIdsReserved(var next) -> with(new NextIds(ids.producer(), next));
             case MetadataEvent.AccessChanged(var change) ->
                 new MetadataState(index, nodes, topics, ids, access.evolve(change), requests);
         };
+    }
+
+    private MetadataState withSetting(Nodes changed) {
+        var next = with(changed);
+        return next.withTrash(TrashRules.afterSetting(this, next));
     }
 
     private MetadataState after(RestoreStep step) {
@@ -267,7 +285,8 @@ public final class MetadataState {
         var rest = with(nodes.withDirectories(
                         DirectoryRules.afterRemoval(this, deleted, topic.partitions(), List.of())))
                 .with(topics.minus(deleted))
-                .withArchives(archives().afterDeletion(topic, index));
+                .withArchives(archives().afterDeletion(topic, index))
+                .withTrash(TrashRules.afterDeletion(this, topic));
         return has(Feature.DELETED_TOPICS_ARE_REMEMBERED) ? rest.remembering(List.of(deleted)) : rest;
     }
 

@@ -9,6 +9,7 @@ import io.weirlog.metadata.image.MetadataLineage;
 import io.weirlog.metadata.image.RebalanceImage;
 import io.weirlog.metadata.image.ReplicaDirectories;
 import io.weirlog.metadata.image.SettingImage;
+import io.weirlog.metadata.image.TrashTable;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -25,7 +26,8 @@ record Nodes(
         List<SettingImage> settings,
         Optional<RebalanceImage> rebalance,
         ArchiveTable archives,
-        MetadataLineage history) {
+        MetadataLineage history,
+        TrashTable trash) {
     static final Nodes NONE = new Nodes(
             TreePMap.empty(),
             TreePMap.empty(),
@@ -35,7 +37,8 @@ record Nodes(
             List.of(),
             Optional.empty(),
             ArchiveTable.EMPTY,
-            MetadataLineage.NONE);
+            MetadataLineage.NONE,
+            TrashTable.EMPTY);
 
     Nodes withGenerations(BrokerId broker, Map<UUID, Long> changed) {
         return new Nodes(
@@ -47,27 +50,64 @@ record Nodes(
                 settings,
                 rebalance,
                 archives,
-                history);
+                history,
+                trash);
     }
 
     Nodes withDirectories(TreePMap<BrokerId, ReplicaDirectories> changed) {
         return new Nodes(
-                brokers, controllers, featureLevel, generations, changed, settings, rebalance, archives, history);
+                brokers,
+                controllers,
+                featureLevel,
+                generations,
+                changed,
+                settings,
+                rebalance,
+                archives,
+                history,
+                trash);
     }
 
     Nodes withSettings(List<SettingImage> changed) {
         return new Nodes(
-                brokers, controllers, featureLevel, generations, directories, changed, rebalance, archives, history);
+                brokers,
+                controllers,
+                featureLevel,
+                generations,
+                directories,
+                changed,
+                rebalance,
+                archives,
+                history,
+                trash);
     }
 
     Nodes withBrokers(TreePMap<BrokerId, BrokerImage> changed) {
         return new Nodes(
-                changed, controllers, featureLevel, generations, directories, settings, rebalance, archives, history);
+                changed,
+                controllers,
+                featureLevel,
+                generations,
+                directories,
+                settings,
+                rebalance,
+                archives,
+                history,
+                trash);
     }
 
     Nodes withControllers(TreePMap<BrokerId, ControllerImage> changed) {
         return new Nodes(
-                brokers, changed, featureLevel, generations, directories, settings, rebalance, archives, history);
+                brokers,
+                changed,
+                featureLevel,
+                generations,
+                directories,
+                settings,
+                rebalance,
+                archives,
+                history,
+                trash);
     }
 
     Nodes withRebalance(RebalanceImage changed) {
@@ -80,21 +120,55 @@ record Nodes(
                 settings,
                 Optional.of(changed),
                 archives,
-                history);
+                history,
+                trash);
     }
 
     Nodes withArchives(ArchiveTable changed) {
         return new Nodes(
-                brokers, controllers, featureLevel, generations, directories, settings, rebalance, changed, history);
+                brokers,
+                controllers,
+                featureLevel,
+                generations,
+                directories,
+                settings,
+                rebalance,
+                changed,
+                history,
+                trash);
     }
 
     Nodes withHistory(MetadataLineage changed) {
         return new Nodes(
-                brokers, controllers, featureLevel, generations, directories, settings, rebalance, archives, changed);
+                brokers,
+                controllers,
+                featureLevel,
+                generations,
+                directories,
+                settings,
+                rebalance,
+                archives,
+                changed,
+                trash);
+    }
+
+    Nodes withTrash(TrashTable changed) {
+        return new Nodes(
+                brokers,
+                controllers,
+                featureLevel,
+                generations,
+                directories,
+                settings,
+                rebalance,
+                archives,
+                history,
+                changed);
     }
 
     Nodes withFeatureLevel(int level) {
         Invariant.check(level > featureLevel, "feature level %s after %s", level, featureLevel);
-        return new Nodes(brokers, controllers, level, generations, directories, settings, rebalance, archives, history);
+        return new Nodes(
+                brokers, controllers, level, generations, directories, settings, rebalance, archives, history, trash);
     }
 }

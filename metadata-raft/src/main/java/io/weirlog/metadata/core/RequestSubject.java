@@ -50,6 +50,7 @@ final class RequestSubject {
                     case RebalanceRequest.Advance _ -> "advance rebalance";
                 };
             case MetadataCommand.AlterArchive alter -> text(alter.request());
+            case MetadataCommand.AlterTrash _ -> "trash";
             case MetadataCommand.AlterHistory alter -> text(alter.request());
             case MetadataCommand.AlterIsr alter -> "alter in-sync sets of " + alter.leader();
             case MetadataCommand.RegisterBroker register -> "register broker " + register.brokerId();

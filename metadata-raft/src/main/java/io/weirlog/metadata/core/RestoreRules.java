@@ -129,7 +129,7 @@ final class RestoreRules {
                         request.topic(), archive.id(), archive.heads(), lastEpoch.next(), 0, archive.origin()));
     }
 
-    private static Decision create(MetadataState state, ArchiveRequest.RestoreTopic request) {
+    static Decision create(MetadataState state, ArchiveRequest.RestoreTopic request) {
         var plain = TopicRules.create(state, withoutMarks(state, request.topic()));
         if (plain.events().isEmpty() || !(plain.events().getFirst() instanceof MetadataEvent.TopicCreated(var topic))) {
             return plain;

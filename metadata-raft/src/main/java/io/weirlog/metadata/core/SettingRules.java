@@ -12,7 +12,8 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /// Stores the run-time node settings. The rules bound their size and leave their meaning to the nodes, so that voters
-/// of all versions decide alike. Only [SafeDefaults] interprets some. Removing values is never refused.
+/// of all versions decide alike. Only [SafeDefaults] and [TrashRules] interpret some. Removing values is never
+/// refused.
 public final class SettingRules {
     /// The maximum length of a key or a value.
     public static final int TEXT_CHARS_MAX = 300;

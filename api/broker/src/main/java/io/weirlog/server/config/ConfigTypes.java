@@ -2,6 +2,7 @@ package io.weirlog.server.config;
 
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.Durability;
+import io.weirlog.common.Quantities;
 import io.weirlog.tls.TlsVersion;
 import java.net.URI;
 import java.nio.file.Path;
@@ -41,6 +42,14 @@ final class ConfigTypes {
     static ConfigType<Long> millis(Duration max) {
         return new ConfigType<>(
                 "a whole number from 0 to " + max.toMillis(), text -> inRange(Long.parseLong(text), 0, max.toMillis()));
+    }
+
+    /// Accepts what a topic config in milliseconds does, so that the metadata machine reads the same value.
+    static ConfigType<Long> millisOrDuration(Duration max) {
+        return new ConfigType<>(
+                "milliseconds or a duration, from 0 to " + Units.showDuration(max) + ", such as 86400000 or 1d",
+                text -> inRange(
+                        text.matches("\\d+") ? Long.parseLong(text) : Quantities.millis(text), 0, max.toMillis()));
     }
 
     static ConfigType<Boolean> trueOrFalse() {

@@ -4,9 +4,11 @@ import io.weirlog.common.Spelling;
 import io.weirlog.metadata.core.SafeDefaults;
 import io.weirlog.metadata.core.TopicConfigKey;
 import io.weirlog.metadata.core.TopicConfigs;
+import io.weirlog.metadata.core.TrashRules;
 import io.weirlog.metadata.image.SettingImage;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -120,8 +122,8 @@ public final class KeyRules {
     public static Optional<String> runTimeProblem(SettingImage setting) {
         return scopeProblem(setting.key(), setting.node().isPresent())
                 .or(() -> problem(setting.key(), setting.value()))
-                // The metadata machine applies this key, and has no clock.
-                .or(() -> setting.key().equals(SafeDefaults.KEY) && setting.isTemporary()
+                // The metadata machine applies these keys, and has no clock.
+                .or(() -> Set.of(SafeDefaults.KEY, TrashRules.KEEP_KEY).contains(setting.key()) && setting.isTemporary()
                         ? Optional.of("cannot be set for a limited time")
                         : Optional.empty())
                 .or(() -> Loggers.logger(setting.key())

@@ -2,6 +2,7 @@ package io.weirlog.server.config;
 
 import io.weirlog.metadata.core.MetadataLimits;
 import io.weirlog.metadata.core.SafeDefaults;
+import io.weirlog.metadata.core.TrashRules;
 import java.time.Duration;
 
 /// The keys for all topics: their metrics, their producers, and the defaults of new ones.
@@ -36,6 +37,12 @@ public final class TopicKeys {
             "compatible",
             "Whether topics and groups get the safe defaults. A node with 'safe' stores that for the whole cluster,"
                     + " unless a value is stored already. It waits for feature level 5."));
+    public static final ConfigKey<Long> TRASH_KEEP_MS = KEYS.clusterWide(KEYS.optional(
+            TrashRules.KEEP_KEY,
+            ConfigTypes.millisOrDuration(Duration.ofDays(365)),
+            "How long deleted topics and records can be restored; 0 empties the trash and switches it off. Without it, a"
+                    + " day in a cluster that was founded at feature level 5, and otherwise 0. A node stores its value"
+                    + " for the whole cluster, unless one is stored already."));
     public static final ConfigKey<Integer> NUM_PARTITIONS = KEYS.dynamic(KEYS.key(
             "num.partitions",
             ConfigTypes.integer(1, MetadataLimits.PARTITIONS_PER_TOPIC_MAX),

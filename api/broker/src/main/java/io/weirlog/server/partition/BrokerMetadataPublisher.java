@@ -98,6 +98,7 @@ public final class BrokerMetadataPublisher implements MetadataListener {
                 case MetadataEvent.ArchivePrefixesChanged _ -> prefixesChanged(image);
                 case MetadataEvent.ArchivesForgotten _, MetadataEvent.RestoreAdvanced _ ->
                     LOG.debug("the archive's folders changed");
+                case MetadataEvent.TrashChanged _ -> LOG.debug("the trash changed");
                 case MetadataEvent.RebalanceChanged(var rebalance) ->
                     LOG.debug("the rebalance is {}", rebalance.state());
                 case MetadataEvent.ProducerIdsAllocated(var next) ->

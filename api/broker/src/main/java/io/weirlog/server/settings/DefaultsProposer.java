@@ -4,14 +4,22 @@ import io.weirlog.metadata.MetadataClient;
 import io.weirlog.metadata.MetadataFeed;
 import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.command.MetadataReply;
+import io.weirlog.metadata.core.MetadataState;
 import io.weirlog.metadata.core.SafeDefaults;
+import io.weirlog.metadata.core.TrashRules;
 import io.weirlog.scheduler.Scheduler;
 import io.weirlog.server.Uuids;
+import io.weirlog.server.config.ClusterDefaults;
+import io.weirlog.server.config.ConfigLayers;
+import io.weirlog.server.config.NodeConfig;
+import io.weirlog.server.config.TopicKeys;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executors;
@@ -20,52 +28,81 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Stores the `cluster.defaults: safe` of this node's own configuration in the metadata, unless they have a value.
+/// Stores this node's own `cluster.defaults: safe` and `trash.keep.ms` in the metadata, unless they have values.
 /// Only the stored value has an effect, so nodes with different files still decide alike.
 public final class DefaultsProposer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(DefaultsProposer.class);
     private static final Duration INTERVAL = Duration.ofSeconds(1);
 
+    private final Map<String, String> own;
     private final MetadataFeed feed;
     private final Supplier<CompletableFuture<Void>> caughtUp;
     private final MetadataClient client;
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(
             Thread.ofVirtual().name("weirlog-cluster-defaults").factory());
 
+    /// Returns empty if the node's configuration has neither key.
+    ///
     /// @param caughtUp completes once the feed has all acknowledged changes
-    public DefaultsProposer(MetadataFeed feed, Supplier<CompletableFuture<Void>> caughtUp, MetadataClient client) {
+    public static Optional<DefaultsProposer> start(
+            NodeConfig config, MetadataFeed feed, Supplier<CompletableFuture<Void>> caughtUp, MetadataClient client) {
+        var layers = ConfigLayers.ofNode(config, List.of(), 0);
+        var own = new TreeMap<String, String>();
+        layers.find(TopicKeys.CLUSTER_DEFAULTS)
+                .filter(ClusterDefaults.SAFE::equals)
+                .ifPresent(_ -> own.put(SafeDefaults.KEY, SafeDefaults.SAFE));
+        layers.find(TopicKeys.TRASH_KEEP_MS).ifPresent(millis -> own.put(TrashRules.KEEP_KEY, millis.toString()));
+        return own.isEmpty() ? Optional.empty() : Optional.of(new DefaultsProposer(own, feed, caughtUp, client));
+    }
+
+    private DefaultsProposer(
+            Map<String, String> own,
+            MetadataFeed feed,
+            Supplier<CompletableFuture<Void>> caughtUp,
+            MetadataClient client) {
+        this.own = own;
         this.feed = feed;
         this.caughtUp = caughtUp;
         this.client = client;
         var _ = Scheduler.every(INTERVAL, timer, "cluster-defaults", this::check);
     }
 
-    /// Proposes the setting if that is due, and blocks until the controllers answer or the attempt times out.
+    /// Proposes the settings that are due, and blocks until the controllers answer or the attempt times out.
     public void check() {
-        if (!SafeDefaults.isUndecided(feed.image().state())) {
+        if (due(feed.image().state()).isEmpty()) {
             return;
         }
         try {
             // A node that still replays old metadata must not overrule the value that an operator has stored since.
             caughtUp.get().join();
             var state = feed.image().state();
-            if (SafeDefaults.isUndecided(state)) {
+            var due = due(state);
+            if (!due.isEmpty()) {
                 var command = new MetadataCommand.AlterSettings(
                         Uuids.newRequestId(),
                         Optional.empty(),
-                        Map.of(SafeDefaults.KEY, SafeDefaults.SAFE),
+                        due,
                         Set.of(),
                         OptionalLong.empty(),
                         System.currentTimeMillis());
                 if (client.propose(command).join() instanceof MetadataReply.Rejected(var _, var message)) {
-                    LOG.warn("{} could not be stored: {}", SafeDefaults.KEY, message);
+                    LOG.warn("{} could not be stored: {}", due.keySet(), message);
                 } else {
                     DefaultNotices.of(state, command, _ -> true).forEach(one -> LOG.info("safe defaults: {}", one));
                 }
             }
         } catch (CompletionException e) {
-            LOG.debug("{} is not stored yet", SafeDefaults.KEY, e);
+            LOG.debug("{} is not stored yet", own.keySet(), e);
         }
+    }
+
+    private Map<String, String> due(MetadataState state) {
+        var due = new TreeMap<>(own);
+        due.keySet()
+                .removeIf(key -> key.equals(SafeDefaults.KEY)
+                        ? !SafeDefaults.isUndecided(state)
+                        : !TrashRules.isUndecided(state));
+        return due;
     }
 
     @Override

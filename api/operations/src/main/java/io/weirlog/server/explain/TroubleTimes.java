@@ -179,6 +179,7 @@ public final class TroubleTimes implements MetadataListener {
                         MetadataEvent.ArchiveHeadChanged _,
                         MetadataEvent.ArchivePrefixesChanged _,
                         MetadataEvent.ArchivesForgotten _,
+                        MetadataEvent.TrashChanged _,
                         MetadataEvent.RestoreAdvanced _,
                         MetadataEvent.SettingsChanged _,
                         MetadataEvent.GenerationsChanged _,

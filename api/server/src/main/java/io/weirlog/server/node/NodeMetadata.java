@@ -20,12 +20,9 @@ import io.weirlog.server.NodeStartException;
 import io.weirlog.server.Uuids;
 import io.weirlog.server.balance.BalanceCalls;
 import io.weirlog.server.balance.Rebalancer;
-import io.weirlog.server.config.ClusterDefaults;
-import io.weirlog.server.config.ConfigLayers;
 import io.weirlog.server.config.LiveConfig;
 import io.weirlog.server.config.NodeConfig;
 import io.weirlog.server.config.Role;
-import io.weirlog.server.config.TopicKeys;
 import io.weirlog.server.controller.Controller;
 import io.weirlog.server.controller.ControllerApi;
 import io.weirlog.server.controller.Controllers;
@@ -154,10 +151,7 @@ final class NodeMetadata implements BrokerMetadata, AutoCloseable {
                 resources.opened(new ProposingClient(router, PROPOSAL_MAX, executor, controllers::outage)),
                 waiters,
                 () -> feed.image().featureLevel());
-        defaults = ConfigLayers.ofNode(config, List.of(), 0)
-                .find(TopicKeys.CLUSTER_DEFAULTS)
-                .filter(ClusterDefaults.SAFE::equals)
-                .map(_ -> resources.opened(new DefaultsProposer(feed, newest::reached, client)));
+        defaults = DefaultsProposer.start(config, feed, newest::reached, client).map(resources::opened);
         if (quorum.isPresent()) {
             var liveness = config.cluster().liveness();
             var gate = new EraGate(quorum.get()::role, quorum.get()::submit, feed::image);

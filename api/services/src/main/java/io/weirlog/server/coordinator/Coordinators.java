@@ -139,6 +139,7 @@ public final class Coordinators<Q, R> implements MetadataListener, AutoCloseable
                     MetadataEvent.ArchiveHeadChanged _,
                     MetadataEvent.ArchivePrefixesChanged _,
                     MetadataEvent.ArchivesForgotten _,
+                    MetadataEvent.TrashChanged _,
                     MetadataEvent.RestoreAdvanced _,
                     MetadataEvent.BrokerChanged _,
                     MetadataEvent.BrokerUnregistered _,

@@ -1,0 +1,79 @@
+package io.weirlog.client;
+
+import io.weirlog.v1.EmptyTrashRequest;
+import io.weirlog.v1.EmptyTrashResponse;
+import io.weirlog.v1.ListTrashRequest;
+import io.weirlog.v1.ListTrashResponse;
+import io.weirlog.v1.RestoreProgress;
+import io.weirlog.v1.RestoreTrashRequest;
+import io.weirlog.v1.TrashServiceGrpc;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/// Lists, restores and erases the deleted topics and records that the brokers still keep. `trash.proto` describes the
+/// fields of the results. Every call blocks, and throws a [WeirlogException] if it fails. Thread-safe.
+public final class Trash {
+    private final UnaryCalls calls;
+    private final Duration requestTimeout;
+
+    Trash(UnaryCalls calls) {
+        this.calls = calls;
+        this.requestTimeout = calls.connections().config().requestTimeout();
+    }
+
+    public ListTrashResponse list() {
+        return list("");
+    }
+
+    /// @param topic a topic's name or id
+    public ListTrashResponse list(String topic) {
+        var request = ListTrashRequest.newBuilder().setTopic(topic);
+        return calls.call(TrashServiceGrpc.getListTrashMethod(), request.build(), requestTimeout);
+    }
+
+    /// Returns what [#restore] would do, and changes nothing.
+    public RestoreReport plan(TrashRestore restore, Duration timeout) {
+        return run(request(restore).setValidateOnly(true).build(), timeout, progress -> {});
+    }
+
+    /// Copies an entry into a new topic: check [RestoreReport#problems]. Repeat the call to resume a failed restore.
+    public RestoreReport restore(TrashRestore restore, Duration timeout, Consumer<RestoreProgress> progress) {
+        return run(request(restore).build(), timeout, progress);
+    }
+
+    /// Returns the entries that emptying would erase, of one topic or of all.
+    public EmptyTrashResponse planEmptying(Optional<String> topic) {
+        var request = EmptyTrashRequest.newBuilder().setValidateOnly(true);
+        topic.ifPresentOrElse(request::setTopic, () -> request.setAll(true));
+        return empty(request);
+    }
+
+    /// Erases the entry with this id, or all entries with this name.
+    public EmptyTrashResponse empty(String topic) {
+        return empty(EmptyTrashRequest.newBuilder().setTopic(topic));
+    }
+
+    /// Erases all entries whose topics the caller may delete.
+    public EmptyTrashResponse emptyAll() {
+        return empty(EmptyTrashRequest.newBuilder().setAll(true));
+    }
+
+    private EmptyTrashResponse empty(EmptyTrashRequest.Builder request) {
+        return calls.call(TrashServiceGrpc.getEmptyTrashMethod(), request.build(), requestTimeout);
+    }
+
+    private static RestoreTrashRequest.Builder request(TrashRestore restore) {
+        return RestoreTrashRequest.newBuilder()
+                .setTopic(restore.topic())
+                .setNewName(restore.newName().orElse(""))
+                .setWithoutOffsets(!restore.offsets())
+                .putAllConfigs(restore.configs())
+                .setAcceptLoss(restore.acceptLoss())
+                .setKeepSourceConfigs(restore.keepSourceConfigs());
+    }
+
+    private RestoreReport run(RestoreTrashRequest request, Duration timeout, Consumer<RestoreProgress> progress) {
+        return Backups.report(calls, TrashServiceGrpc.getRestoreTrashMethod(), request, timeout, progress);
+    }
+}

@@ -1,0 +1,159 @@
+package io.weirlog.metadata.codec;
+
+import io.weirlog.metadata.command.TrashRequest;
+import io.weirlog.metadata.image.TrashEntry;
+import io.weirlog.metadata.image.TrashTable;
+import io.weirlog.storage.v1.AlterTrashRecord;
+import io.weirlog.storage.v1.ErasedOffsetRecord;
+import io.weirlog.storage.v1.TrashEntryRecord;
+import io.weirlog.storage.v1.TrashErasureRecord;
+import io.weirlog.storage.v1.TrashStampRecord;
+import io.weirlog.storage.v1.TrashTableRecord;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+
+/// Encodes the trash table and its changes.
+final class TrashCodec {
+    private TrashCodec() {}
+
+    static AlterTrashRecord encoded(TrashRequest request) {
+        var record = AlterTrashRecord.newBuilder();
+        switch (request) {
+            case TrashRequest.Sweep(var nowMillis, var expiredUpTo) ->
+                record.getSweepBuilder().setNowMillis(nowMillis).setExpiredUpToIndex(expiredUpTo);
+            case TrashRequest.Erase(var erasures, var upTo) ->
+                record.getEraseBuilder()
+                        .addAllErasures(
+                                erasures.stream().map(TrashCodec::encoded).toList())
+                        .setUpToIndex(upTo);
+            case TrashRequest.BeginRestore(var source, var topic, var lacksRecords) ->
+                record.getBeginRestoreBuilder()
+                        .setSource(Fields.bytes(source.value()))
+                        .setTopic(TopicCodec.encoded(topic))
+                        .setLacksRecords(lacksRecords);
+            case TrashRequest.FinishRestore(var source, var target, var upTo) ->
+                record.getFinishRestoreBuilder()
+                        .setSource(encoded(source))
+                        .setTarget(Fields.bytes(target.value()))
+                        .setUpToIndex(upTo);
+        }
+        return record.build();
+    }
+
+    static TrashRequest request(AlterTrashRecord record) throws MalformedRecordException {
+        return switch (record.getRequestCase()) {
+            case SWEEP ->
+                new TrashRequest.Sweep(
+                        record.getSweep().getNowMillis(), record.getSweep().getExpiredUpToIndex());
+            case ERASE ->
+                new TrashRequest.Erase(
+                        Fields.list(record.getErase().getErasuresList(), TrashCodec::erasure),
+                        record.getErase().getUpToIndex());
+            case BEGIN_RESTORE -> {
+                var begin = record.getBeginRestore();
+                yield new TrashRequest.BeginRestore(
+                        Fields.topicId(begin.getSource()),
+                        TopicCodec.decoded(begin.getTopic()),
+                        begin.getLacksRecords());
+            }
+            case FINISH_RESTORE -> {
+                var finish = record.getFinishRestore();
+                yield new TrashRequest.FinishRestore(
+                        erasure(finish.getSource()), Fields.topicId(finish.getTarget()), finish.getUpToIndex());
+            }
+            case REQUEST_NOT_SET -> throw new MalformedRecordException("no known change of the trash");
+        };
+    }
+
+    static TrashTableRecord encoded(TrashTable table) {
+        var record = TrashTableRecord.newBuilder()
+                .setOnByDefault(table.isOnByDefault())
+                .setKeepMillis(table.keepMillis());
+        table.entries().forEach(entry -> record.addEntries(encoded(entry)));
+        return record.build();
+    }
+
+    static TrashTable table(TrashTableRecord record) throws MalformedRecordException {
+        var table = TrashTable.EMPTY.withSetting(record.getOnByDefault(), record.getKeepMillis());
+        for (var entry : record.getEntriesList()) {
+            table = table.with(entry(entry));
+        }
+        return table;
+    }
+
+    private static TrashEntryRecord encoded(TrashEntry entry) {
+        var record = TrashEntryRecord.newBuilder()
+                .setTopicId(Fields.bytes(entry.id().value()))
+                .addAllErasedBefore(encoded(entry.erasedBefore()));
+        entry.deletion()
+                .ifPresent(one ->
+                        record.setDeletedTopic(ImageCodec.record(one.topic())).setDeletion(encoded(one.stamp())));
+        entry.formers()
+                .forEach(one -> record.addFormersBuilder()
+                        .addAllConfigs(Fields.configs(one.configs()))
+                        .setStamp(encoded(one.stamp())));
+        entry.restore()
+                .ifPresent(one -> record.getRestoreBuilder()
+                        .setTarget(Fields.bytes(one.target().value()))
+                        .setLacksRecords(one.lacksRecords()));
+        return record.build();
+    }
+
+    private static TrashEntry entry(TrashEntryRecord record) throws MalformedRecordException {
+        var restore = record.getRestore();
+        return new TrashEntry(
+                Fields.topicId(record.getTopicId()),
+                record.hasDeletedTopic()
+                        ? Optional.of(new TrashEntry.Deletion(
+                                ImageCodec.image(record.getDeletedTopic()), stamp(record.getDeletion())))
+                        : Optional.empty(),
+                Fields.list(
+                        record.getFormersList(),
+                        one -> new TrashEntry.Former(Fields.configs(one.getConfigsList()), stamp(one.getStamp()))),
+                offsets(record.getErasedBeforeList()),
+                record.hasRestore()
+                        ? Optional.of(
+                                new TrashEntry.Restore(Fields.topicId(restore.getTarget()), restore.getLacksRecords()))
+                        : Optional.empty());
+    }
+
+    private static TrashErasureRecord encoded(TrashRequest.Erasure erasure) {
+        return TrashErasureRecord.newBuilder()
+                .setTopicId(Fields.bytes(erasure.topic().value()))
+                .addAllBefore(encoded(erasure.before()))
+                .build();
+    }
+
+    private static TrashRequest.Erasure erasure(TrashErasureRecord record) throws MalformedRecordException {
+        return new TrashRequest.Erasure(Fields.topicId(record.getTopicId()), offsets(record.getBeforeList()));
+    }
+
+    private static List<ErasedOffsetRecord> encoded(Map<Integer, Long> offsets) {
+        return offsets.entrySet().stream()
+                .map(one -> ErasedOffsetRecord.newBuilder()
+                        .setPartition(one.getKey())
+                        .setOffset(one.getValue())
+                        .build())
+                .toList();
+    }
+
+    private static Map<Integer, Long> offsets(List<ErasedOffsetRecord> records) {
+        var offsets = new TreeMap<Integer, Long>();
+        records.forEach(one -> offsets.put(one.getPartition(), one.getOffset()));
+        return offsets;
+    }
+
+    private static TrashStampRecord encoded(TrashEntry.Stamp stamp) {
+        var record = TrashStampRecord.newBuilder().setIndex(stamp.index());
+        stamp.millis().ifPresent(record::setMillis);
+        return record.build();
+    }
+
+    private static TrashEntry.Stamp stamp(TrashStampRecord record) {
+        return new TrashEntry.Stamp(
+                record.getIndex(), record.hasMillis() ? OptionalLong.of(record.getMillis()) : OptionalLong.empty());
+    }
+}

@@ -1,0 +1,37 @@
+package io.weirlog.metadata.command;
+
+import io.weirlog.common.TopicId;
+import java.util.List;
+import java.util.Map;
+import org.pcollections.TreePMap;
+
+/// A change of the trash table. Deletions of topics and changes of configs or settings need none of these.
+public sealed interface TrashRequest {
+    /// Gives the entries without a time that of the active controller, and drops those that have expired.
+    record Sweep(long nowMillis, long expiredUpToIndex) implements TrashRequest {}
+
+    /// Erases records.
+    ///
+    /// @param upToIndex these topics also lose their deletion and former configs, if those happened up to this
+    ///     index. A later deletion is one that the proposer has not seen
+    record Erase(List<Erasure> erasures, long upToIndex) implements TrashRequest {
+        public Erase {
+            erasures = List.copyOf(erasures);
+        }
+    }
+
+    /// Creates the topic that a restore fills, unless the source's unfinished restore already has it.
+    ///
+    /// @param lacksRecords whether this attempt accepts a loss
+    record BeginRestore(TopicId source, NewTopic topic, boolean lacksRecords) implements TrashRequest {}
+
+    /// Opens a restored topic. Unless it lacks records, the source is erased as by [Erase].
+    record FinishRestore(Erasure source, TopicId target, long upToIndex) implements TrashRequest {}
+
+    /// @param before by partition, an offset that is at most the start of its log
+    record Erasure(TopicId topic, Map<Integer, Long> before) {
+        public Erasure {
+            before = TreePMap.from(before);
+        }
+    }
+}

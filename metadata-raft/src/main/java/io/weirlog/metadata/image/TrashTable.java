@@ -1,0 +1,98 @@
+package io.weirlog.metadata.image;
+
+import io.weirlog.common.Offset;
+import io.weirlog.common.TopicId;
+import io.weirlog.common.TopicPartition;
+import java.util.Collection;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.pcollections.TreePMap;
+
+/// The metadata of the trash (ADR 67): at most one [TrashEntry] for each topic id. The instance is replaced only when
+/// something in it changes.
+///
+/// @param isOnByDefault whether the cluster was founded with the trash
+/// @param keepMillis the value of `trash.keep.ms` in effect; 0 if the trash is off
+/// @param deletedPartitions the number of partitions in `deleted`
+/// @param sources by the target of each unfinished restore, its source
+public record TrashTable(
+        boolean isOnByDefault,
+        long keepMillis,
+        TreePMap<TopicId, TrashEntry> live,
+        TreePMap<TopicId, TrashEntry> deleted,
+        int deletedPartitions,
+        TreePMap<TopicId, TopicId> sources) {
+    public static final TrashTable EMPTY =
+            new TrashTable(false, 0, TreePMap.empty(), TreePMap.empty(), 0, TreePMap.empty());
+
+    public boolean isOn() {
+        return keepMillis > 0;
+    }
+
+    public Optional<TrashEntry> entry(TopicId id) {
+        return Optional.ofNullable(deleted.get(id)).or(() -> Optional.ofNullable(live.get(id)));
+    }
+
+    /// Returns all entries: those of live topics first, and each kind in the order of the ids.
+    public Stream<TrashEntry> entries() {
+        return Stream.of(live.values(), deleted.values()).flatMap(Collection::stream);
+    }
+
+    /// Returns a deleted topic as it was, while it can be restored. Any other deleted topic must be erased.
+    public Optional<TopicImage> deletedTopic(TopicId id) {
+        return Optional.ofNullable(deleted.get(id))
+                .flatMap(TrashEntry::deletion)
+                .map(TrashEntry.Deletion::topic);
+    }
+
+    /// Returns the offset below which no node may keep the partition's deleted records; zero if nothing was erased.
+    public Offset erasedBefore(TopicPartition partition) {
+        return entry(partition.topicId())
+                .map(entry -> entry.erasedBefore().get(partition.partition()))
+                .map(Offset::new)
+                .orElse(Offset.ZERO);
+    }
+
+    /// Returns the topic whose trash an unfinished restore is copying into `target`.
+    public Optional<TopicId> sourceOf(TopicId target) {
+        return Optional.ofNullable(sources.get(target));
+    }
+
+    public TrashTable withSetting(boolean onByDefault, long millis) {
+        return onByDefault == isOnByDefault && millis == keepMillis
+                ? this
+                : new TrashTable(onByDefault, millis, live, deleted, deletedPartitions, sources);
+    }
+
+    /// Adds or replaces an entry. One without contents is removed.
+    public TrashTable with(TrashEntry entry) {
+        var id = entry.id();
+        if (entry(id).equals(Optional.of(entry))) {
+            return this;
+        }
+        var rest = without(id);
+        if (entry.equals(TrashEntry.empty(id))) {
+            return rest;
+        }
+        boolean isDeleted = entry.deletion().isPresent();
+        return new TrashTable(
+                isOnByDefault,
+                keepMillis,
+                isDeleted ? rest.live : rest.live.plus(id, entry),
+                isDeleted ? rest.deleted.plus(id, entry) : rest.deleted,
+                rest.deletedPartitions + entry.deletedPartitions(),
+                entry.restore().map(one -> rest.sources.plus(one.target(), id)).orElse(rest.sources));
+    }
+
+    public TrashTable without(TopicId id) {
+        return entry(id)
+                .map(entry -> new TrashTable(
+                        isOnByDefault,
+                        keepMillis,
+                        live.minus(id),
+                        deleted.minus(id),
+                        deletedPartitions - entry.deletedPartitions(),
+                        entry.restore().map(one -> sources.minus(one.target())).orElse(sources)))
+                .orElse(this);
+    }
+}
