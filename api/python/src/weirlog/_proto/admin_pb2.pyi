@@ -159,10 +159,12 @@ class DeleteRecordsPartition(_message.Message):
     def __init__(self, topic: _Optional[str] = ..., topic_id: _Optional[bytes] = ..., partition: _Optional[int] = ..., offset: _Optional[int] = ..., high_watermark: _Optional[_Union[DeleteRecordsPartition.HighWatermark, _Mapping]] = ...) -> None: ...
 
 class DeleteRecordsRequest(_message.Message):
-    __slots__ = ["partitions"]
+    __slots__ = ["erase", "partitions"]
+    ERASE_FIELD_NUMBER: _ClassVar[int]
     PARTITIONS_FIELD_NUMBER: _ClassVar[int]
+    erase: bool
     partitions: _containers.RepeatedCompositeFieldContainer[DeleteRecordsPartition]
-    def __init__(self, partitions: _Optional[_Iterable[_Union[DeleteRecordsPartition, _Mapping]]] = ...) -> None: ...
+    def __init__(self, partitions: _Optional[_Iterable[_Union[DeleteRecordsPartition, _Mapping]]] = ..., erase: bool = ...) -> None: ...
 
 class DeleteRecordsResponse(_message.Message):
     __slots__ = ["metadata_index", "results"]
@@ -173,14 +175,16 @@ class DeleteRecordsResponse(_message.Message):
     def __init__(self, results: _Optional[_Iterable[_Union[DeletedRecords, _Mapping]]] = ..., metadata_index: _Optional[int] = ...) -> None: ...
 
 class DeleteTopicRequest(_message.Message):
-    __slots__ = ["name", "request_id", "topic_id"]
+    __slots__ = ["erase", "name", "request_id", "topic_id"]
+    ERASE_FIELD_NUMBER: _ClassVar[int]
     NAME_FIELD_NUMBER: _ClassVar[int]
     REQUEST_ID_FIELD_NUMBER: _ClassVar[int]
     TOPIC_ID_FIELD_NUMBER: _ClassVar[int]
+    erase: bool
     name: str
     request_id: bytes
     topic_id: bytes
-    def __init__(self, name: _Optional[str] = ..., topic_id: _Optional[bytes] = ..., request_id: _Optional[bytes] = ...) -> None: ...
+    def __init__(self, name: _Optional[str] = ..., topic_id: _Optional[bytes] = ..., request_id: _Optional[bytes] = ..., erase: bool = ...) -> None: ...
 
 class DeleteTopicResponse(_message.Message):
     __slots__ = ["archive_problem", "metadata_index"]

@@ -29,6 +29,7 @@ import io.weirlog.metadata.command.ReplicaMove;
 import io.weirlog.metadata.command.RequestId;
 import io.weirlog.metadata.command.StateHash;
 import io.weirlog.metadata.command.TopicRef;
+import io.weirlog.metadata.command.TrashRequest;
 import io.weirlog.metadata.core.MetadataMachine;
 import io.weirlog.metadata.core.MetadataState;
 import io.weirlog.metadata.core.RandomCommands;
@@ -176,6 +177,12 @@ class CodecTest {
                         REQUEST, Optional.of(new BrokerId(0)), Map.of("a", "1"), Set.of("b"), OptionalLong.of(9), 7),
                 REQUEST_HEX + "ca0111" + "0800" + "12060a0161120131" + "1a0162" + "20092807");
         golden.put(new MetadataCommand.ReserveSchemaIds(REQUEST, 1, 101), REQUEST_HEX + "8a0204" + "08011065");
+        golden.put(
+                new MetadataCommand.AlterTrash(REQUEST, new TrashRequest.Sweep(7, 9)),
+                REQUEST_HEX + "c20206" + "0a0408071009");
+        golden.put(
+                new MetadataCommand.AlterTrash(REQUEST, new TrashRequest.Erase(List.of(), 3)),
+                REQUEST_HEX + "c20204" + "12021003");
         putRebalanceCommands(golden);
         putArchiveCommands(golden);
         putTopicCommands(golden);

@@ -12,6 +12,7 @@ import io.weirlog.metadata.command.Election;
 import io.weirlog.metadata.command.ElectionReason;
 import io.weirlog.metadata.command.MetadataEvent;
 import io.weirlog.metadata.command.RestoreStep;
+import io.weirlog.metadata.command.TrashRequest;
 import io.weirlog.metadata.core.MetadataMachine;
 import io.weirlog.metadata.core.MetadataState;
 import io.weirlog.metadata.core.RandomCommands;
@@ -106,6 +107,10 @@ class EventCodecTest {
                 new MetadataEvent.RestoreAdvanced(new RestoreStep.Begun("old", new CheckpointId(4, 5, -6))),
                 new MetadataEvent.RestoreAdvanced(new RestoreStep.Entries("old", List.of(-1L, 2L), true)),
                 new MetadataEvent.RestoreAdvanced(new RestoreStep.TopicFinished(TOPIC)),
+                new MetadataEvent.TrashChanged(
+                        new TrashRequest.FinishRestore(new TrashRequest.Erasure(TOPIC, Map.of(2, 3L)), TOPIC, 4)),
+                new MetadataEvent.TrashChanged(
+                        new TrashRequest.Erase(List.of(new TrashRequest.Erasure(TOPIC, Map.of(2, 3L))), 4)),
                 new MetadataEvent.RebalanceChanged(CodecTest.REBALANCE),
                 new MetadataEvent.PartitionChanged(TOPIC, "topic", PARTITION, Optional.empty())));
         AccessExamples.events().forEach(event -> examples.add(new MetadataEvent.AccessChanged(event)));

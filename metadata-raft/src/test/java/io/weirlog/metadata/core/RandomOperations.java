@@ -18,6 +18,7 @@ import io.weirlog.metadata.command.RebalanceRequest;
 import io.weirlog.metadata.command.RequestId;
 import io.weirlog.metadata.command.RestoreStep;
 import io.weirlog.metadata.command.TopicRef;
+import io.weirlog.metadata.command.TrashRequest;
 import io.weirlog.metadata.image.BrokerImage;
 import io.weirlog.metadata.image.CheckpointId;
 import io.weirlog.metadata.image.FeatureRange;
@@ -38,7 +39,7 @@ import java.util.TreeMap;
 import java.util.UUID;
 
 /// Mixes [RandomCommands] with the commands that the model of [MachineModelTest] does not follow: those for settings,
-/// cordons, generations, rebalances and the archive.
+/// cordons, generations, rebalances, the archive and the trash.
 public final class RandomOperations {
     private static final List<String> PREFIXES = List.of("own", "own", "old", "..");
     private static final List<String> KEYS = List.of("logging.level", "scrub.interval", "no\nkey");
@@ -76,6 +77,9 @@ public final class RandomOperations {
         if (state.featureLevel() < FeatureRange.SUPPORTED.max() && random.nextInt(8) == 0) {
             return new MetadataCommand.FinalizeFeatureLevel(id, state.featureLevel() + 1);
         }
+        if (state.has(Feature.TRASH) && random.nextInt(4) == 0) {
+            return aboutTrash(id, state);
+        }
         var broker = any(state.brokers().values());
         return switch (random.nextInt(14)) {
             case 12, 13 -> new MetadataCommand.AlterHistory(id, history(broker, state));
@@ -91,6 +95,31 @@ public final class RandomOperations {
                         ? new MetadataCommand.CreateTopic(id, newTopic(any(CONFIGS)))
                         : aboutTopic(id, any(state.topics().byNames()));
         };
+    }
+
+    private MetadataCommand aboutTrash(RequestId id, MetadataState state) {
+        var ids = new ArrayList<>(state.trash().deleted().keySet());
+        state.topics().byNames().forEach(topic -> ids.add(topic.id()));
+        if (ids.isEmpty() || !state.trash().isOn() || random.nextInt(12) == 0) {
+            var keep = Map.of(TrashRules.KEEP_KEY, any(List.of("1d", "1000", "0")));
+            return new MetadataCommand.AlterSettings(id, Optional.empty(), keep, Set.of(), OptionalLong.empty(), 0);
+        }
+        var source = any(ids);
+        var erasure = new TrashRequest.Erasure(source, Map.of(random.nextInt(3), (long) random.nextInt(9)));
+        long upTo = random.nextBoolean() ? state.index() : state.index() / 2;
+        var restore = state.trash().entry(source).flatMap(entry -> entry.restore());
+        return new MetadataCommand.AlterTrash(
+                id,
+                switch (random.nextInt(4)) {
+                    case 0 -> new TrashRequest.Sweep(state.index(), upTo);
+                    case 1 -> new TrashRequest.Erase(List.of(erasure), upTo);
+                    default ->
+                        restore.isPresent()
+                                ? new TrashRequest.FinishRestore(
+                                        erasure, restore.get().target(), upTo)
+                                : new TrashRequest.BeginRestore(
+                                        source, newTopic(Map.of("importing", "true")), random.nextBoolean());
+                });
     }
 
     private HistoryRequest history(BrokerImage broker, MetadataState state) {

@@ -23,6 +23,7 @@ import io.weirlog.metadata.controller.BrokerLiveness.Event;
 import io.weirlog.metadata.controller.DiskDelay;
 import io.weirlog.metadata.controller.LateReplicas;
 import io.weirlog.metadata.controller.LeaderBalancer;
+import io.weirlog.metadata.controller.TrashExpiry;
 import io.weirlog.metadata.core.FeatureGate;
 import io.weirlog.scheduler.Scheduler;
 import io.weirlog.server.Timers;
@@ -48,6 +49,7 @@ public final class Controller implements Submitter, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Controller.class);
     private static final long TICK_MILLIS = 50;
     private static final long ANSWER_MILLIS_MAX = 3_000;
+    private static final Duration TRASH_INTERVAL = Duration.ofSeconds(1);
 
     private final Supplier<QuorumRole> role;
     private final Submitter quorum;
@@ -60,6 +62,7 @@ public final class Controller implements Submitter, AutoCloseable {
     private final LateReplicas late;
     private final LogElector elector;
     private final SelfServiceRate selfService = new SelfServiceRate();
+    private final TrashExpiry expiry = new TrashExpiry();
     private final Map<Long, StreamObserver<HeartbeatResponse>> streams = new HashMap<>();
     /// The term in which this node is the active controller; empty while it is not.
     private OptionalLong term = OptionalLong.empty();
@@ -82,6 +85,7 @@ public final class Controller implements Submitter, AutoCloseable {
         this.balancer = new LeaderBalancer(balance);
         this.late = new LateReplicas(times.sessionMillis());
         var _ = Scheduler.every(Duration.ofMillis(TICK_MILLIS), thread, "controller", this::tick);
+        var _ = Scheduler.every(TRASH_INTERVAL, thread, "trash-expiry", this::sweepTrash);
     }
 
     /// Replaces the rules by which leadership returns to preferred leaders.
@@ -224,6 +228,14 @@ public final class Controller implements Submitter, AutoCloseable {
         balance();
         if (term.isPresent()) {
             elector.tick();
+        }
+    }
+
+    /// A sweep that fails is due again at the next turn, and one that is applied twice changes nothing.
+    private void sweepTrash() {
+        var sweep = expiry.tick(feed.image(), System.currentTimeMillis(), nowMillis());
+        if (sweep.isPresent() && term.isPresent()) {
+            var _ = attempt(new MetadataCommand.AlterTrash(Uuids.newRequestId(), sweep.get()));
         }
     }
 
