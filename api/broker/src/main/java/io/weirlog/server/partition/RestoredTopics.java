@@ -130,19 +130,33 @@ public final class RestoredTopics {
                 && isImporting(topic);
     }
 
+    /// Returns whether a restore from the archive or the trash has yet to set the positions of the topic's readers.
+    public static boolean awaitsReaders(TopicImage topic) {
+        return isRestoring(topic) || isLeavingTrash(topic);
+    }
+
     /// Returns the topic that continues a deleted one: its restore under the same name, or else the topic that has
-    /// taken over its archive.
+    /// taken over its archive or its trash.
     public static Optional<TopicImage> successor(MetadataImage image, TopicId id, String name) {
         var line = line(image, id, name);
         return image.topic(name)
-                .filter(topic -> descendsFrom(topic, line))
+                .filter(topic -> !isFromTrash(topic.id()) && descendsFrom(topic, line))
                 .or(() -> image.topics().stream()
-                        .filter(topic -> hasArchiveOf(topic, line))
+                        .filter(topic ->
+                                hasArchiveOf(topic, line) || line.stream().anyMatch(one -> replaces(topic.id(), one)))
                         .findFirst());
     }
 
-    /// Returns whether the archive still keeps the deleted topic, or a deleted restore of it.
+    /// Returns whether the archive or the trash still keeps the deleted topic, or a deleted restore of it.
     public static boolean isRestorable(MetadataImage image, TopicId id, String name) {
+        var line = line(image, id, name);
+        return isInArchive(image, id, name)
+                || image.trash().deleted().keySet().stream()
+                        .anyMatch(kept -> line.stream().anyMatch(one -> kept.equals(one) || replaces(kept, one)));
+    }
+
+    /// As [#isRestorable], for the archive alone.
+    public static boolean isInArchive(MetadataImage image, TopicId id, String name) {
         var line = line(image, id, name);
         return deleted(image).stream().anyMatch(topic -> line.contains(topic.id()));
     }

@@ -54,6 +54,8 @@ final class Changes {
                     GroupRecord.TargetRemoved _,
                     GroupRecord.OffsetCommitted _,
                     GroupRecord.OffsetRemoved _,
+                    GroupRecord.OffsetKept _,
+                    GroupRecord.KeptRemoved _,
                     GroupRecord.OffsetPending _,
                     GroupRecord.PendingRemoved _,
                     GroupRecord.TransactionEnded _,

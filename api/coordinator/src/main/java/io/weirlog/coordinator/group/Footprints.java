@@ -64,6 +64,11 @@ final class Footprints {
         return OFFSET_BYTES + idExcess(group) + text(note);
     }
 
+    /// A kept offset may be the only one of its group, whose id it then holds alone.
+    static long kept(GroupId group, String note) {
+        return OFFSET_BYTES + ITEM_BYTES + text(group.value()) + text(note);
+    }
+
     static long pending(GroupId group, String note) {
         return PENDING_BYTES + offset(group, note);
     }

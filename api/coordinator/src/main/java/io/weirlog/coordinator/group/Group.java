@@ -190,8 +190,10 @@ final class Group {
             case GroupRecord.OffsetPending(var _, var producer, var partition, var offset) ->
                 putPending(producer, partition, offset);
             case GroupRecord.PendingRemoved(var _, var producer, var partition) -> removePending(producer, partition);
-            case GroupRecord.TransactionEnded _, GroupRecord.EndForgotten _ ->
-                throw new InvariantViolation("%s is of no group".formatted(record));
+            case GroupRecord.TransactionEnded _,
+                    GroupRecord.EndForgotten _,
+                    GroupRecord.OffsetKept _,
+                    GroupRecord.KeptRemoved _ -> throw new InvariantViolation("%s is of no group".formatted(record));
         }
     }
 

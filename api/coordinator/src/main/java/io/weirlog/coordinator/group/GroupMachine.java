@@ -61,7 +61,7 @@ public final class GroupMachine {
         transactional = new TransactionalOffsets(store, topics, memory);
         offsets = new Offsets(memory, store, topics, heartbeats, classic, transactional, rules);
         deletions = new OffsetDeletions(store, topics, classic, offsets, transactional);
-        expiry = new OffsetExpiry(config, store, topics, classic, transactional, rules);
+        expiry = new OffsetExpiry(config, store, budget, topics, classic, transactional, rules);
         added = new AddedPartitions(topics, memory);
         descriptions = new GroupDescriptions(store, topics, heartbeats, classic, toRegroup);
     }
@@ -159,6 +159,7 @@ public final class GroupMachine {
 
     private void regroupAll(Changes changes) {
         if (isReady()) {
+            expiry.forgetGone(changes);
             added.topicsChanged(store.groups().keySet());
             store.groups().keySet().forEach(group -> toRegroup.add(group, nowMillis));
             regroupSome(changes);

@@ -39,6 +39,11 @@ public sealed interface GroupRecord {
 
     record OffsetRemoved(GroupId group, TopicPartition partition) implements GroupRecord {}
 
+    /// Keeps the offset of a deleted topic for its restore. Clients do not see it, and it may outlive its group.
+    record OffsetKept(GroupId group, TopicPartition partition, CommittedOffset offset) implements GroupRecord {}
+
+    record KeptRemoved(GroupId group, TopicPartition partition) implements GroupRecord {}
+
     /// Stores an offset that takes effect only if the producer's transaction commits.
     record OffsetPending(GroupId group, long producerId, TopicPartition partition, PendingOffset offset)
             implements GroupRecord {}

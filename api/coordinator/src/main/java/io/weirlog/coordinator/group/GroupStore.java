@@ -1,6 +1,7 @@
 package io.weirlog.coordinator.group;
 
 import io.weirlog.common.InvariantViolation;
+import io.weirlog.coordinator.KeptPositions;
 import io.weirlog.coordinator.MemoryShares;
 import java.util.Collections;
 import java.util.Comparator;
@@ -26,6 +27,10 @@ final class GroupStore {
     /// Groups without members and offsets, the longest idle first.
     private final NavigableSet<Unused> unused =
             new TreeSet<>(Comparator.comparingLong(Unused::sinceMillis).thenComparing(Unused::group));
+
+    /// The offsets of deleted topics that are in the trash.
+    private final KeptPositions<GroupId, CommittedOffset> kept =
+            new KeptPositions<>((id, offset) -> Footprints.kept(id, offset.note()));
 
     private final MemoryShares shares;
     private long metadataIndex;
@@ -70,6 +75,10 @@ final class GroupStore {
         return metadataIndex;
     }
 
+    KeptPositions<GroupId, CommittedOffset> kept() {
+        return kept;
+    }
+
     /// The last transaction of the producer that has ended.
     Optional<LastTransaction> ended(long producerId) {
         return Optional.ofNullable(ended.get(producerId));
@@ -110,6 +119,15 @@ final class GroupStore {
                 if (ended.remove(producer) != null) {
                     shares.add(MemoryShares.UNKNOWN_USER, -Footprints.ENDED_TRANSACTION_BYTES);
                 }
+                return;
+            }
+            case GroupRecord.OffsetKept(var id, var partition, var offset) -> {
+                metadataIndex = Math.max(metadataIndex, offset.metadataIndex());
+                kept.put(id, partition, offset);
+                return;
+            }
+            case GroupRecord.KeptRemoved(var id, var partition) -> {
+                kept.remove(id, partition);
                 return;
             }
             case GroupRecord.OffsetPending(var _, var _, var _, var pending) ->
@@ -175,10 +193,13 @@ final class GroupStore {
 
     /// Returns the minimal records that rebuild the state. Equal states give equal records.
     List<GroupRecord> records() {
-        return Stream.concat(
+        return Stream.<Stream<? extends GroupRecord>>of(
                         ended.entrySet().stream()
                                 .map(each -> new GroupRecord.TransactionEnded(each.getKey(), each.getValue())),
+                        kept.in(_ -> true).stream()
+                                .map(one -> new GroupRecord.OffsetKept(one.reader(), one.partition(), one.position())),
                         groups.values().stream().flatMap(group -> group.records().stream()))
+                .<GroupRecord>flatMap(records -> records)
                 .toList();
     }
 }

@@ -68,6 +68,7 @@ final class OffsetDeletions {
             return refused.get();
         }
         if (!delete.validateOnly()) {
+            store.kept().of(delete.group()).forEach(kept -> OffsetExpiry.forget(kept, changes));
             for (var removal : group.get().removals()) {
                 changes.put(removal);
                 changes.endPart();

@@ -2,10 +2,13 @@ package io.weirlog.coordinator.group;
 
 import io.weirlog.common.TopicPartition;
 import io.weirlog.coordinator.ExpiryPause;
+import io.weirlog.coordinator.KeptPositions;
+import io.weirlog.coordinator.MemoryBudget;
 import io.weirlog.coordinator.Moment;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableSet;
+import java.util.Objects;
 import java.util.TreeSet;
 
 /// Removes unused offsets, offsets of deleted topics, and empty groups.
@@ -14,6 +17,7 @@ import java.util.TreeSet;
 final class OffsetExpiry {
     private final GroupConfig config;
     private final GroupStore store;
+    private final MemoryBudget budget;
     private final SubscribedTopics topics;
     private final ClassicGroups classic;
     private final TransactionalOffsets transactional;
@@ -25,12 +29,14 @@ final class OffsetExpiry {
     OffsetExpiry(
             GroupConfig config,
             GroupStore store,
+            MemoryBudget budget,
             SubscribedTopics topics,
             ClassicGroups classic,
             TransactionalOffsets transactional,
             Rules rules) {
         this.config = config;
         this.store = store;
+        this.budget = budget;
         this.topics = topics;
         this.classic = classic;
         this.transactional = transactional;
@@ -70,12 +76,14 @@ final class OffsetExpiry {
     }
 
     /// Removes the offsets of deleted topics, except during a cluster recovery, which may still find an unknown topic.
+    /// Those of a topic in the trash are kept for its restore.
     void forgetVanished(Group group, Changes changes) {
         if (topics.topics().isRecovering()) {
             return;
         }
         for (var partition : List.copyOf(group.offsets().keySet())) {
             if (topics.topics().topic(partition.topicId()).isEmpty()) {
+                keep(group, partition, changes);
                 changes.put(new GroupRecord.OffsetRemoved(group.id(), partition));
                 changes.endPart();
             }
@@ -88,6 +96,24 @@ final class OffsetExpiry {
                 }
             }
         }
+    }
+
+    private void keep(Group group, TopicPartition partition, Changes changes) {
+        var offset = Objects.requireNonNull(group.offsets().get(partition));
+        var wanted = new KeptPositions.Kept<>(group.id(), partition, offset);
+        if (store.kept().admits(wanted, topics.topics().trash(), budget, older -> forget(older, changes))) {
+            changes.put(new GroupRecord.OffsetKept(group.id(), partition, offset));
+        }
+    }
+
+    /// Removes the kept offsets of topics that have left the trash.
+    void forgetGone(Changes changes) {
+        store.kept().in(topics.topics()::isGone).forEach(kept -> forget(kept, changes));
+    }
+
+    static void forget(KeptPositions.Kept<GroupId, CommittedOffset> kept, Changes changes) {
+        changes.put(new GroupRecord.KeptRemoved(kept.reader(), kept.partition()));
+        changes.endPart();
     }
 
     private void expire(Group group, Changes changes) {

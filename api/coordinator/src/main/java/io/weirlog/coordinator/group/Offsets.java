@@ -45,7 +45,7 @@ final class Offsets {
                 .flatMap(transactional::ended)
                 .or(() -> commit.by().isPresent()
                         ? heartbeats.stranger(id, commit.by().get())
-                        : notEmpty(id, "commit as a member of it"));
+                        : notEmpty(id, "commit as a member of it").filter(_ -> !isOfRestore(commit)));
         var stored = commit.offsets().stream()
                 .filter(offset -> isStored(id, offset, commit.request())
                         || isPending(id, offset, commit.request(), commit.transaction()))
@@ -68,6 +68,14 @@ final class Offsets {
             }
         }
         return new GroupReply.PartitionResults(results);
+    }
+
+    /// No member reads a topic that a restore still fills, so the restore may set its offsets in a running group.
+    private boolean isOfRestore(GroupRequest.CommitOffsets commit) {
+        return !commit.offsets().isEmpty()
+                && commit.offsets().stream()
+                        .allMatch(offset ->
+                                topics.topics().isRestoring(offset.partition().topicId()));
     }
 
     /// Commits by Kafka's rules: a member may commit any offset for any partition.
@@ -317,6 +325,17 @@ final class Offsets {
                 : Optional.<GroupReply.Refused>empty();
         if (unstable.isPresent()) {
             return unstable.get();
+        }
+        // Without an offset, the reader would apply its reset policy to the restored records.
+        var restoring = fetch.partitions().stream()
+                .flatMap(List::stream)
+                .filter(partition -> topics.topics().isRestoring(partition.topicId()))
+                .findFirst();
+        if (restoring.isPresent()) {
+            return RequestChecks.refused(
+                    GroupError.OFFSETS_PENDING,
+                    "partition %s is being restored from the trash: try again"
+                            .formatted(topics.topics().text(restoring.get())));
         }
         var known = store.group(fetch.group()).map(Group::offsets).orElseGet(TreeMap::new);
         NavigableMap<TopicPartition, CommittedOffset> found = new TreeMap<>(known);

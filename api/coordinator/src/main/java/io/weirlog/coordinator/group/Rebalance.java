@@ -166,7 +166,7 @@ final class Rebalance {
         var members = new ArrayList<Assignor.Member>();
         NavigableMap<TopicId, Integer> partitions = new TreeMap<>();
         group.members().forEach((member, metadata) -> {
-            var subscribed = topics.of(metadata);
+            var subscribed = topics.readableBy(metadata);
             var name = metadata.instance().map(InstanceId::value).orElse(member.value());
             members.add(new Assignor.Member(member, name, subscribed, group.target(member)));
             for (var topic : subscribed) {

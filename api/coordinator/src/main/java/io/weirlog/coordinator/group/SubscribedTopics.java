@@ -50,6 +50,17 @@ final class SubscribedTopics {
         return of(new Query(member.subscription(), member.kafka().isPresent()));
     }
 
+    /// Leaves out the topics that a restore from the trash still fills, because their offsets are not back yet.
+    NavigableSet<TopicId> readableBy(MemberMetadata member) {
+        var subscribed = of(member);
+        if (topics.trash().restoring().stream().noneMatch(subscribed::contains)) {
+            return subscribed;
+        }
+        var readable = new TreeSet<>(subscribed);
+        readable.removeIf(topics::isRestoring);
+        return readable;
+    }
+
     private NavigableSet<TopicId> of(Query query) {
         var known = found.get(query);
         if (known != null) {

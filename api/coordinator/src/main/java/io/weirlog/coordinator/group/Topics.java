@@ -3,6 +3,7 @@ package io.weirlog.coordinator.group;
 import io.weirlog.common.Invariant;
 import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
+import io.weirlog.coordinator.TrashedTopics;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
@@ -20,6 +21,7 @@ public final class Topics {
     private final boolean queueControls;
     private final boolean kafkaGroups;
     private final boolean deletedLetters;
+    private final TrashedTopics trash;
     private final NavigableMap<String, Topic> byName;
     private final Map<TopicId, String> names;
 
@@ -54,6 +56,7 @@ public final class Topics {
         this.queueControls = false;
         this.kafkaGroups = false;
         this.deletedLetters = false;
+        this.trash = TrashedTopics.NONE;
         this.metadataIndex = metadataIndex;
         this.byName = Collections.unmodifiableNavigableMap(new TreeMap<>(byName));
         this.names = new HashMap<>();
@@ -61,7 +64,13 @@ public final class Topics {
     }
 
     private Topics(
-            long metadataIndex, Topics same, boolean queueControls, boolean kafkaGroups, boolean deletedLetters) {
+            long metadataIndex,
+            Topics same,
+            boolean queueControls,
+            boolean kafkaGroups,
+            boolean deletedLetters,
+            TrashedTopics trash) {
+        this.trash = trash;
         this.deletedLetters = deletedLetters;
         this.kafkaGroups = kafkaGroups;
         this.queueControls = queueControls;
@@ -73,19 +82,23 @@ public final class Topics {
 
     /// Returns a copy for a later metadata index at which no topic has changed.
     public Topics at(long laterIndex) {
-        return new Topics(laterIndex, this, queueControls, kafkaGroups, deletedLetters);
+        return new Topics(laterIndex, this, queueControls, kafkaGroups, deletedLetters, trash);
+    }
+
+    public Topics withTrash(TrashedTopics other) {
+        return new Topics(metadataIndex, this, queueControls, kafkaGroups, deletedLetters, other);
     }
 
     public Topics withQueueControls(boolean enabled) {
-        return new Topics(metadataIndex, this, enabled, kafkaGroups, deletedLetters);
+        return new Topics(metadataIndex, this, enabled, kafkaGroups, deletedLetters, trash);
     }
 
     public Topics withKafkaGroups(boolean enabled) {
-        return new Topics(metadataIndex, this, queueControls, enabled, deletedLetters);
+        return new Topics(metadataIndex, this, queueControls, enabled, deletedLetters, trash);
     }
 
     public Topics withDeletedLetters(boolean enabled) {
-        return new Topics(metadataIndex, this, queueControls, kafkaGroups, enabled);
+        return new Topics(metadataIndex, this, queueControls, kafkaGroups, enabled, trash);
     }
 
     /// Whether the cluster's feature level has `DELETED_LETTERS`.
@@ -110,6 +123,20 @@ public final class Topics {
     /// Whether the topic is unknown, but the cluster recovery in progress may still find it.
     public boolean mayReturn(TopicId id) {
         return recovering && !names.containsKey(id);
+    }
+
+    public TrashedTopics trash() {
+        return trash;
+    }
+
+    /// Whether the topic is deleted, and neither the trash nor a recovery can bring it back.
+    public boolean isGone(TopicId id) {
+        return !recovering && !names.containsKey(id) && !trash.deleted().containsKey(id);
+    }
+
+    /// Whether a restore from the trash still fills the topic, and has yet to set its readers' positions.
+    boolean isRestoring(TopicId id) {
+        return trash.restoring().contains(id);
     }
 
     public long metadataIndex() {

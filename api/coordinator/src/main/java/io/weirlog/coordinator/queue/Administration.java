@@ -25,11 +25,13 @@ final class Administration {
 
     private final NavigableMap<String, WorkQueue> queues;
     private final MemoryShares shares;
+    private final Losses losses;
     private final Rules rules;
     /// The latest deletions, in memory only. A retried deletion succeeds without deleting a new queue of that name.
     private final SequencedSet<QueueRequest.Delete> deletions = new LinkedHashSet<>();
 
-    Administration(NavigableMap<String, WorkQueue> queues, MemoryShares shares, Rules rules) {
+    Administration(NavigableMap<String, WorkQueue> queues, MemoryShares shares, Losses losses, Rules rules) {
+        this.losses = losses;
         this.queues = queues;
         this.shares = shares;
         this.rules = rules;
@@ -69,7 +71,7 @@ final class Administration {
                 List.of(),
                 topics.hasQueueControls(),
                 LetterState.NONE);
-        var queue = new WorkQueue(create.queue(), meta, shares, rules);
+        var queue = new WorkQueue(create.queue(), meta, shares, losses, rules);
         queues.put(queue.name(), queue);
         queue.store(meta.remembering(create.request(), 0), changes);
         Subscriptions.configure(queue, added, topics, create.offsets(), changes);
@@ -185,6 +187,7 @@ final class Administration {
         if (deletions.size() > DELETIONS_MAX) {
             deletions.removeFirst();
         }
+        losses.removeAll(queue.name(), changes);
         changes.put(new QueueRecord.QueueRemoved(queue.name()));
         List.copyOf(queue.sources()).forEach(source -> queue.remove(source, changes));
         queue.growths().advance(changes);

@@ -57,12 +57,15 @@ final class Changes {
             case QueueRecord.SlotChanged(var queue, var slot) -> new QueueRecord.SlotFreed(queue, slot.number());
             case QueueRecord.PageChanged(var queue, var page) -> new QueueRecord.PageFreed(queue, page.number());
             case QueueRecord.GrowthChanged(var queue, var topic, var _) -> new QueueRecord.GrowthEnded(queue, topic);
+            case QueueRecord.LossChanged(var queue, var partition, var _) ->
+                new QueueRecord.LossForgotten(queue, partition);
             case QueueRecord.TransactionEnded(var producerId, var _) -> new QueueRecord.EndForgotten(producerId);
             case QueueRecord.QueueRemoved _,
                     QueueRecord.CursorRemoved _,
                     QueueRecord.SlotFreed _,
                     QueueRecord.PageFreed _,
                     QueueRecord.GrowthEnded _,
+                    QueueRecord.LossForgotten _,
                     QueueRecord.EndForgotten _ -> record;
         };
     }

@@ -220,6 +220,13 @@ final class Feed {
 
     /// Counts the records that retention has deleted. Held ones stay, because their worker may have read them.
     private void dropBefore(Source source, long logStart, Changes changes) {
+        queue.losses()
+                .deleted(
+                        queue,
+                        source,
+                        source.firstOpen().map(Slot.Span::start).orElse(source.offset()),
+                        logStart,
+                        changes);
         if (logStart > source.offset()) {
             long gaps = source.lookahead().dropDeleted(source.offset(), logStart);
             source.count(Totals.Kind.SKIPPED, gaps, changes);

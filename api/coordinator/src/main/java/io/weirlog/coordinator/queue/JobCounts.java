@@ -191,6 +191,7 @@ final class JobCounts {
 
     /// Finishes leased records that their reader did not find in the log.
     void missing(OpenSlot open, Changes changes) {
+        queue.losses().deleted(queue, source, open.start(), open.end(), changes);
         queue.settling().finish(open, Kind.GONE_BY_RETENTION, changes);
         if (queue.hasControls()) {
             missingRecords += open.count();

@@ -33,6 +33,7 @@ public final class QueueMachine {
     private final MemoryShares shares;
     private final Rules rules;
     private final PendingReceipts receipts;
+    private final Losses losses;
     private final Administration administration;
     private final Replay replay;
     private Topics topics = Topics.NONE;
@@ -47,8 +48,9 @@ public final class QueueMachine {
         this.rules = rules;
         shares = new MemoryShares(budget);
         receipts = new PendingReceipts(budget, shares);
-        administration = new Administration(queues, shares, rules);
-        replay = new Replay(receipts);
+        losses = new Losses(budget);
+        administration = new Administration(queues, shares, losses, rules);
+        replay = new Replay(receipts, losses);
     }
 
     /// Applies one record of the log. Replay all records in order before the first event.
@@ -96,6 +98,7 @@ public final class QueueMachine {
     /// Returns the minimal records that rebuild the state (Q10).
     List<QueueRecord> records() {
         var records = new ArrayList<>(receipts.records().toList());
+        losses.records().forEach(records::add);
         queues.forEach((name, queue) -> {
             records.add(new QueueRecord.QueueChanged(name, queue.meta()));
             queue.growths().records().forEach(records::add);
@@ -116,6 +119,7 @@ public final class QueueMachine {
         if (!loaded || !topicsKnown) {
             return;
         }
+        losses.follow(topics, changes);
         for (var queue : replay.finish(shares, rules, changes)) {
             queues.put(queue.name(), queue);
             queue.settling().review(changes);
@@ -206,6 +210,8 @@ public final class QueueMachine {
             }
             case QueueRequest.Hold hold -> changes.reply(number, receipts.hold(queue, hold, changes));
             case QueueRequest.Describe _ -> changes.reply(number, Descriptions.describe(queue, topics));
+            case QueueRequest.DescribeLosses(var name, var topic) ->
+                changes.reply(number, losses.describe(name, topic));
             case QueueRequest.Alter alter -> changes.reply(number, administration.alter(queue, alter, topics, changes));
             case QueueRequest.Seek seek -> changes.reply(number, administration.seek(queue, seek, topics, changes));
             case QueueRequest.Control control -> changes.reply(number, JobControls.apply(queue, control, changes));

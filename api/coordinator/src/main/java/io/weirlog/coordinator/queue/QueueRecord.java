@@ -3,6 +3,7 @@ package io.weirlog.coordinator.queue;
 import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.coordinator.group.LastTransaction;
+import io.weirlog.coordinator.queue.message.LostJobs;
 
 /// A change as stored in the log. Each carries the whole new value of its key, so a compacted log replays to the same
 /// state (Q10).
@@ -26,6 +27,10 @@ public sealed interface QueueRecord {
     record GrowthChanged(String queue, TopicId topic, Growth growth) implements QueueRecord {}
 
     record GrowthEnded(String queue, TopicId topic) implements QueueRecord {}
+
+    record LossChanged(String queue, TopicPartition partition, LostJobs jobs) implements QueueRecord {}
+
+    record LossForgotten(String queue, TopicPartition partition) implements QueueRecord {}
 
     record TransactionEnded(long producerId, LastTransaction last) implements QueueRecord {}
 

@@ -19,6 +19,7 @@ import java.util.function.Consumer;
 final class Replay {
     private final NavigableMap<String, Stored> stored = new TreeMap<>();
     private final PendingReceipts receipts;
+    private final Losses losses;
 
     private static final class Stored {
         private Optional<QueueMeta> meta = Optional.empty();
@@ -28,7 +29,8 @@ final class Replay {
         private final Map<TopicId, Growth> growths = new TreeMap<>();
     }
 
-    Replay(PendingReceipts receipts) {
+    Replay(PendingReceipts receipts, Losses losses) {
+        this.losses = losses;
         this.receipts = receipts;
     }
 
@@ -49,6 +51,8 @@ final class Replay {
             case QueueRecord.GrowthChanged(var name, var topic, var growth) ->
                 change(name, queue -> queue.growths.put(topic, growth));
             case QueueRecord.GrowthEnded(var name, var topic) -> change(name, queue -> queue.growths.remove(topic));
+            case QueueRecord.LossChanged(var name, var partition, var jobs) -> losses.remember(name, partition, jobs);
+            case QueueRecord.LossForgotten(var name, var partition) -> losses.forget(name, partition);
             case QueueRecord.TransactionEnded(var producerId, var last) -> receipts.remember(producerId, last);
             case QueueRecord.EndForgotten(var producerId) -> receipts.forget(producerId);
         }
@@ -79,7 +83,7 @@ final class Replay {
     List<WorkQueue> finish(MemoryShares shares, Rules rules, Changes changes) {
         var queues = new ArrayList<WorkQueue>();
         stored.forEach((name, records) -> {
-            var queue = records.meta.map(meta -> new WorkQueue(name, meta, shares, rules));
+            var queue = records.meta.map(meta -> new WorkQueue(name, meta, shares, losses, rules));
             records.cursors.forEach((partition, cursor) -> queue.ifPresentOrElse(
                     found -> found.attach(partition, cursor, changes),
                     () -> changes.put(new QueueRecord.CursorRemoved(name, partition))));

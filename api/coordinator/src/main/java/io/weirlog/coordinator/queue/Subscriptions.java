@@ -112,6 +112,7 @@ final class Subscriptions {
 
     private static void remove(WorkQueue queue, Source source, Topics topics, Changes changes) {
         boolean deleted = topics.name(source.partition().topicId()).isEmpty();
+        queue.losses().left(queue, source, changes);
         queue.letters().left(source, !deleted, changes);
         var totals = source.jobCounts().closed(deleted);
         queue.store(queue.meta().afterCursorsChanged(topics.metadataIndex(), queue.serial(), totals), changes);

@@ -19,6 +19,7 @@ import java.util.stream.Stream;
 final class WorkQueue {
     private final String name;
     private final Rules rules;
+    private final Losses losses;
     private final NavigableMap<TopicPartition, Source> sources = new TreeMap<>();
     private final NavigableSet<Source> candidates = new TreeSet<>(Source.SERVING_ORDER);
     private final Slots slots;
@@ -38,7 +39,8 @@ final class WorkQueue {
     private long serial;
     private boolean postponesPartitions;
 
-    WorkQueue(String name, QueueMeta meta, MemoryShares shares, Rules rules) {
+    WorkQueue(String name, QueueMeta meta, MemoryShares shares, Losses losses, Rules rules) {
+        this.losses = losses;
         this.name = name;
         this.meta = meta;
         this.rules = rules;
@@ -54,6 +56,10 @@ final class WorkQueue {
 
     Rules rules() {
         return rules;
+    }
+
+    Losses losses() {
+        return losses;
     }
 
     QueueMeta meta() {

@@ -130,6 +130,8 @@ class GroupMovementTest {
                             GroupRecord.OffsetRemoved _,
                             GroupRecord.OffsetPending _,
                             GroupRecord.PendingRemoved _,
+                            GroupRecord.OffsetKept _,
+                            GroupRecord.KeptRemoved _,
                             GroupRecord.TransactionEnded _,
                             GroupRecord.EndForgotten _ -> false;
                 })

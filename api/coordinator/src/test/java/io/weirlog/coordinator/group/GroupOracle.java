@@ -75,6 +75,8 @@ final class GroupOracle {
                 List.of("pending", group, producer, partition);
             case GroupRecord.PendingRemoved(var group, var producer, var partition) ->
                 List.of("pending", group, producer, partition);
+            case GroupRecord.OffsetKept(var group, var partition, var _) -> List.of("kept", group, partition);
+            case GroupRecord.KeptRemoved(var group, var partition) -> List.of("kept", group, partition);
             case GroupRecord.TransactionEnded(var producer, var _) -> List.of("ended", producer);
             case GroupRecord.EndForgotten(var producer) -> List.of("ended", producer);
         };
@@ -88,8 +90,10 @@ final class GroupOracle {
                     GroupRecord.CurrentRemoved _,
                     GroupRecord.OffsetRemoved _,
                     GroupRecord.PendingRemoved _,
+                    GroupRecord.KeptRemoved _,
                     GroupRecord.EndForgotten _ -> true;
             case GroupRecord.GroupChanged _,
+                    GroupRecord.OffsetKept _,
                     GroupRecord.MemberChanged _,
                     GroupRecord.TargetChanged _,
                     GroupRecord.CurrentChanged _,

@@ -217,6 +217,7 @@ final class QueueOracle {
                     QueueRequest.Seek _,
                     QueueRequest.Kick _,
                     QueueRequest.Obstructed _,
+                    QueueRequest.DescribeLosses _,
                     QueueRequest.Delete _,
                     QueueRequest.ListQueues _,
                     QueueRequest.EndWait _,

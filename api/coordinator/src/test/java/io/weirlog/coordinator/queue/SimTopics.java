@@ -2,12 +2,14 @@ package io.weirlog.coordinator.queue;
 
 import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
+import io.weirlog.coordinator.TrashedTopics;
 import io.weirlog.coordinator.group.Topics;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 
@@ -19,6 +21,7 @@ final class SimTopics {
 
     final List<Topics> history = new ArrayList<>(List.of(Topics.NONE));
 
+    private final Map<TopicId, TrashedTopics.Deleted> trash = new TreeMap<>();
     private boolean controls;
 
     /// Raises the feature level from 3 to the newest.
@@ -30,7 +33,8 @@ final class SimTopics {
     private void publish() {
         history.add(new Topics(history.size(), byName, false)
                 .withQueueControls(controls)
-                .withDeletedLetters(controls));
+                .withDeletedLetters(controls)
+                .withTrash(new TrashedTopics(controls, trash, Set.of())));
     }
 
     Topics now() {
@@ -50,7 +54,15 @@ final class SimTopics {
     }
 
     void delete(String name) {
-        byName.remove(name);
+        var topic = byName.remove(name);
+        if (controls && topic != null) {
+            trash.put(topic.id(), new TrashedTopics.Deleted(name, history.size()));
+        }
+        publish();
+    }
+
+    void emptyTrash() {
+        trash.clear();
         publish();
     }
 

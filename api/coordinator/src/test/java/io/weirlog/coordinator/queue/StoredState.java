@@ -17,6 +17,7 @@ import java.util.TreeMap;
 /// The latest record of each key of a log, read in the plainest way.
 final class StoredState {
     private final Map<Long, QueueRecord> ended = new HashMap<>();
+    private final Map<QueueRecord, QueueRecord> losses = new HashMap<>();
     private final Map<String, Queue> queues = new HashMap<>();
 
     static final class Queue {
@@ -101,6 +102,7 @@ final class StoredState {
 
     Set<QueueRecord> records() {
         var records = new HashSet<>(ended.values());
+        records.addAll(losses.values());
         queues.forEach((name, queue) -> {
             queue.meta.ifPresent(meta -> records.add(new QueueRecord.QueueChanged(name, meta)));
             queue.cursors.forEach((id, cursor) -> records.add(new QueueRecord.CursorChanged(name, id, cursor)));
@@ -131,6 +133,8 @@ final class StoredState {
                 queue(name).growths.put(topic, growth);
             case QueueRecord.GrowthEnded(var name, var topic) ->
                 queue(name).growths.remove(topic);
+            case QueueRecord.LossChanged _ -> losses.put(Changes.tombstone(record), record);
+            case QueueRecord.LossForgotten _ -> losses.remove(record);
             case QueueRecord.TransactionEnded(var producerId, var _) -> ended.put(producerId, record);
             case QueueRecord.EndForgotten(var producerId) -> ended.remove(producerId);
         }

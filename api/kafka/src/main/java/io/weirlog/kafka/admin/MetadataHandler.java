@@ -13,6 +13,7 @@ import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.server.InternalTopics;
 import io.weirlog.server.config.NodeConfig;
 import io.weirlog.server.listener.ServedBroker;
+import io.weirlog.server.partition.RestoredTopics;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -143,6 +144,7 @@ public final class MetadataHandler extends BrokerHandler<MetadataRequestData, Me
             return Reply.now(metadata(
                     image,
                     image.topics().stream()
+                            .filter(MetadataHandler::isShown)
                             .map(topic -> topic(image, topic, version))
                             .toList()));
         }
@@ -191,11 +193,17 @@ public final class MetadataHandler extends BrokerHandler<MetadataRequestData, Me
 
     private MetadataResponseTopic find(MetadataImage image, MetadataRequestTopic wanted, int version) {
         var found = isById(wanted) ? image.topic(ClusterView.id(wanted.topicId())) : image.topic(wanted.name());
-        return found.map(topic -> topic(image, topic, version))
+        return found.filter(MetadataHandler::isShown)
+                .map(topic -> topic(image, topic, version))
                 .orElseGet(() -> new MetadataResponseTopic()
                         .setName(isById(wanted) ? null : wanted.name())
                         .setTopicId(wanted.topicId())
                         .setErrorCode(unknown(wanted).code()));
+    }
+
+    /// A topic appears when its restore from the trash is complete, so that classic groups do not assign it earlier.
+    private static boolean isShown(TopicImage topic) {
+        return !RestoredTopics.isLeavingTrash(topic);
     }
 
     private static Errors unknown(MetadataRequestTopic wanted) {

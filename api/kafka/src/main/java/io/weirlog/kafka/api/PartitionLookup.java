@@ -7,6 +7,7 @@ import io.weirlog.metadata.access.ResourceType;
 import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.replication.ReplicaManager;
 import io.weirlog.replication.partition.PartitionView;
+import io.weirlog.server.partition.RestoredTopics;
 import io.weirlog.server.partition.TopicLookup;
 import java.util.Collection;
 import java.util.List;
@@ -41,10 +42,18 @@ public final class PartitionLookup {
         return partitions.view(id).orElseGet(PartitionView.Closed::new);
     }
 
-    /// Returns the error if a client and this broker know different leader epochs of the partition (KIP-320).
+    /// Returns the error if a client and this broker know different leader epochs of the partition (KIP-320). Readers
+    /// also wait for a restore from the trash, because the end of a half-filled log would reset their positions.
     ///
     /// @param clientEpoch negative if the client does not say
     public Errors epochError(TopicPartition id, int clientEpoch) {
+        if (RestoredTopics.isFromTrash(id.topicId())
+                && topics.image()
+                        .topic(id.topicId())
+                        .filter(RestoredTopics::isLeavingTrash)
+                        .isPresent()) {
+            return Errors.NOT_LEADER_OR_FOLLOWER;
+        }
         if (clientEpoch < 0
                 || !(view(id) instanceof PartitionView.Open open)
                 || open.epoch().value() == clientEpoch) {

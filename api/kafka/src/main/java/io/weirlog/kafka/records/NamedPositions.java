@@ -84,6 +84,7 @@ public final class NamedPositions {
                     || use.topic().equals(topic.id())
                     || nowNanos - use.nanos() > UNUSED_NANOS_MAX
                     || RestoredTopics.isRestoredFrom(topic, use.topic())
+                    || RestoredTopics.replaces(topic.id(), use.topic())
                     || RestoredTopics.folders(topic).contains(use.topic())) {
                 return false;
             }

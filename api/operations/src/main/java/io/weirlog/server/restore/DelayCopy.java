@@ -148,6 +148,6 @@ final class DelayCopy {
         var id = PartitionEnds.partition(topicId, 0).topicId();
         return DelayDepartures.target(image, topicId, name)
                 .map(ArchiveReporter::isArchived)
-                .orElseGet(() -> RestoredTopics.isRestorable(image, id, name));
+                .orElseGet(() -> RestoredTopics.isInArchive(image, id, name));
     }
 }

@@ -10,6 +10,7 @@ import io.weirlog.server.ProtoTimes;
 import io.weirlog.server.ServerProblems;
 import io.weirlog.server.Uuids;
 import io.weirlog.server.request.ProblemException;
+import io.weirlog.v1.ConsumedRecord;
 import io.weirlog.v1.ConsumerServiceGrpc;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.FetchRequest;
@@ -21,9 +22,10 @@ import io.weirlog.v1.StartPosition;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/// Reads a partition from its leader, to compare it with another history's head. It blocks.
+/// Reads a partition from its leader, for example to compare it with another history's head. It blocks.
 record LeaderLog(ClusterCalls calls, String topic, TopicPartition id) {
     private static final long FETCH_WAIT_MILLIS = 5_000;
 
@@ -65,6 +67,36 @@ record LeaderLog(ClusterCalls calls, String topic, TopicPartition id) {
         var request = ListOffsetsRequest.newBuilder().setIsolation(Isolation.ISOLATION_READ_UNCOMMITTED);
         request.addPartitions(Positions.query(topic, Uuids.bytes(id.topicId()), id.partition(), position));
         return calls.offset(request).getOffset();
+    }
+
+    /// Reads until it has caught up. Compaction may leave no record of a key before an earlier end.
+    void readAll(Consumer<ConsumedRecord> records) {
+        for (long next = offset(Positions.EARLIEST), end = Long.MAX_VALUE; next < end; ) {
+            var request = FetchRequest.newBuilder()
+                    .setForm(RecordForm.RECORD_FORM_RECORDS)
+                    .setIsolation(Isolation.ISOLATION_READ_UNCOMMITTED);
+            request.addPartitionsBuilder()
+                    .setTopic(topic)
+                    .setTopicId(Uuids.bytes(id.topicId()))
+                    .setPartition(id.partition())
+                    .setOffset(next);
+            long from = next;
+            var fetched = calls.call(
+                            ConsumerServiceGrpc.getFetchMethod(),
+                            request.build(),
+                            response -> Stream.of(response.getPartitions(0))
+                                    .map(one -> one.hasProblem()
+                                                    || one.getNextOffset() > from
+                                                    || one.getHighWatermark() <= from
+                                            ? one.getProblem()
+                                            : ServerProblems.unavailable(
+                                                    ErrorReason.ERROR_REASON_STORAGE_FAILED,
+                                                    "the leader of topic " + topic + " sent no records")))
+                    .getPartitions(0);
+            fetched.getRecords().getRecordsList().forEach(records);
+            next = fetched.getNextOffset();
+            end = fetched.getHighWatermark();
+        }
     }
 
     /// Returns empty if the log begins later, because the other history has deleted the local copy.

@@ -1,6 +1,7 @@
 package io.weirlog.server.restore;
 
 import com.google.protobuf.ByteString;
+import io.weirlog.common.TopicId;
 import io.weirlog.internal.v1.ChangeQueueRequest;
 import io.weirlog.internal.v1.QueueCoordinatorServiceGrpc;
 import io.weirlog.metadata.MetadataImage;
@@ -43,18 +44,34 @@ final class ReaderRestore {
     static final int POSITIONS_PER_REQUEST = 200;
 
     private final ClusterCalls calls;
-    private final Function<ByteString, Optional<TopicRestore>> lookup;
-    private List<TopicRestore> topics;
+    private final Function<ByteString, Optional<? extends Target>> lookup;
+    private List<Target> topics;
 
     /// The reader without its positions, which are decoded only during a step.
     private final CheckpointReader reader;
 
     private PackedReader packed;
 
-    private record Place(TopicRestore topic, int partition) {}
+    /// A topic that is being restored, from the archive or the trash.
+    interface Target {
+        String name();
+
+        TopicId id();
+
+        boolean isPending();
+
+        boolean hasPartition(int partition);
+
+        /// Moves a reader's offset into the restored range. Elsewhere its reset policy might skip records.
+        long clamp(int partition, long offset);
+
+        void fail(String why);
+    }
+
+    private record Place(Target topic, int partition) {}
 
     /// @param lookup finds the restore of a topic id of the backup
-    ReaderRestore(ClusterCalls calls, PackedReader packed, Function<ByteString, Optional<TopicRestore>> lookup) {
+    ReaderRestore(ClusterCalls calls, PackedReader packed, Function<ByteString, Optional<? extends Target>> lookup) {
         this.calls = calls;
         this.packed = packed;
         this.lookup = lookup;
@@ -65,7 +82,7 @@ final class ReaderRestore {
 
     /// A queue that stores a group's configs has no topics, so it is restored with those of the group.
     static void attachConfigs(List<ReaderRestore> readers) {
-        var ofGroups = new HashMap<String, List<TopicRestore>>();
+        var ofGroups = new HashMap<String, List<Target>>();
         readers.stream().filter(one -> !one.isQueue()).forEach(one -> ofGroups.put(one.reader.getName(), one.topics));
         readers.stream()
                 .filter(ReaderRestore::storesOnlyConfigs)
@@ -126,8 +143,8 @@ final class ReaderRestore {
         return topics().findAny().isPresent();
     }
 
-    private Stream<TopicRestore> topics() {
-        return topics.stream().filter(TopicRestore::isPending);
+    private Stream<Target> topics() {
+        return topics.stream().filter(Target::isPending);
     }
 
     /// Runs a step if the reader has pending topics, and returns whether it still has.
@@ -185,7 +202,7 @@ final class ReaderRestore {
 
     /// Creates the queue, or adds the pending topics to it.
     void createQueue(MetadataImage image, Consumer<String> notes) {
-        var names = topics().map(TopicRestore::name).collect(Collectors.toSet());
+        var names = topics().map(Target::name).collect(Collectors.toSet());
         var added = reader.getQueueTopicsList().stream()
                 .filter(topic -> names.contains(topic.getTopic()))
                 .toList();
@@ -239,7 +256,7 @@ final class ReaderRestore {
                         .isEmpty()) {
             return;
         }
-        var names = topics().map(TopicRestore::name).collect(Collectors.toSet());
+        var names = topics().map(Target::name).collect(Collectors.toSet());
         for (var who : reader.getQueueConfigurersList()) {
             var restored = who.toBuilder()
                     .setLoggedIn(who.getLoggedIn() && withRights)

@@ -7,11 +7,14 @@ import io.grpc.StatusRuntimeException;
 import io.weirlog.internal.v1.ChangeQueueRequest;
 import io.weirlog.internal.v1.QueueCoordinatorServiceGrpc;
 import io.weirlog.metadata.MetadataImage;
+import io.weirlog.server.ServerProblems;
 import io.weirlog.server.Uuids;
 import io.weirlog.server.partition.RestoredTopics;
+import io.weirlog.server.request.ProblemException;
 import io.weirlog.storage.v1.CheckpointPosition;
 import io.weirlog.storage.v1.CheckpointReader;
 import io.weirlog.v1.DescribeQueueRequest;
+import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.FetchOffsetsRequest;
 import io.weirlog.v1.GroupsServiceGrpc;
 import io.weirlog.v1.ListGroupsRequest;
@@ -53,6 +56,20 @@ final class ReaderSurvey {
 
     /// Blocks, and returns a reason if the result is incomplete.
     Optional<String> run() {
+        addQueues();
+        addGroups();
+        return failure;
+    }
+
+    /// Blocks, and fails unless all coordinators answer.
+    List<PackedReader> allQueues() {
+        addQueues();
+        ProblemException.throwIfPresent(
+                failure.map(why -> ServerProblems.unavailable(ErrorReason.ERROR_REASON_NOT_COORDINATOR, why)));
+        return List.copyOf(found.values());
+    }
+
+    private void addQueues() {
         pages(token -> {
             var page = queues.listQueues(ListQueuesRequest.newBuilder()
                     .setWithGroupConfigs(true)
@@ -61,13 +78,15 @@ final class ReaderSurvey {
             add(page.getQueuesList(), page.getProblemsList(), one -> queue(one.getQueue()));
             return page.getNextPageToken();
         });
+    }
+
+    private void addGroups() {
         pages(token -> {
             var page = groups.listGroups(
                     ListGroupsRequest.newBuilder().setPageToken(token).build());
             add(page.getGroupsList(), page.getProblemsList(), one -> group(one.getGroupId()));
             return page.getNextPageToken();
         });
-        return failure;
     }
 
     /// Adds the earlier positions in deleted topics that can be restored, since coordinators drop them at once.

@@ -30,7 +30,7 @@ import java.util.stream.LongStream;
 
 /// Carries out a [TopicPlan]. The topic has `importing=true` from its creation until its records and its readers'
 /// offsets are back, so nobody writes to a half-restored topic.
-final class TopicRestore {
+final class TopicRestore implements ReaderRestore.Target {
     private final BackupContext context;
     private final ClusterCalls calls;
     private final TopicPlan plan;
@@ -61,15 +61,18 @@ final class TopicRestore {
         return plan;
     }
 
-    String name() {
+    @Override
+    public String name() {
         return plan.name();
     }
 
-    TopicId id() {
+    @Override
+    public TopicId id() {
         return plan.id();
     }
 
-    boolean isPending() {
+    @Override
+    public boolean isPending() {
         return state == RestoreState.RESTORE_STATE_PLANNED;
     }
 
@@ -86,7 +89,8 @@ final class TopicRestore {
         missingDelayedJobs = missing;
     }
 
-    void fail(String why) {
+    @Override
+    public void fail(String why) {
         failure = why;
         state = RestoreState.RESTORE_STATE_FAILED;
     }
@@ -110,7 +114,8 @@ final class TopicRestore {
         }
     }
 
-    boolean hasPartition(int partition) {
+    @Override
+    public boolean hasPartition(int partition) {
         return partition >= 0 && partition < plan.partitions();
     }
 
@@ -125,8 +130,8 @@ final class TopicRestore {
                 plan.origin().stream().mapToLong(origin -> origin.end(partition).value()));
     }
 
-    /// Moves a reader's offset into the restored range. Outside of it, the reader's reset policy might skip records.
-    long clamp(int partition, long offset) {
+    @Override
+    public long clamp(int partition, long offset) {
         return partitions.clamp(partition, offset, !plan.isCopied());
     }
 

@@ -9,6 +9,7 @@ import io.weirlog.client.CapacityKey;
 import io.weirlog.client.CapacitySubject;
 import io.weirlog.server.Uuids;
 import io.weirlog.server.config.NodeKeys;
+import io.weirlog.server.config.TopicKeys;
 import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.v1.CreateTopicRequest;
 import io.weirlog.v1.ErrorReason;
@@ -33,7 +34,11 @@ class MoversClusterTest extends MoverScenarios {
 
     @BeforeAll
     static void start(@TempDir Path folder) {
-        cluster = new TestCluster(folder, 3, 3).with(NodeKeys.HTTP_PORT, "0").startAll();
+        // Without a trash, the delayed jobs of a deleted topic are dropped at once.
+        cluster = new TestCluster(folder, 3, 3)
+                .with(NodeKeys.HTTP_PORT, "0")
+                .with(TopicKeys.TRASH_KEEP_MS, "0")
+                .startAll();
         // The internal topics get their replicas while all nodes run.
         var queue = SomeQueue.create(cluster.node(1), "first");
         queue.put(queue.request(1, "a"));

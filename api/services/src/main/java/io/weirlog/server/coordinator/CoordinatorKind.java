@@ -60,7 +60,7 @@ public interface CoordinatorKind<Q, R> {
 
     /// Prepares data that all machines share. Called for each metadata change, before any machine sees it.
     ///
-    /// @param topicsChanged false if topics, their partition counts and the feature level are as they were
+    /// @param topicsChanged false if topics, their partition counts, the trash and the feature level are unchanged
     default void follow(MetadataImage image, boolean topicsChanged) {}
 
     /// Called once when a coordinator becomes ready, so that the kind can start carrying out the machine's decisions.

@@ -10,6 +10,7 @@ import io.weirlog.metadata.command.MetadataEvent;
 import io.weirlog.replication.execution.ReplicationClock;
 import io.weirlog.scheduler.Scheduler;
 import io.weirlog.server.Timers;
+import io.weirlog.server.partition.RestoredTopics;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -119,10 +120,18 @@ public final class Coordinators<Q, R> implements MetadataListener, AutoCloseable
 
     @Override
     public synchronized void onEvents(MetadataImage now, List<MetadataEvent> events) {
-        follow(now, events.stream().anyMatch(Coordinators::concernsTopics));
+        follow(now, events.stream().anyMatch(Coordinators::concernsTopics) || hasOtherDeletedTopics(now));
         if (events.stream().anyMatch(Coordinators::concernsLeaders)) {
             followLeaders();
         }
+    }
+
+    /// A change of the setting can empty the trash without an event of its own.
+    @SuppressWarnings("ReferenceEquality") // An unchanged table is the same instance.
+    private boolean hasOtherDeletedTopics(MetadataImage now) {
+        var before = image.trash().deleted();
+        return now.trash().deleted() != before
+                && !now.trash().deleted().keySet().equals(before.keySet());
     }
 
     private static boolean concernsTopics(MetadataEvent event) {
@@ -132,6 +141,8 @@ public final class Coordinators<Q, R> implements MetadataListener, AutoCloseable
                     MetadataEvent.PartitionsCreated _,
                     MetadataEvent.FeatureLevelFinalized _,
                     MetadataEvent.HistoryChanged _ -> true;
+            // A change of its configs opens a restored topic.
+            case MetadataEvent.TopicConfigsChanged changed -> RestoredTopics.isFromTrash(changed.topicId());
             case MetadataEvent.PartitionChanged _,
                     MetadataEvent.ProducerIdsAllocated _,
                     MetadataEvent.SchemaIdsReserved _,
@@ -147,7 +158,6 @@ public final class Coordinators<Q, R> implements MetadataListener, AutoCloseable
                     MetadataEvent.GenerationsChanged _,
                     MetadataEvent.DirectoriesAssigned _,
                     MetadataEvent.BrokerRegistered _,
-                    MetadataEvent.TopicConfigsChanged _,
                     MetadataEvent.ControllerRegistered _,
                     MetadataEvent.ControllerUnregistered _,
                     MetadataEvent.AccessChanged _ -> false;

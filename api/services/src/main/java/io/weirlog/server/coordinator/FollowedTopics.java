@@ -1,11 +1,16 @@
 package io.weirlog.server.coordinator;
 
+import io.weirlog.common.TopicId;
+import io.weirlog.coordinator.TrashedTopics;
 import io.weirlog.coordinator.group.Topics;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.core.Feature;
 import io.weirlog.metadata.core.SafeDefaults;
+import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.server.InternalTopics;
+import io.weirlog.server.partition.RestoredTopics;
 import java.util.HashMap;
+import java.util.stream.Collectors;
 
 /// The cluster's topics in the form that machines take, built once for all machines of a kind. One thread updates them;
 /// any thread reads.
@@ -53,8 +58,26 @@ public final class FollowedTopics {
                                 InternalTopics.isInternal(topic.name(), image.featureLevel()),
                                 SafeDefaults.growths(topic))));
         return new Topics(image.index(), byName, image.isRecovering())
+                .withTrash(trash(image))
                 .withKafkaGroups(Feature.KAFKA_GROUPS.isIn(image.featureLevel()))
                 .withDeletedLetters(Feature.DELETED_LETTERS.isIn(image.featureLevel()))
                 .withQueueControls(Feature.QUEUE_CONTROLS.isIn(image.featureLevel()));
+    }
+
+    private static TrashedTopics trash(MetadataImage image) {
+        var deleted = new HashMap<TopicId, TrashedTopics.Deleted>();
+        image.trash()
+                .deleted()
+                .forEach((id, entry) -> entry.deletion()
+                        .ifPresent(deletion -> deleted.put(
+                                id,
+                                new TrashedTopics.Deleted(
+                                        deletion.topic().name(),
+                                        deletion.stamp().index()))));
+        var restoring = image.topics().stream()
+                .filter(RestoredTopics::isLeavingTrash)
+                .map(TopicImage::id)
+                .collect(Collectors.toSet());
+        return new TrashedTopics(Feature.TRASH.isIn(image.featureLevel()), deleted, restoring);
     }
 }

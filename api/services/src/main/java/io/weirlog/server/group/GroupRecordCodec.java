@@ -60,6 +60,9 @@ public final class GroupRecordCodec {
             case GroupRecord.OffsetCommitted(var _, var partition, var offset) ->
                 encoded(key.setOffset(key(partition)), value(offset));
             case GroupRecord.OffsetRemoved(var _, var partition) -> tombstone(key.setOffset(key(partition)));
+            case GroupRecord.OffsetKept(var _, var partition, var offset) ->
+                encoded(key.setKeptOffset(key(partition)), value(offset));
+            case GroupRecord.KeptRemoved(var _, var partition) -> tombstone(key.setKeptOffset(key(partition)));
             case GroupRecord.OffsetPending(var _, var producer, var partition, var pending) ->
                 encoded(key.setPendingOffset(key(producer, partition)), value(pending));
             case GroupRecord.PendingRemoved(var _, var producer, var partition) ->
@@ -97,6 +100,9 @@ public final class GroupRecordCodec {
             case OFFSET ->
                 new GroupRecord.OffsetCommitted(
                         group, partition(key.getOffset()), offset(GroupOffsetRecord.parseFrom(value)));
+            case KEPT_OFFSET ->
+                new GroupRecord.OffsetKept(
+                        group, partition(key.getKeptOffset()), offset(GroupOffsetRecord.parseFrom(value)));
             case PENDING_OFFSET -> pending(group, key.getPendingOffset(), GroupPendingOffsetRecord.parseFrom(value));
             case ENDED_TRANSACTION -> ended(key.getEndedTransaction(), GroupEndedTransactionRecord.parseFrom(value));
             case KEY_NOT_SET -> throw unknownKey();
@@ -111,6 +117,7 @@ public final class GroupRecordCodec {
             case TARGET -> new GroupRecord.TargetRemoved(group, member(key.getTarget()));
             case CURRENT -> new GroupRecord.CurrentRemoved(group, member(key.getCurrent()));
             case OFFSET -> new GroupRecord.OffsetRemoved(group, partition(key.getOffset()));
+            case KEPT_OFFSET -> new GroupRecord.KeptRemoved(group, partition(key.getKeptOffset()));
             case PENDING_OFFSET -> {
                 var pending = key.getPendingOffset();
                 yield new GroupRecord.PendingRemoved(group, pending.getProducerId(), partition(pending));

@@ -59,7 +59,7 @@ public final class LocalOffers {
             return CompletableFuture.failedFuture(failure(id, new ReadRefusal.NotLeader()));
         }
         // Offer nothing during a restore: it sets queue positions last, so a queue would repeat finished jobs.
-        if (RestoredTopics.isRestoring(topic.get())) {
+        if (RestoredTopics.awaitsReaders(topic.get())) {
             return ProblemException.failed(QueueProblems.restoring());
         }
         // A start offset that was just looked up is returned without waiting, so that the coordinator stores it.

@@ -108,6 +108,7 @@ public final class QueueKind implements CoordinatorKind<QueueRequest, QueueReply
                     QueueRequest.Offered _,
                     QueueRequest.Obstructed _,
                     QueueRequest.Describe _,
+                    QueueRequest.DescribeLosses _,
                     QueueRequest.ListQueues _ -> false;
         };
     }

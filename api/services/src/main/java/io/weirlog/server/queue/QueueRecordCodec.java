@@ -18,6 +18,7 @@ import io.weirlog.server.Uuids;
 import io.weirlog.storage.v1.QueueCursorRecord;
 import io.weirlog.storage.v1.QueueEndedRecord;
 import io.weirlog.storage.v1.QueueKeyRecord;
+import io.weirlog.storage.v1.QueueLossRecord;
 import io.weirlog.storage.v1.QueueMetaRecord;
 import io.weirlog.storage.v1.QueueSettingsRecord;
 import io.weirlog.storage.v1.QueueSlotRecord;
@@ -57,6 +58,12 @@ final class QueueRecordCodec {
                 keyed(key.setQueue(queue).setGrownTopicId(Uuids.bytes(topic)), ParkingCodec.value(growth));
             case QueueRecord.GrowthEnded(var queue, var topic) ->
                 tombstone(key.setQueue(queue).setGrownTopicId(Uuids.bytes(topic)));
+            case QueueRecord.LossChanged(var queue, var partition, var jobs) ->
+                keyed(
+                        key.setQueue(queue).setLoss(SlotCodec.value(partition)),
+                        LossCodec.value(jobs).toByteString());
+            case QueueRecord.LossForgotten(var queue, var partition) ->
+                tombstone(key.setQueue(queue).setLoss(SlotCodec.value(partition)));
             case QueueRecord.TransactionEnded(var producerId, var last) ->
                 keyed(
                         key.setEndedProducerId(producerId),
@@ -102,6 +109,13 @@ final class QueueRecordCodec {
                                     queue, SlotCodec.slot(parsed.getSlot(), QueueSlotRecord.parseFrom(value.get())));
                 case PAGE -> ParkingCodec.page(parsed, value);
                 case GROWN_TOPIC_ID -> ParkingCodec.growth(parsed, value);
+                case LOSS -> {
+                    var partition = SlotCodec.partition(parsed.getLoss());
+                    yield value.isEmpty()
+                            ? new QueueRecord.LossForgotten(queue, partition)
+                            : new QueueRecord.LossChanged(
+                                    queue, partition, LossCodec.jobs(QueueLossRecord.parseFrom(value.get())));
+                }
                 case ENDED_PRODUCER_ID ->
                     value.isEmpty()
                             ? new QueueRecord.EndForgotten(parsed.getEndedProducerId())

@@ -19,6 +19,7 @@ import io.weirlog.coordinator.queue.QueueRecord;
 import io.weirlog.coordinator.queue.Slot;
 import io.weirlog.coordinator.queue.message.Configurer;
 import io.weirlog.coordinator.queue.message.Death;
+import io.weirlog.coordinator.queue.message.LostJobs;
 import io.weirlog.coordinator.queue.message.QueueRequest;
 import io.weirlog.coordinator.queue.message.QueueSettings;
 import io.weirlog.coordinator.queue.message.Start;
@@ -158,6 +159,17 @@ class QueueRecordCodecTest {
                             MalformedRecordException.class,
                             () -> QueueRecordCodec.decode(
                                     encoded.key(), Optional.of(value.substring(0, value.size() - 1)))));
+        }
+    }
+
+    @Test
+    void lostJobsAreStoredUnderAKeyOfTheirOwn() throws MalformedRecordException {
+        var jobs = new LostJobs(List.of(new LostJobs.Range(3, Long.MAX_VALUE)), 2, 1, true);
+        for (var record : List.of(
+                new QueueRecord.LossChanged("q", PARTITION, jobs), new QueueRecord.LossForgotten("q", PARTITION))) {
+            var encoded = QueueRecordCodec.encode(record);
+            assertEquals(ByteString.fromHex("0a017142140a10000000000000000100000000000000021003"), encoded.key());
+            assertEquals(record, QueueRecordCodec.decode(encoded.key(), encoded.value()));
         }
     }
 

@@ -1,6 +1,7 @@
 package io.weirlog.coordinator.queue.message;
 
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
 
@@ -14,6 +15,8 @@ public sealed interface QueueReply {
 
     /// @param queues the descriptions omit holders and hot keys, which would cost a pass over the open records
     record Listed(List<QueueDescription> queues, boolean hasMore) implements QueueReply {}
+
+    record Lost(NavigableMap<Integer, LostJobs> partitions) implements QueueReply {}
 
     /// @param count the dead letters that will be read again
     record Kicked(long count) implements QueueReply {}

@@ -1,6 +1,7 @@
 package io.weirlog.coordinator.queue.message;
 
 import io.weirlog.common.Offset;
+import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
 import java.util.List;
 import java.util.Map;
@@ -43,6 +44,9 @@ public sealed interface QueueRequest {
 
     /// Replies [QueueReply.Described].
     record Describe(String queue) implements ToQueue {}
+
+    /// Replies [QueueReply.Lost].
+    record DescribeLosses(String queue, TopicId topic) implements ToQueue {}
 
     /// Replies [QueueReply.Listed], in the order of names.
     ///

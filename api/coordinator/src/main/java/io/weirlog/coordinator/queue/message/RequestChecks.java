@@ -102,6 +102,7 @@ public final class RequestChecks {
             case QueueRequest.Hold hold -> hold.receipts().forEach(receipt -> settlement(receipt.settle(Verdict.DONE)));
             case QueueRequest.Alter _,
                     QueueRequest.Describe _,
+                    QueueRequest.DescribeLosses _,
                     QueueRequest.Withdraw _,
                     QueueRequest.EndWait _,
                     QueueRequest.Offered _,

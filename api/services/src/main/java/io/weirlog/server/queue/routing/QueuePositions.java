@@ -163,7 +163,7 @@ public final class QueuePositions {
         if (Feature.QUEUE_CONTROLS.isIn(image.featureLevel())
                 && seeks.stream()
                         .allMatch(seek -> image.topic(seek.getTopic())
-                                .filter(RestoredTopics::isRestoring)
+                                .filter(RestoredTopics::awaitsReaders)
                                 .isPresent())) {
             change.setRestores(true);
             seeks.stream()

@@ -25,9 +25,11 @@ import io.weirlog.internal.v1.SettleHeldRequest;
 import io.weirlog.internal.v1.SettleHeldResponse;
 import io.weirlog.internal.v1.SettleRangesRequest;
 import io.weirlog.internal.v1.SettleRangesResponse;
+import io.weirlog.server.Uuids;
 import io.weirlog.server.coordinator.CoordinatorCall;
 import io.weirlog.server.queue.LeaseMessages;
 import io.weirlog.server.queue.LetterCodec;
+import io.weirlog.server.queue.LossCodec;
 import io.weirlog.server.queue.QueueProblems;
 import io.weirlog.server.request.ProblemException;
 import io.weirlog.storage.v1.QueueConfigurerRecord;
@@ -92,6 +94,10 @@ public final class QueueRpcs {
                                             ? jobs
                                             : reply instanceof QueueReply.Kicked(var letters) ? letters : 0)
                             .addAllConfigurers(configurers(reply))
+                            .putAllLosses(
+                                    reply instanceof QueueReply.Lost(var partitions)
+                                            ? Maps.transformValues(partitions, LossCodec::value)
+                                            : Map.of())
                             .setCoordinator(coordinator)
                             .build());
     public static final CoordinatorCall<DescribeQueueRequest, DescribeQueueResponse, QueueRequest, QueueReply>
@@ -181,6 +187,11 @@ public final class QueueRpcs {
                         message.getRedrive(),
                         Optional.of(LetterCodec.configurer(message.getConfigurer())));
             case READ_CONFIGURERS -> new QueueRequest.Describe(queue);
+            case READ_LOSSES_TOPIC_ID ->
+                new QueueRequest.DescribeLosses(
+                        queue,
+                        Uuids.topicId(message.getReadLossesTopicId())
+                                .orElseThrow(() -> ProblemException.invalid("the id of a topic has 16 bytes")));
             case RESTORE_CONFIGURER ->
                 new QueueRequest.Alter(queue, request, restoring(message.getRestoreConfigurer()), offsets);
             case CHANGE_NOT_SET -> throw ProblemException.invalid("the request names no change");

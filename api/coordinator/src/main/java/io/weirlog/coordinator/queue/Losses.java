@@ -1,0 +1,122 @@
+package io.weirlog.coordinator.queue;
+
+import io.weirlog.common.TopicId;
+import io.weirlog.common.TopicPartition;
+import io.weirlog.coordinator.KeptPositions;
+import io.weirlog.coordinator.MemoryBudget;
+import io.weirlog.coordinator.TrashedTopics;
+import io.weirlog.coordinator.group.Topics;
+import io.weirlog.coordinator.queue.message.LostJobs;
+import io.weirlog.coordinator.queue.message.QueueReply;
+import io.weirlog.coordinator.queue.message.Start;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/// Keeps the [LostJobs] of all queues of one coordinator, for restores from the trash. Those of a partition stay while
+/// the queue reads it, and then while its topic is in the trash.
+final class Losses {
+    private static final long PARTITION_BYTES = 240 + 32L * LostJobs.RANGES_MAX;
+
+    private final KeptPositions<String, LostJobs> kept =
+            new KeptPositions<>((queue, _) -> PARTITION_BYTES + queue.length());
+    private final MemoryBudget budget;
+    private Topics topics = Topics.NONE;
+
+    Losses(MemoryBudget budget) {
+        this.budget = budget;
+    }
+
+    void remember(String queue, TopicPartition partition, LostJobs jobs) {
+        kept.put(queue, partition, jobs);
+    }
+
+    void forget(String queue, TopicPartition partition) {
+        kept.remove(queue, partition);
+    }
+
+    Stream<QueueRecord> records() {
+        return kept.in(_ -> true).stream()
+                .map(one -> new QueueRecord.LossChanged(one.reader(), one.partition(), one.position()));
+    }
+
+    QueueReply describe(String queue, TopicId topic) {
+        var partitions = new TreeMap<Integer, LostJobs>();
+        kept.of(queue).stream()
+                .filter(one -> one.partition().topicId().equals(topic))
+                .forEach(one -> partitions.put(one.partition().partition(), one.position()));
+        return new QueueReply.Lost(partitions);
+    }
+
+    /// Must run before the queues follow the same topics.
+    void follow(Topics now, Changes changes) {
+        topics = now;
+        for (var one : kept.in(now::isGone)) {
+            remove(one, changes);
+            changes.mayEndPart();
+        }
+    }
+
+    /// Notes that the log no longer has the offsets of unfinished jobs. It must precede the records that finish them.
+    void deleted(WorkQueue queue, Source source, long from, long to, Changes changes) {
+        if (from < to && topics.trash().isSupported() && !source.ofDeadTopic()) {
+            var jobs = with(queue, source, new LostJobs.Range(from, to));
+            if (kept.get(queue.name(), source.partition()).filter(jobs::equals).isEmpty()) {
+                store(queue, source, jobs, changes);
+            }
+        }
+    }
+
+    /// Notes that the queue no longer reads the partition. It must precede the removal of the cursor.
+    void left(WorkQueue queue, Source source, Changes changes) {
+        var jobs = with(queue, source, new LostJobs.Range(firstUnfinished(source), Long.MAX_VALUE));
+        var wanted = new KeptPositions.Kept<>(queue.name(), source.partition(), jobs);
+        if (kept.admits(wanted, topics.trash(), budget, older -> remove(older, changes))) {
+            store(queue, source, jobs, changes);
+        } else if (kept.get(queue.name(), source.partition()).isPresent()) {
+            remove(wanted, changes);
+        }
+    }
+
+    /// Must precede the queue's own removal, so that a later queue of its name inherits nothing.
+    void removeAll(String queue, Changes changes) {
+        for (var one : kept.of(queue)) {
+            remove(one, changes);
+            changes.mayEndPart();
+        }
+    }
+
+    /// A start that no leader has resolved counts as 0.
+    private static long firstUnfinished(Source source) {
+        return source.cursor()
+                .unresolved()
+                .map(start -> start instanceof Start.At(var offset) ? offset.value() : 0L)
+                .orElseGet(() -> source.firstOpen().map(Slot.Span::start).orElse(source.offset()));
+    }
+
+    private LostJobs with(WorkQueue queue, Source source, LostJobs.Range range) {
+        var known =
+                kept.get(queue.name(), source.partition()).map(LostJobs::ranges).orElse(List.of());
+        // A coordinator that began after the deletion has never given the source its name and its role.
+        var name = Optional.ofNullable(
+                        topics.trash().deleted().get(source.partition().topicId()))
+                .map(TrashedTopics.Deleted::name)
+                .orElse(source.topic());
+        return new LostJobs(
+                LostJobs.joined(known, range),
+                source.cursor().marks().began().orElse(0),
+                queue.settings().topics().getOrDefault(name, 0),
+                queue.settings().deadTopic().equals(Optional.of(name)));
+    }
+
+    private void store(WorkQueue queue, Source source, LostJobs jobs, Changes changes) {
+        kept.put(queue.name(), source.partition(), jobs);
+        changes.put(new QueueRecord.LossChanged(queue.name(), source.partition(), jobs));
+    }
+
+    private void remove(KeptPositions.Kept<String, LostJobs> one, Changes changes) {
+        kept.remove(one.reader(), one.partition());
+        changes.put(new QueueRecord.LossForgotten(one.reader(), one.partition()));
+    }
+}

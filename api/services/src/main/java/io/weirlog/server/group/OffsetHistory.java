@@ -1,0 +1,133 @@
+package io.weirlog.server.group;
+
+import io.weirlog.common.TopicId;
+import io.weirlog.common.TopicPartition;
+import io.weirlog.coordinator.group.CommittedOffset;
+import io.weirlog.coordinator.group.GroupId;
+import io.weirlog.coordinator.group.GroupRecord;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+
+/// Finds the groups' positions from before a deletion in one topic, in the records of `__offsets`.
+///
+/// That log has each commit until it is compacted, so a deletion of records needs no help from the coordinators.
+/// Compaction removes only commits that a later one has replaced. The position is then unknown, and counts as 0.
+public final class OffsetHistory {
+    /// The time of a deletion comes from another broker's clock, and a follower learns of it a little later.
+    static final long CLOCK_ALLOWANCE_MILLIS = 5_000;
+
+    private static final Position UNKNOWN = new Position(0, "");
+
+    private final TopicId topic;
+    private final boolean isDeleted;
+    private final Map<Integer, Trim> trims;
+    private final Map<GroupId, Map<Integer, Commits>> groups = new HashMap<>();
+
+    /// The records that a partition has lost while its topic existed.
+    ///
+    /// @param millis the time of the first deletion
+    /// @param firstEnd the end of the first range. A reader that was reset after the deletion is there or beyond
+    /// @param lastEnd the end of the last range
+    public record Trim(long millis, long firstEnd, long lastEnd) {
+        public Trim and(Trim other) {
+            return new Trim(
+                    Math.min(millis, other.millis),
+                    Math.min(firstEnd, other.firstEnd),
+                    Math.max(lastEnd, other.lastEnd));
+        }
+    }
+
+    public record Position(long offset, String note) {}
+
+    private static final class Commits {
+        private boolean isCommitted;
+        private boolean isKept;
+        private boolean hasPassedTrim;
+        private Position last = UNKNOWN;
+        private Position beforeTrim = UNKNOWN;
+
+        void add(CommittedOffset commit, Optional<Trim> trim) {
+            last = new Position(Math.max(0, commit.nextOffset()), commit.note());
+            if (trim.isEmpty()) {
+                return;
+            }
+            long earlyMillis = trim.get().millis() - commit.commitMillis();
+            hasPassedTrim |= earlyMillis <= 0;
+            boolean isBefore = !hasPassedTrim
+                    && (earlyMillis > CLOCK_ALLOWANCE_MILLIS
+                            || last.offset() < trim.get().firstEnd());
+            if (isBefore || last.offset() < beforeTrim.offset()) {
+                beforeTrim = last;
+            }
+        }
+    }
+
+    /// @param trims by partition
+    public OffsetHistory(TopicId topic, boolean isDeleted, Map<Integer, Trim> trims) {
+        this.topic = topic;
+        this.isDeleted = isDeleted;
+        this.trims = Map.copyOf(trims);
+    }
+
+    /// Takes the records of each partition of `__offsets` in their order.
+    public void add(GroupRecord record) {
+        if (record instanceof GroupRecord.OffsetCommitted(var group, var partition, var offset)) {
+            change(group, partition, commits -> {
+                commits.isCommitted = true;
+                commits.add(offset, trim(partition.partition()));
+            });
+        } else if (record instanceof GroupRecord.OffsetKept(var group, var partition, var offset)) {
+            change(group, partition, commits -> {
+                commits.isKept = true;
+                commits.add(offset, trim(partition.partition()));
+            });
+        } else if (record instanceof GroupRecord.OffsetRemoved(var group, var partition)) {
+            change(group, partition, commits -> commits.isCommitted = false);
+        } else if (record instanceof GroupRecord.KeptRemoved(var group, var partition)) {
+            change(group, partition, commits -> commits.isKept = false);
+        }
+    }
+
+    private Optional<Trim> trim(int partition) {
+        return Optional.ofNullable(trims.get(partition));
+    }
+
+    private void change(GroupId group, TopicPartition partition, Consumer<Commits> change) {
+        if (partition.topicId().equals(topic)) {
+            var partitions = groups.computeIfAbsent(group, _ -> new HashMap<>());
+            var commits = partitions.computeIfAbsent(partition.partition(), _ -> new Commits());
+            change.accept(commits);
+            if (!commits.isCommitted && !commits.isKept) {
+                partitions.remove(partition.partition());
+            }
+            if (partitions.isEmpty()) {
+                groups.remove(group);
+            }
+        }
+    }
+
+    /// Returns the positions of each group that has an offset in the topic, by partition.
+    public NavigableMap<GroupId, Map<Integer, Position>> positions() {
+        var found = new TreeMap<GroupId, Map<Integer, Position>>();
+        groups.forEach((group, partitions) -> {
+            var positions = new TreeMap<Integer, Position>();
+            trims.keySet().forEach(partition -> positions.put(partition, UNKNOWN));
+            partitions.forEach((partition, commits) -> positions.put(partition, position(partition, commits)));
+            found.put(group, positions);
+        });
+        return found;
+    }
+
+    /// In a deleted topic the last commit counts, unless the group may have skipped records before that deletion.
+    private Position position(int partition, Commits commits) {
+        return trim(partition)
+                        .filter(trim -> !isDeleted || commits.beforeTrim.offset() < trim.lastEnd())
+                        .isPresent()
+                ? commits.beforeTrim
+                : commits.last;
+    }
+}

@@ -1,0 +1,29 @@
+package io.weirlog.server.queue;
+
+import io.weirlog.coordinator.queue.message.LostJobs;
+import io.weirlog.storage.v1.QueueLossRecord;
+
+public final class LossCodec {
+    private LossCodec() {}
+
+    public static QueueLossRecord value(LostJobs jobs) {
+        var record = QueueLossRecord.newBuilder()
+                .setFirstOffset(jobs.began())
+                .setPriority(jobs.priority())
+                .setOfDeadTopic(jobs.ofDeadTopic());
+        jobs.ranges()
+                .forEach(range ->
+                        record.addRangesBuilder().setFromOffset(range.from()).setToOffset(range.to()));
+        return record.build();
+    }
+
+    static LostJobs jobs(QueueLossRecord record) {
+        return new LostJobs(
+                record.getRangesList().stream()
+                        .map(range -> new LostJobs.Range(range.getFromOffset(), range.getToOffset()))
+                        .toList(),
+                record.getFirstOffset(),
+                record.getPriority(),
+                record.getOfDeadTopic());
+    }
+}
