@@ -78,6 +78,46 @@ class DiskFullTest {
         }
     }
 
+    /// The disk takes three times its size, and then as many live records as it would without a trash.
+    @Test
+    void aTrashThatFillsTheDiskRefusesNoWrite() throws Exception {
+        try (var disk = SmallDisk.mount(folder.resolve("data"))) {
+            withNode(disk, List.of("disk.reserve=8MiB"), (records, node) -> {
+                var trash = disk.root().resolve("partitions/trash").toFile();
+                records.create("large");
+                var freeMib = disk.root().toFile().getUsableSpace() >> 20;
+                var end = 0;
+                for (var round = 0; round < 36; round++) {
+                    var topic = round % 2 == 0 ? "large" : "gone";
+                    if (topic.equals("gone")) {
+                        records.create(topic);
+                    }
+                    for (var record = 0; record < 16; record++) {
+                        assertEquals(Optional.empty(), records.append(topic));
+                    }
+                    if (topic.equals("gone")) {
+                        records.deleteTopic(topic);
+                    } else {
+                        end += 16;
+                        records.deleteRecords(end);
+                    }
+                    if (round == 0) {
+                        var segments = trash.list((_, name) -> name.endsWith(".segment"));
+                        assertTrue(segments != null && segments.length > 0, "the trash has the first records");
+                    }
+                }
+                assertTrue(node.output().contains("have left the trash before their time"), node::output);
+                assertFalse(node.output().contains("appends to its partitions are refused"), node::output);
+
+                var liveMib = (freeMib - 8) * 9 / 10;
+                for (var record = 0; record < 2 * liveMib; record++) {
+                    assertEquals(Optional.empty(), records.append("large"));
+                }
+                records.assertReadable("large", end, 1);
+            });
+        }
+    }
+
     /// Beyond the reserve a write fails in the middle. The partition is out of service until there is room, and the
     /// node is not.
     @Test

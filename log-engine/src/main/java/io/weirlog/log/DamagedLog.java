@@ -202,6 +202,11 @@ public final class DamagedLog implements AutoCloseable {
         return run;
     }
 
+    /// Lets the trash take the deleted records that a repair leaves out of the first segment.
+    public void useTrash(LogTrash trash) {
+        context.useTrash(trash);
+    }
+
     /// Moves the start past damaged records that another replica has deleted, so that nobody has to supply them.
     /// The owner thread calls it between repairs.
     ///
@@ -213,6 +218,7 @@ public final class DamagedLog implements AutoCloseable {
         state.checkOpen();
         var view = state.view();
         if (start.value() > view.logStartOffset()) {
+            context.trash().skipFrom(new Offset(view.logStartOffset()));
             removeSnapshotsBefore(start.value() + 1);
             OffsetFile.LOG_START.write(context.storage(), context.directory(), start.value());
             EpochFile.write(
@@ -335,7 +341,11 @@ public final class DamagedLog implements AutoCloseable {
         @Override
         public boolean replace(Segment old, long endOffset, CleanedSegment repaired) throws IOException {
             state.checkOpen();
-            SegmentSwap.moveFiles(context, List.of(old), new LogFileNames.SwapRange(old.baseOffset(), endOffset));
+            SegmentSwap.moveFiles(
+                    context,
+                    List.of(old),
+                    new LogFileNames.SwapRange(old.baseOffset(), endOffset),
+                    state.view().logStartOffset());
             DeletedSegment.unlinkLater(context, old.baseOffset(), 0);
             reload(state.view().logStartOffset());
             return true;

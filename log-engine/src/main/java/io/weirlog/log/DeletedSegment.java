@@ -1,13 +1,15 @@
 package io.weirlog.log;
 
+import io.weirlog.log.storage.SmallFiles;
 import java.io.IOException;
+import java.nio.file.Path;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// The files of a segment that has left its log. They are renamed at once, so that the log no longer has them, and
 /// unlinked later on another thread: a large file takes the file system a while, and there may be thousands.
 ///
-/// Files left over by a crash are deleted when the log is opened.
+/// The [LogTrash] may take the file of batches instead. Files left over by a crash are deleted when the log is opened.
 final class DeletedSegment {
     private static final Logger LOG = LoggerFactory.getLogger(DeletedSegment.class);
 
@@ -15,15 +17,41 @@ final class DeletedSegment {
 
     /// Releases and deletes a segment that is no longer in the log's view. Its current readers keep its files open.
     static void remove(LogContext context, Segment segment, long delayMillis) throws IOException {
+        remove(context, segment, delayMillis, 0);
+    }
+
+    /// @param deletedEnd the end of the segment if it has left the front of the log, so that the trash may take it
+    static void remove(LogContext context, Segment segment, long delayMillis, long deletedEnd) throws IOException {
         var unread = segment.retireIfUnused();
         if (!unread) {
             segment.openForReaders();
         }
+        offer(context, segment.file(), segment.baseOffset(), deletedEnd, deletedEnd);
         rename(context, segment.baseOffset());
         if (!unread) {
             segment.release();
         }
         unlinkLater(context, segment.baseOffset(), delayMillis);
+    }
+
+    /// Lets the trash take a segment's file of batches, if it keeps one of the records before the log's start.
+    ///
+    /// @param endOffset the end of the segment, or [TrashedSegment#OPEN_END]
+    static void offer(LogContext context, Path file, long baseOffset, long endOffset, long logStartOffset) {
+        var deletedEnd = Math.min(endOffset, logStartOffset);
+        if (baseOffset >= deletedEnd || !context.trash().wants(OffsetRange.of(baseOffset, deletedEnd))) {
+            return;
+        }
+        var storage = context.storage();
+        var timeIndex = LogFileNames.segmentFile(SmallFiles.directoryOf(file), baseOffset, LogFileNames.TIME_INDEX);
+        try {
+            var latestMillis = TrashedSegment.latestMillisIn(storage, timeIndex);
+            context.trash()
+                    .take(new TrashedSegment(
+                            file, baseOffset, deletedEnd, endOffset, storage.sizeBytes(file), latestMillis));
+        } catch (IOException e) {
+            LOG.warn("{} is deleted, because it cannot go to the trash: {}", file, e.toString());
+        }
     }
 
     static void rename(LogContext context, long baseOffset) throws IOException {

@@ -36,13 +36,17 @@ final class HeaderCursor implements AutoCloseable {
     /// @param end the file position of a batch's end
     /// @param endOffset an upper bound for the end offsets of the batches before `end`
     HeaderCursor(Segment segment, int start, int end, long endOffset) throws IOException {
-        this.file = segment.reader();
-        this.path = segment.file();
+        this(segment.reader(), segment.file(), segment.baseOffset(), start, end, endOffset);
+    }
+
+    HeaderCursor(SegmentFile file, Path path, long baseOffset, int start, int end, long endOffset) {
+        this.file = file;
+        this.path = path;
         this.start = start;
         this.end = end;
         // An index entry holds an offset relative to the segment, in 32 bits.
-        this.endOffset = segment.baseOffset() + Math.min(endOffset - segment.baseOffset(), Integer.MAX_VALUE + 1L);
-        this.order = new OffsetOrder(segment.baseOffset(), this.endOffset);
+        this.endOffset = baseOffset + Math.min(endOffset - baseOffset, Integer.MAX_VALUE + 1L);
+        this.order = new OffsetOrder(baseOffset, this.endOffset);
         this.next = start;
         this.window = ChunkPool.DIRECT.take().limit(0);
     }

@@ -3,6 +3,7 @@ package io.weirlog.log;
 import static io.weirlog.log.JournalBlocks.BLOCK_BYTES;
 
 import io.weirlog.common.Invariant;
+import io.weirlog.common.TopicPartition;
 import io.weirlog.log.SharedSync.Waiter;
 import io.weirlog.log.storage.Storage;
 import java.io.Closeable;
@@ -10,9 +11,11 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -53,6 +56,13 @@ public final class Journal implements Closeable {
     private volatile boolean isOtherHalfFree = true;
     private volatile boolean failed;
 
+    /// The lowest offset of each partition that the file may have records of, since it was last wiped.
+    private final Map<TopicPartition, Long> firstOffsets = new ConcurrentHashMap<>();
+    /// The end of the blocks that were written since then.
+    private volatile int dirtyBytes;
+    private volatile boolean awaitsWipe;
+    private volatile boolean isSyncing;
+
     /// @param sizeBytes a multiple of 16 KiB
     /// @param shared whether a checkpoint may sync the whole file system
     /// @param firstKey a random number, so that no key file of an earlier journal fits this one's entries
@@ -89,13 +99,52 @@ public final class Journal implements Closeable {
 
     private void prepare(boolean shared) throws IOException {
         fileSystem = shared ? storage.fileSystemSync(folder).orElse(null) : null;
+        clear(2 * halfBytes);
+        storage.syncDirectory(folder);
+        JournalMarker.create(storage, folder, 2 * halfBytes);
+    }
+
+    private void clear(int end) throws IOException {
         var zeros = ByteBuffer.allocate(BLOCK_BYTES);
-        for (var at = 0; at < 2 * halfBytes; at += BLOCK_BYTES) {
+        for (var at = 0; at < end; at += BLOCK_BYTES) {
             file.write(at, zeros.clear());
         }
         file.syncData();
-        storage.syncDirectory(folder);
-        JournalMarker.create(storage, folder, 2 * halfBytes);
+    }
+
+    /// Returns the lowest offset of each partition that the file may have records of.
+    public Map<TopicPartition, Long> firstOffsets() {
+        return Collections.unmodifiableMap(firstOffsets);
+    }
+
+    /// Overwrites all entries, after a checkpoint. Only the thread of the checkpoints may call it. The journal declines
+    /// all logs from now until a call succeeds, and a call fails if it meets a sync. A journal that has failed
+    /// keeps its entries until the next start.
+    public void wipe() {
+        awaitsWipe = true;
+        if (isSyncing || failed) {
+            return;
+        }
+        checkpoint();
+        if (failed) {
+            return;
+        }
+        try {
+            clear(dirtyBytes);
+        } catch (IOException e) {
+            fail(e);
+            return;
+        }
+        firstOffsets.clear();
+        dirtyBytes = 0;
+        halfStart = 0;
+        usedBytes = 0;
+        awaitsWipe = false;
+    }
+
+    /// Whether [#wipe] has to be called again.
+    public boolean awaitsWipe() {
+        return awaitsWipe && !failed;
     }
 
     /// Returns whether a log has few enough unsynced bytes for a journal. Never blocks.
@@ -105,7 +154,7 @@ public final class Journal implements Closeable {
 
     /// Returns false while the journal declines all logs. Never blocks.
     public boolean hasRoom() {
-        return !failed && (isOtherHalfFree || !isHalfFull());
+        return !failed && !awaitsWipe && (isOtherHalfFree || !isHalfFull());
     }
 
     private boolean isHalfFull() {
@@ -117,6 +166,16 @@ public final class Journal implements Closeable {
     ///
     /// @return the declined waiters, which have got no outcome: their logs have to sync their own files
     public <W extends Waiter> List<W> sync(List<W> waiters) {
+        // This flag rises before `awaitsWipe` is read, and a wipe does the reverse. So they never overlap.
+        isSyncing = true;
+        try {
+            return syncIfThereIsRoom(waiters);
+        } finally {
+            isSyncing = false;
+        }
+    }
+
+    private <W extends Waiter> List<W> syncIfThereIsRoom(List<W> waiters) {
         if (!hasRoom()) {
             return waiters;
         }
@@ -154,6 +213,7 @@ public final class Journal implements Closeable {
         }
         var start = usedBytes;
         usedBytes = start + bytes.remaining();
+        dirtyBytes = Math.max(dirtyBytes, halfStart + usedBytes);
         try {
             file.write((long) halfStart + start, bytes);
             file.syncData();
@@ -201,7 +261,8 @@ public final class Journal implements Closeable {
                 .toList();
     }
 
-    boolean stage(JournalBlocks.Entry entry) {
+    boolean stage(TopicPartition id, JournalBlocks.Entry entry) {
+        firstOffsets.merge(id, entry.syncedOffset(), Math::min);
         return blocks.add(entry);
     }
 

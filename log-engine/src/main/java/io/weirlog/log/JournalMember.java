@@ -65,7 +65,7 @@ final class JournalMember {
         try {
             segment.reader().read(position, chunk.clear().limit(sizeBytes));
             var entry = new JournalBlocks.Entry(name, key, segment.baseOffset(), syncedOffset, position, chunk.flip());
-            if (!journal.stage(entry)) {
+            if (!journal.stage(context.identity().id(), entry)) {
                 return false;
             }
             unsynced = segment;
@@ -81,6 +81,10 @@ final class JournalMember {
 
     boolean isUnsynced() {
         return unsynced != null;
+    }
+
+    boolean isUnsyncedBefore(long offset) {
+        return isUnsynced() && journaledEnd <= offset;
     }
 
     long journaledEnd() {

@@ -23,6 +23,7 @@ final class LogContext {
     private final String stage;
 
     private volatile boolean createsPlainNames;
+    private volatile LogTrash trash = LogTrash.NONE;
 
     /// @param later runs delayed work, such as the deletion of files
     LogContext(Storage storage, Path directory, PartitionIdentity identity, LogConfig config, DelayedTasks later) {
@@ -63,6 +64,14 @@ final class LogContext {
 
     DelayedTasks later() {
         return later;
+    }
+
+    LogTrash trash() {
+        return trash;
+    }
+
+    void useTrash(LogTrash used) {
+        trash = used;
     }
 
     DamageReports damage() {

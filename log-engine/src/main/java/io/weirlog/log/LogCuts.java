@@ -84,7 +84,7 @@ public final class LogCuts {
         compaction.beforeTruncation(Offset.ZERO);
         if (start.isBefore(logEndOffset())) {
             // Otherwise a crash could leave an empty log at the old start, before committed offsets (R2).
-            retention.deleteRecordsBefore(start);
+            retention.discardRecordsBefore(start);
         }
         truncator.truncateFullyAndStartAt(start);
         emptied();

@@ -12,8 +12,18 @@ import java.util.Optional;
 /// @param prefix what is known of the batches before the watermark
 /// @param keepsDamagedEnd whether a wrong bit in the newest batches fails the opening ([LogOpenFailure.DamagedEnd]).
 ///     Otherwise it is cut like a torn end
-public record LogHints(Optional<LeaderEpoch> firstEpoch, Offset watermark, Prefix prefix, boolean keepsDamagedEnd) {
+/// @param trash keeps the log's deleted records, also those of a deletion that a crash has interrupted
+public record LogHints(
+        Optional<LeaderEpoch> firstEpoch, Offset watermark, Prefix prefix, boolean keepsDamagedEnd, LogTrash trash) {
     public static final LogHints NONE = new LogHints(Optional.empty(), Offset.ZERO, Prefix.MAY_BE_TORN, false);
+
+    public LogHints(Optional<LeaderEpoch> firstEpoch, Offset watermark, Prefix prefix, boolean keepsDamagedEnd) {
+        this(firstEpoch, watermark, prefix, keepsDamagedEnd, LogTrash.NONE);
+    }
+
+    public LogHints withTrash(LogTrash used) {
+        return new LogHints(firstEpoch, watermark, prefix, keepsDamagedEnd, used);
+    }
 
     public enum Prefix {
         /// A power failure may have torn the batches.

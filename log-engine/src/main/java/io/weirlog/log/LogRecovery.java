@@ -120,6 +120,8 @@ final class LogRecovery {
         checkFrontIsThere(bases, start);
         var kept = 0;
         while (kept < bases.size() - 1 && bases.get(kept + 1) <= start) {
+            var file = context.segmentFile(bases.get(kept), LogFileNames.LOG);
+            DeletedSegment.offer(context, file, bases.get(kept), bases.get(kept + 1), start);
             for (var suffix : LogFileNames.SEGMENT_SUFFIXES) {
                 storage.delete(context.segmentFile(bases.get(kept), suffix));
             }

@@ -1,6 +1,7 @@
 package io.weirlog.log;
 
 import io.weirlog.common.ArchiveHead;
+import io.weirlog.common.Durability;
 import io.weirlog.common.Invariant;
 import io.weirlog.common.Offset;
 import java.io.IOException;
@@ -16,7 +17,8 @@ import org.slf4j.LoggerFactory;
 /// Deletes records from the start of a log. Owner thread only.
 ///
 /// The new log start is durable before anything is deleted (T1). Files are renamed out of the log at once, and unlinked
-/// after `file.delete.delay.ms`. Their current readers keep them open.
+/// after `file.delete.delay.ms`. Their current readers keep them open. The [TrashRule] decides which records the trash
+/// keeps.
 ///
 /// Only a failed write poisons the log (L6). A failed read changes nothing.
 final class LogRetention {
@@ -34,6 +36,7 @@ final class LogRetention {
     private final LogAppender appender;
     private final LogProducers producers;
     private final LogTier tier;
+    private final TrashRule trashRule;
     /// The damaged segments that were logged.
     private final Set<Long> reportedBaseOffsets = new HashSet<>();
 
@@ -50,6 +53,7 @@ final class LogRetention {
         this.appender = appender;
         this.producers = producers;
         this.tier = tier;
+        this.trashRule = new TrashRule(context, state, tier);
     }
 
     /// See [PartitionLog#applyRetention].
@@ -81,7 +85,7 @@ final class LogRetention {
             expired = Math.max(expired, view.segmentIndexOf(view.logStartOffset()));
             return expired == 0
                     ? new RetentionResult(0, 0)
-                    : startAtOrPoison(state.view().segment(expired).baseOffset());
+                    : startAtOrPoison(state.view().segment(expired).baseOffset(), true);
         } catch (InternalError e) {
             throw state.poison(e);
         }
@@ -205,6 +209,15 @@ final class LogRetention {
 
     /// See [PartitionLog#deleteRecordsBefore].
     void deleteRecordsBefore(Offset offset) throws IOException {
+        deleteRecordsBefore(offset, true);
+    }
+
+    /// Deletes records that may never have been committed, and so do not go to the trash.
+    void discardRecordsBefore(Offset offset) throws IOException {
+        deleteRecordsBefore(offset, false);
+    }
+
+    private void deleteRecordsBefore(Offset offset, boolean areCommitted) throws IOException {
         state.checkWritable();
         var view = state.view();
         if (offset.value() > view.logEndOffset()) {
@@ -218,14 +231,14 @@ final class LogRetention {
         if (offset.value() == view.logEndOffset() && view.activeBytes() >= FREED_ACTIVE_BYTES_MIN) {
             rollUnlessDamaged(view.active());
         }
-        startAtOrPoison(offset.value());
+        startAtOrPoison(offset.value(), areCommitted);
     }
 
     /// Deletes all segments, and goes on with an empty one. The snapshot at its base keeps the producers.
     void deleteAll() throws IOException {
         appender.roll();
         syncer.sync();
-        startAtOrPoison(state.view().logEndOffset());
+        startAtOrPoison(state.view().logEndOffset(), false);
     }
 
     /// Skips the roll if loading the indexes finds damaged batches, because damage must not prevent their deletion.
@@ -243,9 +256,9 @@ final class LogRetention {
         appender.roll();
     }
 
-    private RetentionResult startAtOrPoison(long offset) throws IOException {
+    private RetentionResult startAtOrPoison(long offset, boolean areCommitted) throws IOException {
         try {
-            return startAt(offset);
+            return startAt(offset, areCommitted);
         } catch (LogPoisonedException e) {
             throw e;
         } catch (IOException e) {
@@ -255,11 +268,29 @@ final class LogRetention {
         }
     }
 
-    private RetentionResult startAt(long offset) throws IOException {
+    /// Tells the trash what to keep. This precedes the new log start, so that a recovery can finish the deletion.
+    private void noteInTrash(LogView view, long offset, boolean areCommitted) throws IOException {
+        if (offset <= view.logStartOffset()) {
+            return;
+        }
+        var keptFrom = areCommitted ? trashRule.keptFrom(offset, segment -> ageStart(view, segment)) : offset;
+        if (keptFrom > view.logStartOffset()) {
+            context.trash().skipFrom(new Offset(view.logStartOffset()));
+        }
+        if (keptFrom < offset) {
+            context.trash().keep(OffsetRange.of(keptFrom, offset));
+            if (view.segmentIndexOf(offset) > 0 && context.config().durability() == Durability.FSYNC) {
+                syncer.syncJournaledBefore(offset);
+            }
+        }
+    }
+
+    private RetentionResult startAt(long offset, boolean areCommitted) throws IOException {
         var view = state.view();
         context.needOpenFiles(FILES);
         syncer.beforeWrite();
         producers.syncSnapshots();
+        noteInTrash(view, offset, areCommitted);
         OffsetFile.LOG_START.write(context.storage(), context.directory(), Math.max(offset, view.logStartOffset()));
         var epochs = view.epochs().from(new Offset(offset));
         if (!epochs.equals(view.epochs())) {
@@ -272,7 +303,8 @@ final class LogRetention {
         try {
             for (var i = 0; i < gone; i++) {
                 sizeBytes += view.endPosition(i);
-                DeletedSegment.remove(context, view.segment(i), context.config().fileDeleteDelayMillis());
+                DeletedSegment.remove(
+                        context, view.segment(i), context.config().fileDeleteDelayMillis(), view.endOffset(i));
             }
             producers.removeBefore(state.view().segment(0).baseOffset());
         } catch (IOException e) {

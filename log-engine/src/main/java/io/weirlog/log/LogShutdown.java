@@ -4,6 +4,8 @@ import io.weirlog.log.storage.DeletedDirectory;
 import io.weirlog.log.storage.IoAction;
 import io.weirlog.log.storage.SmallFiles;
 import java.io.IOException;
+import java.nio.file.Path;
+import java.util.function.Predicate;
 
 /// Closes a log in steps, so that many logs can share the syncs between them. One thread at a time may use it.
 ///
@@ -110,17 +112,25 @@ public final class LogShutdown {
     }
 
     /// See [PartitionLog#delete].
-    void delete() throws IOException {
+    void delete(Predicate<Path> keeper) throws IOException {
         state.close();
         var view = state.view();
         for (var i = 0; i < view.segmentCount(); i++) {
             view.segment(i).keepReaderOpen();
         }
         release();
+        if (keeper.test(context.directory())) {
+            return;
+        }
         var storage = context.storage();
         var aside = DeletedDirectory.of(context.directory());
         storage.rename(context.directory(), aside);
         storage.syncDirectory(SmallFiles.directoryOf(aside));
+        for (var i = 0; i < view.segmentCount(); i++) {
+            var base = view.segment(i).baseOffset();
+            var file = LogFileNames.segmentFile(aside, base, LogFileNames.LOG);
+            DeletedSegment.offer(context, file, base, view.endOffset(i), view.logStartOffset());
+        }
         DeletedDirectory.delete(storage, aside);
     }
 

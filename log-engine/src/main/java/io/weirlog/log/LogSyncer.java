@@ -353,6 +353,14 @@ final class LogSyncer {
         }
     }
 
+    /// Syncs a segment before this offset whose newest bytes are durable only in the journal. A replay would not reach
+    /// it in the trash.
+    synchronized void syncJournaledBefore(long offset) throws IOException {
+        if (member != null && member.isUnsyncedBefore(offset)) {
+            checkpoint(member, member.journaledEnd(), false);
+        }
+    }
+
     /// Records that a sync which was to cover this log has failed (L6).
     LogPoisonedException poison(IOException failure) {
         return state.poisonBySync(failure);

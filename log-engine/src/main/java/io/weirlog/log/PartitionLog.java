@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 
 /// One partition's log on disk: record batches in the public format, in segments with sparse indexes.
 ///
@@ -34,6 +35,7 @@ public final class PartitionLog implements AutoCloseable {
     private final LogCompaction compaction;
     private final LogCuts cuts;
     private final LogRepair repair;
+    private final LogErasure erasure;
     private final LogReader reader;
     private final LiveFileRenamer renamer;
     private final RecoveryReport recovery;
@@ -52,8 +54,9 @@ public final class PartitionLog implements AutoCloseable {
         this.compaction = new LogCompaction(context, state, syncer, producers, reader);
         this.renamer = new LiveFileRenamer(context, state, producers);
         this.cuts = new LogCuts(state, truncator, appender, retention, compaction, tier);
-        this.repair =
-                new LogRepair(context, state, new OpenRepairTarget(state, syncer, appender, compaction, producers));
+        var target = new OpenRepairTarget(state, syncer, appender, compaction, producers);
+        this.repair = new LogRepair(context, state, target);
+        this.erasure = new LogErasure(this, context, state, target);
     }
 
     /// Opens the log in a directory, or creates an empty one. A torn tail is truncated, which [#recovery] reports.
@@ -84,6 +87,7 @@ public final class PartitionLog implements AutoCloseable {
             LogHints hints)
             throws IOException {
         var context = new LogContext(storage, directory, identity, config, later);
+        context.useTrash(hints.trash());
         var recovery = new LogRecovery(context, hints);
         var isTaken = false;
         try {
@@ -279,7 +283,13 @@ public final class PartitionLog implements AutoCloseable {
     /// Closes the log and deletes its directory, renamed first so that a crash leaves nothing that looks like a
     /// log. Slices that are still open stay readable.
     public void delete() throws IOException {
-        shutdown().delete();
+        deleteUnless(_ -> false);
+    }
+
+    /// Works like [#delete], but first offers the closed log's directory to `keeper`, which returns whether it has
+    /// moved it away.
+    public void deleteUnless(Predicate<Path> keeper) throws IOException {
+        shutdown().delete(keeper);
     }
 
     /// Poisons the log (L6) because a mapped page could not be read or written. The log's methods handle this error
@@ -371,6 +381,12 @@ public final class PartitionLog implements AutoCloseable {
     /// The verification and repair of the log's batches.
     public LogRepair repair() {
         return repair;
+    }
+
+    /// The removal of deleted records from the log's files. Callers of [#close] and [#delete] that may meet it must
+    /// hold the log's monitor.
+    public LogErasure erasure() {
+        return erasure;
     }
 
     /// Reads whole batches, starting with the one that holds `from`: at most `maxBytes`, but at least one batch. A read

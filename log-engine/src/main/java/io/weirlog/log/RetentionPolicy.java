@@ -18,7 +18,8 @@ import java.util.OptionalLong;
 ///
 /// A tiered log goes by its [LocalRetention]. That size is a maximum, whereas `retention.bytes` is a minimum.
 final class RetentionPolicy {
-    private final LogConfig config;
+    private final boolean keepsAll;
+    private final long graceMillis;
     private final boolean isTiered;
     private final OptionalLong retentionMillis;
     private final OptionalLong retentionBytes;
@@ -29,10 +30,30 @@ final class RetentionPolicy {
 
     /// @param local empty to go by the limits of the whole partition
     RetentionPolicy(LogConfig config, Optional<LocalRetention> local) {
-        this.config = config;
-        this.isTiered = local.isPresent();
-        this.retentionMillis = local.map(LocalRetention::millis).orElse(config.retentionMillis());
-        this.retentionBytes = local.map(LocalRetention::bytes).orElse(config.retentionBytes());
+        this(
+                local.isPresent() ? config.keepsLocalStart() : (!config.deleting() || config.keepsAll()),
+                config.graceMillis(),
+                local.isPresent(),
+                local.map(LocalRetention::millis).orElse(config.retentionMillis()),
+                local.map(LocalRetention::bytes).orElse(config.retentionBytes()));
+    }
+
+    private RetentionPolicy(
+            boolean keepsAll,
+            long graceMillis,
+            boolean isTiered,
+            OptionalLong retentionMillis,
+            OptionalLong retentionBytes) {
+        this.keepsAll = keepsAll;
+        this.graceMillis = graceMillis;
+        this.isTiered = isTiered;
+        this.retentionMillis = retentionMillis;
+        this.retentionBytes = retentionBytes;
+    }
+
+    /// Returns the policy of these limits, whatever the log's config.
+    static RetentionPolicy of(OptionalLong retentionMillis, OptionalLong retentionBytes, long graceMillis) {
+        return new RetentionPolicy(false, graceMillis, false, retentionMillis, retentionBytes);
     }
 
     /// @param endOffset one past its last offset
@@ -52,7 +73,7 @@ final class RetentionPolicy {
             long trustedNowMillis,
             long endOffsetMax)
             throws IOException {
-        if (isTiered ? config.keepsLocalStart() : (!config.deleting() || config.keepsAll())) {
+        if (keepsAll) {
             return 0;
         }
         var deletable = 0;
@@ -113,13 +134,13 @@ final class RetentionPolicy {
     private boolean isInGrace(
             int first, int segmentCount, LatestTimestamps writes, long nowMillis, long trustedNowMillis)
             throws IOException {
-        if (isTiered || config.graceMillis() == 0) {
+        if (isTiered || graceMillis == 0) {
             return false;
         }
         for (var i = first; i < segmentCount; i++) {
             var written = writes.of(i);
             if (written.isPresent() && written.getAsLong() <= nowMillis) {
-                return trustedNowMillis - written.getAsLong() <= config.graceMillis();
+                return trustedNowMillis - written.getAsLong() <= graceMillis;
             }
         }
         return true;

@@ -77,7 +77,7 @@ final class SegmentSwap {
         }
         try {
             syncer.beforeRewrite();
-            moveFiles(context, old, new SwapRange(base, endOffset));
+            moveFiles(context, old, new SwapRange(base, endOffset), view.logStartOffset());
         } catch (IOException e) {
             throw state.poison(e);
         }
@@ -103,13 +103,18 @@ final class SegmentSwap {
         return true;
     }
 
-    static void moveFiles(LogContext context, List<Segment> old, SwapRange range) throws IOException {
+    /// The new segment may lack the records before the log's start, so the trash may take the old ones.
+    static void moveFiles(LogContext context, List<Segment> old, SwapRange range, long logStartOffset)
+            throws IOException {
         var storage = context.storage();
         new RecoveryPoints(context).deleteBefore(range.endOffset());
         var swap = LogFileNames.swapFile(context.directory(), range);
         storage.rename(context.cleaned().segmentFile(range.baseOffset(), LogFileNames.LOG), swap);
         storage.syncDirectory(context.directory());
-        for (var segment : old) {
+        for (var i = 0; i < old.size(); i++) {
+            var segment = old.get(i);
+            var end = i + 1 < old.size() ? old.get(i + 1).baseOffset() : range.endOffset();
+            DeletedSegment.offer(context, segment.file(), segment.baseOffset(), end, logStartOffset);
             DeletedSegment.rename(context, segment.baseOffset());
         }
         storage.syncDirectory(context.directory());
@@ -135,6 +140,7 @@ final class SegmentSwap {
             if (range.isEmpty()) {
                 continue;
             }
+            offerFirst(context, range.get().baseOffset());
             deleteSegmentsIn(context, range.get());
             var cleaned = context.cleaned().segmentFile(range.get().baseOffset(), LogFileNames.TRANSACTION_INDEX);
             if (storage.exists(cleaned)) {
@@ -144,6 +150,14 @@ final class SegmentSwap {
             storage.syncDirectory(context.directory());
             storage.rename(context.file(name), context.segmentFile(range.get().baseOffset(), LogFileNames.LOG));
             storage.syncDirectory(context.directory());
+        }
+    }
+
+    private static void offerFirst(LogContext context, long base) throws IOException {
+        var file = context.segmentFile(base, LogFileNames.LOG);
+        if (context.storage().exists(file)) {
+            var start = OffsetFile.LOG_START.read(context.storage(), context.directory());
+            DeletedSegment.offer(context, file, base, TrashedSegment.OPEN_END, start.orElse(0));
         }
     }
 

@@ -14,6 +14,7 @@
 /// | epochs, truncation | [EpochHistory] | [LogCuts], [LogTruncator] |
 /// | producers, transactions | [LogProducers] | [ProducerTable], [ProducerAdmission], [TransactionIndex] |
 /// | retention | [LogRetention] | [RetentionPolicy], [RetentionClock] |
+/// | the trash | [LogTrash] | [TrashRule], [TrashReader], [DeletedLog], [LogErasure] |
 /// | compaction | [LogCompaction] | [LogCleaner], [Compactor], [BatchFilter], [SegmentSwap] |
 /// | damage | [LogRepair] | [LogScrub], [SegmentRepair], [DamagedLog] |
 @NullMarked

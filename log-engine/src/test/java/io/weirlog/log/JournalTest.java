@@ -1,6 +1,7 @@
 package io.weirlog.log;
 
 import static io.weirlog.log.JournalBlocks.BLOCK_BYTES;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -20,6 +21,7 @@ import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.BeforeEach;
@@ -114,6 +116,39 @@ class JournalTest {
 
     private long endAfterCrash() throws IOException {
         return CrashRun.open(replayed(), CONFIG).logEndOffset().value();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aWipeLeavesOnlyZerosAndNoCrashDuringItLosesARecord(LossMode mode) throws IOException {
+        journal(3);
+        assertEquals(Map.of(TestLogs.IDENTITY.id(), 1L), journal.firstOffsets());
+        var crashed = new ArrayList<FaultyStorage>();
+        disk.faults().onBoundary(_ -> crashed.add(disk.recoverAs(mode, crashed.size())));
+
+        journal.wipe();
+
+        disk.faults().onBoundary(_ -> {});
+        assertArrayEquals(new byte[OPTIONS.sizeBytes()], disk.recoverAs(mode, 0).content(FILE));
+        assertEquals(Map.of(), journal.firstOffsets());
+        for (var left : crashed) {
+            JournalReplay.run(left, FOLDER, true);
+            assertEquals(CrashRun.read(log), CrashRun.read(CrashRun.open(left, CONFIG)));
+        }
+        journal(2);
+        assertSurvive(List.of(log));
+    }
+
+    @Test
+    void aSegmentThatGoesToTheTrashDoesNotDependOnTheJournal() throws IOException {
+        journal(3);
+        var first = log.directory().resolve("00000000000000000000.log");
+        log.roll();
+
+        log.syncer().syncJournaledBefore(log.logEndOffset().value());
+
+        assertArrayEquals(
+                disk.content(first), disk.recoverAs(LossMode.ALL_LOST, 0).content(first));
     }
 
     @ParameterizedTest

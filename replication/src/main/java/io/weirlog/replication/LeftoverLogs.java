@@ -1,6 +1,8 @@
 package io.weirlog.replication;
 
+import io.weirlog.common.Offset;
 import io.weirlog.common.TopicId;
+import io.weirlog.common.TopicPartition;
 import io.weirlog.log.PartitionIdentity;
 import io.weirlog.log.storage.DeletedDirectory;
 import io.weirlog.log.storage.Storage;
@@ -10,12 +12,15 @@ import io.weirlog.replication.directory.HistoryMarks;
 import io.weirlog.replication.directory.KeptTails;
 import io.weirlog.replication.directory.StorageFailures;
 import io.weirlog.replication.directory.StoredLogs;
+import io.weirlog.replication.partition.KnownWatermarks;
+import io.weirlog.replication.trash.Trash;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,15 +32,21 @@ final class LeftoverLogs {
     private final Storage storage;
     private final DataDirectories directories;
     private final KeptTails tails;
+    private final Trash trash;
+    private final KnownWatermarks watermarks;
     private final StoredLogs stored;
     private final HistoryMarks marks;
     private final DiskThreads threads;
     private final Map<Path, TopicSweeps> straySweeps = new ConcurrentHashMap<>();
+    /// The deletions that wait for a disk thread, or run there.
+    private final AtomicInteger deletions = new AtomicInteger();
 
     LeftoverLogs(ReplicaDisks disks, DiskThreads threads) {
         this.storage = disks.logStorage;
         this.directories = disks.directories;
         this.tails = disks.tails;
+        this.trash = disks.trash();
+        this.watermarks = disks.watermarks;
         this.stored = disks.stored();
         this.marks = disks.marks();
         this.threads = threads;
@@ -54,10 +65,53 @@ final class LeftoverLogs {
         directories.deleted().forEach(this::finishDeletionLater);
     }
 
-    /// Deletes the logs of deleted topics. It matches by topic id, because a new topic may have the same name (M4).
+    /// Deletes the logs of deleted topics, or moves them into the trash. It matches by topic id, because a new topic
+    /// may have the same name (M4).
     void deleteLeftOver(Set<TopicId> deleted) {
         deleteTails(deleted);
-        directories.partitions().forEach(directory -> deleteIfOf(deleted, directory));
+        for (var directory : directories.partitions()) {
+            if (!keepIfOf(deleted, directory)) {
+                deleteIfOf(deleted, directory);
+            }
+        }
+    }
+
+    private boolean keepIfOf(Set<TopicId> deleted, Path directory) {
+        var name = String.valueOf(directory.getFileName());
+        var dash = name.lastIndexOf('-');
+        try {
+            var topic = PartitionIdentity.topicIdIn(storage, directory).filter(deleted::contains);
+            return topic.isPresent()
+                    && keepClosed(
+                            directory,
+                            new PartitionIdentity(
+                                    name.substring(0, dash),
+                                    new TopicPartition(topic.get(), Integer.parseInt(name.substring(dash + 1)))),
+                            Offset.ZERO);
+        } catch (IOException | NumberFormatException e) {
+            LOG.debug("{} does not go to the trash", directory, e);
+            return false;
+        }
+    }
+
+    /// Moves a log that is not open into the trash, if its topic is there.
+    ///
+    /// @param highWatermark as far as this run of the broker knows it
+    boolean keepClosed(Path directory, PartitionIdentity identity, Offset highWatermark) {
+        var known = watermarks
+                .ofFormerLife(identity.id(), directory)
+                .filter(highWatermark::isBefore)
+                .orElse(highWatermark);
+        var isKept = trash.keep(directory, identity, Trash.Replica.unopened(known));
+        if (isKept) {
+            directories.left(directory);
+        }
+        return isKept;
+    }
+
+    /// Whether files of logs that have lost their names are still being deleted.
+    boolean isDeleting() {
+        return deletions.get() > 0;
     }
 
     private void deleteIfOf(Set<TopicId> deleted, Path directory) {
@@ -124,7 +178,16 @@ final class LeftoverLogs {
 
     private void deleteLater(Path directory, Runnable deletion) {
         try {
-            threads.find(directory).ifPresent(pool -> pool.execute(deletion));
+            threads.find(directory).ifPresent(pool -> {
+                deletions.incrementAndGet();
+                pool.execute(() -> {
+                    try {
+                        deletion.run();
+                    } finally {
+                        deletions.decrementAndGet();
+                    }
+                });
+            });
         } catch (RejectedExecutionException e) {
             LOG.debug("{} is deleted at the next start", directory);
         }

@@ -4,6 +4,7 @@ import io.weirlog.replication.partition.PartitionHost;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Gives a log's directory to one host at a time. A replica that is removed and soon added again, or a topic that is
@@ -53,6 +54,14 @@ final class LogDirectoryQueue {
         if (turn != null) {
             turn.lastWork = work;
         }
+    }
+
+    /// Completes once the matching hosts have left the directories that they have, or wait for.
+    synchronized CompletableFuture<Void> whenLeft(Predicate<PartitionHost> matches) {
+        return CompletableFuture.allOf(turns.entrySet().stream()
+                .filter(turn -> matches.test(turn.getKey()))
+                .map(turn -> turn.getValue().ended)
+                .toArray(CompletableFuture<?>[]::new));
     }
 
     void leave(PartitionHost host) {

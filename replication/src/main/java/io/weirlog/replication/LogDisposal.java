@@ -1,5 +1,6 @@
 package io.weirlog.replication;
 
+import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.TopicId;
 import io.weirlog.log.LogCleaner;
 import io.weirlog.log.PartitionIdentity;
@@ -9,20 +10,26 @@ import io.weirlog.replication.directory.DataDirectories;
 import io.weirlog.replication.directory.DiskThreads;
 import io.weirlog.replication.partition.KnownWatermarks;
 import io.weirlog.replication.partition.PartitionHost;
+import io.weirlog.replication.partition.PartitionView;
+import io.weirlog.replication.trash.Trash;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.BiConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Disposes of the logs of released partitions: deletes them, puts them aside, or closes them at shutdown.
+/// Disposes of the logs of released partitions: deletes them, moves them into the trash, puts them aside, or closes
+/// them at shutdown.
 final class LogDisposal {
     private static final Logger LOG = LoggerFactory.getLogger(LogDisposal.class);
 
     private final Storage storage;
     private final DataDirectories directories;
     private final KnownWatermarks watermarks;
+    private final Trash trash;
     private final LeftoverLogs leftovers;
     private final LogDirectoryQueue turns;
     private final DiskThreads threads;
@@ -34,6 +41,7 @@ final class LogDisposal {
         this.storage = disks.logStorage;
         this.directories = disks.directories;
         this.watermarks = disks.watermarks;
+        this.trash = disks.trash();
         this.leftovers = new LeftoverLogs(disks, threads);
         this.turns = turns;
         this.threads = threads;
@@ -50,7 +58,7 @@ final class LogDisposal {
             close(log);
             turns.leave(host);
         } else {
-            dispose(host, log, this::deleteUnlessKept);
+            dispose(host, log, (_, _) -> deleteUnlessKept(host, log, Optional.empty()));
         }
     }
 
@@ -63,14 +71,27 @@ final class LogDisposal {
     /// Ends the partition's service and deletes its log, unless the host keeps it.
     void delete(PartitionHost host) {
         turns.finishWith(host, () -> deleteRemainsLater(host));
-        release(host, this::deleteUnlessKept);
+        host.shard().executeIfAlive(() -> {
+            var ledEpoch = confirmedEpoch(host);
+            host.release()
+                    .ifPresentOrElse(
+                            log -> disposeLater(host, log, (_, _) -> deleteUnlessKept(host, log, ledEpoch)),
+                            () -> turns.leave(host));
+        });
     }
 
-    private void deleteUnlessKept(PartitionHost host, PartitionLog log) {
+    /// Returns the epoch in which the replica leads, if its watermark covers all that former leaders have committed.
+    private static Optional<LeaderEpoch> confirmedEpoch(PartitionHost host) {
+        return host.view() instanceof PartitionView.Leading leading && leading.knowsItsEnd()
+                ? Optional.of(leading.epoch())
+                : Optional.empty();
+    }
+
+    private void deleteUnlessKept(PartitionHost host, PartitionLog log, Optional<LeaderEpoch> ledEpoch) {
         if (host.logIsKept()) {
             setAsideLog(host, log);
         } else {
-            deleteLog(host, log);
+            deleteLog(host, log, ledEpoch);
         }
     }
 
@@ -103,7 +124,9 @@ final class LogDisposal {
                 return;
             }
             if (!host.logIsKept() && isOfTopic(directory, host.assignment().id().topicId())) {
-                leftovers.deleteClosed(directory);
+                if (!leftovers.keepClosed(directory, identityOf(host), host.highWatermark())) {
+                    leftovers.deleteClosed(directory);
+                }
             } else {
                 LOG.warn(
                         "{} may hold records that exist nowhere else; it is kept as {}",
@@ -127,12 +150,6 @@ final class LogDisposal {
             LOG.warn("the topic of {} cannot be read", directory, e);
             return false;
         }
-    }
-
-    private void release(PartitionHost host, BiConsumer<PartitionHost, PartitionLog> disposal) {
-        host.shard()
-                .executeIfAlive(() -> host.release()
-                        .ifPresentOrElse(log -> disposeLater(host, log, disposal), () -> turns.leave(host)));
     }
 
     /// Disposes of the log on a disk thread. During shutdown it only closes the log, and the next start disposes of it.
@@ -166,11 +183,22 @@ final class LogDisposal {
         }
     }
 
-    private void deleteLog(PartitionHost host, PartitionLog log) {
+    private static PartitionIdentity identityOf(PartitionHost host) {
+        return new PartitionIdentity(
+                host.assignment().topic(), host.assignment().id());
+    }
+
+    private void deleteLog(PartitionHost host, PartitionLog log, Optional<LeaderEpoch> ledEpoch) {
         cleaner.remove(log);
+        var end = log.logEndOffset();
+        var replica = new Trash.Replica(
+                host.highWatermark(),
+                ledEpoch,
+                OptionalLong.of(end.value()),
+                !log.isPoisoned() && !log.syncedOffset().isBefore(end));
         try {
             synchronized (log) {
-                log.delete();
+                log.deleteUnless(directory -> trash.keep(directory, identityOf(host), replica));
             }
             directories.left(log.directory());
             watermarks.forget(host.assignment().id(), log);

@@ -6,6 +6,7 @@ import io.weirlog.common.Offset;
 import io.weirlog.log.DelayedTasks;
 import io.weirlog.log.LogOpenException;
 import io.weirlog.log.LogOpenFailure;
+import io.weirlog.log.LogTrash;
 import io.weirlog.log.PartitionIdentity;
 import io.weirlog.log.PartitionLog;
 import io.weirlog.log.storage.Storage;
@@ -16,6 +17,7 @@ import io.weirlog.replication.partition.KnownWatermarks;
 import io.weirlog.replication.partition.PartitionAssignment;
 import io.weirlog.replication.partition.PartitionHost;
 import io.weirlog.replication.partition.ShortLog;
+import io.weirlog.replication.trash.Trash;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -32,6 +34,7 @@ final class LogOpener {
     private final BrokerId self;
     private final Storage storage;
     private final DataDirectories directories;
+    private final Trash trash;
     private final DirectoryReports reports;
     private final KnownWatermarks watermarks;
     private final ShortLogDetector shortLogs;
@@ -56,6 +59,7 @@ final class LogOpener {
         this.self = self;
         this.storage = disks.logStorage;
         this.directories = disks.directories;
+        this.trash = disks.trash();
         this.reports = disks.reports();
         this.watermarks = disks.watermarks;
         this.shortLogs = new ShortLogDetector(self, storage, directories, watermarks);
@@ -141,8 +145,13 @@ final class LogOpener {
                 identity,
                 assignment.logConfig(),
                 (task, delayMillis) -> deleteLater(directory, task, delayMillis),
-                shortLogs.hints(
-                        directory, assignment, firstEpoch, host.diskFailures().formerLogEnd()));
+                shortLogs
+                        .hints(
+                                directory,
+                                assignment,
+                                firstEpoch,
+                                host.diskFailures().formerLogEnd())
+                        .withTrash(trashOf(directory, host)));
         log.allowRecoveryPoints(recoveryPointsAllowed);
         log.allowPlainFileNames(plainFileNamesAllowed);
         var found = log.recovery();
@@ -153,6 +162,11 @@ final class LogOpener {
             LOG.info("{}: cut {} bytes of a torn end: {}", directory, found.cutBytes(), found.cutReason());
         }
         return log;
+    }
+
+    LogTrash trashOf(Path directory, PartitionHost host) {
+        return trash.of(
+                host.assignment().id(), directory, () -> host.assignment().isLedBy(self));
     }
 
     /// Schedules the deletion of files removed from a log. It runs on a disk thread, because a large file would hold up

@@ -17,6 +17,7 @@ import io.weirlog.log.storage.DiskFull;
 import io.weirlog.log.storage.Storage;
 import io.weirlog.log.storage.SystemLimitException;
 import io.weirlog.replication.directory.DataDirectories;
+import io.weirlog.replication.directory.DirectoryListing;
 import io.weirlog.replication.directory.DiskThreads;
 import io.weirlog.replication.directory.FailedSyncs;
 import io.weirlog.replication.directory.Placement;
@@ -32,9 +33,11 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -103,6 +106,16 @@ final class PartitionLogs implements PartitionHost.Disk {
             turns.leave(host);
             throw e;
         }
+    }
+
+    /// Runs the task on a thread of a data directory.
+    void runOnDiskOf(Path folder, Runnable task) {
+        threads.of(folder.resolve(DirectoryListing.TRASH)).execute(task);
+    }
+
+    /// See [LogDirectoryQueue#whenLeft].
+    CompletableFuture<Void> whenLeft(Predicate<PartitionHost> matches) {
+        return turns.whenLeft(matches);
     }
 
     /// Logs the progress of recovery. Another thread measures the total size, which may span ten thousand directories.
@@ -280,7 +293,9 @@ final class PartitionLogs implements PartitionHost.Disk {
 
     void closeSuspended(PartitionLog log) throws IOException {
         cleaner.remove(log);
-        log.close();
+        synchronized (log) {
+            log.close();
+        }
     }
 
     /// Opens a suspended replica's log, on a thread of its disk.
@@ -350,6 +365,7 @@ final class PartitionLogs implements PartitionHost.Disk {
             retryAfterError(host, e, retries, () -> repair(directory, host, suspect, writtenEnd, retries + 1));
             return;
         }
+        damaged.ifPresent(closed -> closed.log().useTrash(opener.trashOf(directory, host)));
         inOwnersThread(
                 host,
                 () -> damaged.ifPresentOrElse(

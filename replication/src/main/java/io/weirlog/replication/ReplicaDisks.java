@@ -22,6 +22,7 @@ import io.weirlog.replication.partition.KnownWatermarks;
 import io.weirlog.replication.partition.PartitionHost;
 import io.weirlog.replication.sync.GroupedSyncs;
 import io.weirlog.replication.sync.SyncScheduler;
+import io.weirlog.replication.trash.Trash;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collection;
@@ -50,6 +51,7 @@ public final class ReplicaDisks {
     final SyncScheduler syncer;
     final GroupedSyncs logStorage;
     final KeptTails tails;
+    private final Trash trash;
     private final DirectoryGenerations generations;
     private final DirectoryReports reports;
     private final HistoryMarks marks;
@@ -81,6 +83,7 @@ public final class ReplicaDisks {
         this.logStorage = new GroupedSyncs(storage, directories.online(), config.sync());
         this.tails = new KeptTails(logStorage);
         directories.online().forEach(tails::scan);
+        this.trash = new Trash(disks, directories, clock);
     }
 
     private static Map<TopicPartition, Optional<Path>> foldersOf(Collection<PartitionHost> hosts) {
@@ -189,6 +192,10 @@ public final class ReplicaDisks {
     /// @param bootId names the run of the machine's kernel
     public UUID pageCacheId(UUID bootId) {
         return failedSyncs.pageCacheId(bootId);
+    }
+
+    public Trash trash() {
+        return trash;
     }
 
     public HistoryMarks marks() {

@@ -86,6 +86,7 @@ public final class ReplicaManager implements AutoCloseable {
     private volatile Optional<ArchiveCache> archiveCache = Optional.empty();
     private volatile ArchiveGuard archiveGuard = (_, wanted, _) -> wanted.to();
     private final Scrubber scrubber;
+    private final TrashKeeper trashKeeper;
 
     private final CompletableFuture<Throwable> failure = new CompletableFuture<>();
     private volatile boolean unclean;
@@ -178,6 +179,8 @@ public final class ReplicaManager implements AutoCloseable {
                 new Scrubber(disks.storage, hosted.byId(), disks.directories, clock, execution, repairs::damaged);
         logs.whenOpenedUnread(scrubber::openedUnread);
         periodic.start(config, execution, logs::reportRecovery);
+        this.trashKeeper = new TrashKeeper(disks, hosted, logs, config.room(), clock, execution);
+        trashKeeper.start();
         logs.disposal().leftovers().finishDeletions();
     }
 
@@ -195,6 +198,10 @@ public final class ReplicaManager implements AutoCloseable {
 
     public DirectoryMoves moves() {
         return moves;
+    }
+
+    public TrashKeeper trashKeeper() {
+        return trashKeeper;
     }
 
     public ReplicaRepairs repairs() {
@@ -423,6 +430,7 @@ public final class ReplicaManager implements AutoCloseable {
         hosted.startClosing();
         unclean |= !moves.close();
         periodic.stop();
+        trashKeeper.stop();
         scrubber.close();
         awaitQuiet();
         followers.close();

@@ -196,6 +196,17 @@ public final class ServerProblems {
                 "the partition's storage failed: " + message + "; the broker's log says why");
     }
 
+    public static Problem notInTrash(String message) {
+        return Problems.problem(Status.Code.NOT_FOUND, ErrorReason.ERROR_REASON_OFFSET_OUT_OF_RANGE, message);
+    }
+
+    public static Problem trashUnsettled(long metadataIndex) {
+        return retryable(Problems.problem(
+                Status.Code.UNAVAILABLE,
+                ErrorReason.ERROR_REASON_OVERLOADED,
+                "the broker's trash does not follow the metadata up to index " + metadataIndex + " yet"));
+    }
+
     public static Problem logCorrupt(String message) {
         return Problems.problem(Status.Code.DATA_LOSS, ErrorReason.ERROR_REASON_LOG_CORRUPT, message);
     }

@@ -218,6 +218,10 @@ class NodeStartTest {
         try (var node = TestNode.start(config)) {
             node.createTopic("orders", 1, Map.of());
             node.append("orders", 0, "one");
+            node.createOn("gone", node.node.nodeId().value());
+            node.createOn("gone-too", node.node.nodeId().value());
+            List.of("gone", "gone-too").forEach(node.client().admin()::deleteTopic);
+            await(() -> Files.exists(home.resolve("partitions/trash")));
             var disks = node.client().disks();
             disks.evacuate(disks.list().getFirst().broker(), home.toString());
             await(() -> Files.exists(dataDir.resolve("a/partitions/orders-0")));

@@ -24,6 +24,9 @@ public record DirectoryListing(List<String> inUse, List<String> deleted, List<St
     /// Holds the position of the scrubber.
     public static final String SCRUB_CHECKPOINT = "scrub-checkpoint";
 
+    /// The folder of the trash.
+    public static final String TRASH = "trash";
+
     /// See [FailedSyncs].
     static final Pattern FAILED_SYNCS = Pattern.compile("failed-syncs\\.([0-9]{1,9})");
 
@@ -39,6 +42,7 @@ public record DirectoryListing(List<String> inUse, List<String> deleted, List<St
 
     private static final Set<String> OWN = Set.of(
             PROBE,
+            TRASH,
             DirectorySwitch.MOVED,
             Journal.FILE,
             HighWatermarkCheckpoint.FILE,

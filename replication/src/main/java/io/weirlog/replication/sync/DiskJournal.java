@@ -1,5 +1,6 @@
 package io.weirlog.replication.sync;
 
+import io.weirlog.common.TopicPartition;
 import io.weirlog.log.Journal;
 import io.weirlog.log.PartitionLog;
 import io.weirlog.log.storage.Storage;
@@ -7,6 +8,7 @@ import io.weirlog.replication.execution.Execution;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -19,6 +21,9 @@ final class DiskJournal {
     /// The approximate bytes that the device writes for one sync of a file. The journal is created once small syncs
     /// have cost as many bytes as its size.
     private static final int SYNC_COST_BYTES = 16 << 10;
+
+    /// A journal remembers the partitions of its entries, also deleted ones, until it is wiped.
+    private static final int PARTITIONS_MAX = 100_000;
 
     private static final long CLOSE_MILLIS_MAX = 10_000;
 
@@ -34,6 +39,7 @@ final class DiskJournal {
     private long spentBytes;
     private int failures;
     private boolean creating;
+    private boolean wiping;
     private boolean closed;
 
     /// @param allowed whether the journal may be created now; must not block
@@ -86,6 +92,34 @@ final class DiskJournal {
     /// See [Journal#sync]. Only for logs that were admitted.
     List<WaitingLog> sync(List<WaitingLog> logs) {
         return Objects.requireNonNull(journal).sync(logs);
+    }
+
+    /// See [Journal#firstOffsets].
+    Map<TopicPartition, Long> firstOffsets() {
+        var open = journal;
+        return open == null ? Map.of() : open.firstOffsets();
+    }
+
+    /// Wipes the journal in the background if that is needed, or if an earlier wipe is unfinished.
+    synchronized void wipe(boolean isNeeded) {
+        var open = journal;
+        if (open != null
+                && !closed
+                && !wiping
+                && (isNeeded || open.awaitsWipe() || open.firstOffsets().size() > PARTITIONS_MAX)) {
+            wiping = true;
+            background.execute(() -> {
+                try {
+                    open.wipe();
+                } finally {
+                    wiped();
+                }
+            });
+        }
+    }
+
+    private synchronized void wiped() {
+        wiping = false;
     }
 
     /// @param isIdle whether all syncs have ended; closing the file would otherwise wait for a hung disk

@@ -1,6 +1,7 @@
 package io.weirlog.replication.sync;
 
 import io.weirlog.common.Offset;
+import io.weirlog.common.TopicPartition;
 import io.weirlog.log.PartitionLog;
 import io.weirlog.log.SharedSync;
 import io.weirlog.log.storage.Storage;
@@ -12,6 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -35,6 +37,7 @@ public final class SyncScheduler implements AutoCloseable {
     private static final long CLOSE_MILLIS_MAX = 30_000;
 
     private final Map<Path, Disk> disks = new LinkedHashMap<>();
+    private final Map<Path, DiskJournal> journals = new ConcurrentHashMap<>();
     private final Storage storage;
     private final SyncConfig config;
     private final Execution execution;
@@ -100,6 +103,7 @@ public final class SyncScheduler implements AutoCloseable {
 
     private Disk disk(Path folder, @Nullable SharedSync awaited, @Nullable SharedSync flushes) {
         var journal = new DiskJournal(storage, folder, config, execution, () -> journalAllowed.test(folder));
+        journals.put(folder, journal);
         return new Disk(
                 new DiskSyncs(awaited, journal, config.threads(), execution, nanoTime),
                 new DiskSyncs(flushes, null, 1, execution, nanoTime));
@@ -108,6 +112,21 @@ public final class SyncScheduler implements AutoCloseable {
     /// Sets the condition under which a data directory may create its journal. It must not block.
     public void allowJournals(Predicate<Path> allowed) {
         journalAllowed = allowed;
+    }
+
+    /// Returns the lowest offset of each partition that a data directory's journal may have records of.
+    public Map<TopicPartition, Long> journaledOffsets(Path folder) {
+        var journal = journals.get(folder);
+        return journal == null ? Map.of() : journal.firstOffsets();
+    }
+
+    /// Overwrites the entries of a data directory's journal, in the background. A wipe may need several calls, so the
+    /// caller repeats this regularly, needed or not.
+    public void wipeJournal(Path folder, boolean isNeeded) {
+        var journal = journals.get(folder);
+        if (journal != null) {
+            journal.wipe(isNeeded);
+        }
     }
 
     /// Closes the journals, after [#close] and after the logs. Only a journal that a log still needs stays on disk.

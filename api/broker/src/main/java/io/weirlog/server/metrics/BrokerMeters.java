@@ -81,7 +81,25 @@ public final class BrokerMeters implements AutoCloseable {
     }
 
     private void directory(Path folder) {
-        disk("usable", "Usable space on the data directory's file system", folder, FileStore::getUsableSpace);
+        var trash = partitions.disks().trash();
+        disk(
+                "usable",
+                "Usable space on the data directory's file system, counting the trash as free",
+                folder,
+                store -> store.getUsableSpace() + trash.bytesOnDiskOf(folder));
+        meters.gauge(
+                "weirlog.data.directory.trash.bytes",
+                "The size of the segments in the data directory's trash",
+                () -> trash.bytes(folder),
+                "directory",
+                folder.toString());
+        meters.counter(
+                "weirlog.data.directory.trash.evicted.bytes",
+                "Bytes that have left the trash before their time, to make room",
+                trash,
+                held -> held.evictedBytes(folder),
+                "directory",
+                folder.toString());
         meters.gauge(
                 "weirlog.data.directory.stray.bytes",
                 "The size of the partition directories that were put aside as *.stray",

@@ -42,6 +42,7 @@ public final class BrokerMetadataPublisher implements MetadataListener {
     private final ReplicaManager partitions;
     private final TopicSettings settings;
     private final FormerLogs former;
+    private final TrashPolicies trashPolicies = new TrashPolicies();
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition applied = lock.newCondition();
     private final AtomicLong uncleanElections = new AtomicLong();
@@ -67,6 +68,7 @@ public final class BrokerMetadataPublisher implements MetadataListener {
     public synchronized void onSnapshot(MetadataImage image) {
         assigned = image;
         applyCordon(image);
+        partitions.disks().trash().follow(trashPolicies.of(image));
         if (!strayChecked) {
             former.atStart(image);
             strayChecked = true;
@@ -87,6 +89,7 @@ public final class BrokerMetadataPublisher implements MetadataListener {
         remember(image, events.stream().anyMatch(BrokerMetadataPublisher::isUrgent));
         assigned = image;
         applyCordon(image);
+        partitions.disks().trash().follow(trashPolicies.of(image));
         for (var event : events) {
             switch (event) {
                 case MetadataEvent.TopicCreated(var topic) -> assign(image, topic.id());

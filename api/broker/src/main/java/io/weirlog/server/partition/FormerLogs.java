@@ -27,11 +27,18 @@ record FormerLogs(BrokerId self, ReplicaManager partitions, TopicSettings settin
                 .map(id -> image.topic(id.topicId()).orElseThrow().name() + "-" + id.partition())
                 .collect(Collectors.toSet());
         if (!image.isRecovering()) {
-            partitions.assignments().deleteLeftOver(image.deletedTopics());
+            partitions.assignments().deleteLeftOver(deletedTopics(image));
             partitions.assignments().deleteRemoved(expected, log -> hasFollowed(image, log) && isRemoved(image, log));
         }
         partitions.assignments().quarantineUnexpected(expected);
         partitions.disks().keepWatermarksOf(hosted);
+    }
+
+    /// The trash may remember a topic for longer than the bounded list of deletions does.
+    private static Set<TopicId> deletedTopics(MetadataImage image) {
+        var deleted = new HashSet<>(image.deletedTopics());
+        deleted.addAll(image.trash().deleted().keySet());
+        return deleted;
     }
 
     /// Returns whether the log has followed the current metadata history since the last recovery. A recovery raises all
@@ -64,7 +71,7 @@ record FormerLogs(BrokerId self, ReplicaManager partitions, TopicSettings settin
     /// Removes the replicas that the snapshot no longer assigns to this broker. No events will announce their removal.
     void afterSnapshot(MetadataImage image) {
         var hosted = partitions.hosted().ids();
-        var deleted = image.deletedTopics();
+        var deleted = deletedTopics(image);
         hosted.stream()
                 .map(TopicPartition::topicId)
                 .distinct()

@@ -128,7 +128,7 @@ public final class DescribeLogDirsHandler
         });
     }
 
-    private static DescribeLogDirsResult describe(Path directory, Optional<String> problem) {
+    private DescribeLogDirsResult describe(Path directory, Optional<String> problem) {
         var result = new DescribeLogDirsResult()
                 .setLogDir(directory.toAbsolutePath().normalize().toString());
         if (problem.isPresent()) {
@@ -136,7 +136,8 @@ public final class DescribeLogDirsHandler
         }
         try {
             var disk = Files.getFileStore(directory);
-            return result.setTotalBytes(disk.getTotalSpace()).setUsableBytes(disk.getUsableSpace());
+            long trashBytes = broker.entries().partitions().disks().trash().bytesOnDiskOf(directory);
+            return result.setTotalBytes(disk.getTotalSpace()).setUsableBytes(disk.getUsableSpace() + trashBytes);
         } catch (IOException e) {
             return result.setErrorCode(Errors.KAFKA_STORAGE_ERROR.code());
         }

@@ -34,6 +34,11 @@ public interface BrokerDevices {
 
     long usableBytes(Path directory);
 
+    /// Returns equal values for directories on one file system.
+    default Object fileSystemOf(Path directory) {
+        return directory;
+    }
+
     /// Whether the disk under a data directory has missed `disk.timeout.ms`, and has not recovered yet.
     boolean isLate(Path directory);
 

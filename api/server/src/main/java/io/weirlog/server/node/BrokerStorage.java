@@ -16,15 +16,22 @@ import io.weirlog.server.replication.MetadataDirectories;
 import io.weirlog.server.replication.MetadataGenerations;
 import io.weirlog.server.replication.MetadataIsrController;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.ToLongFunction;
 
 /// Wires what a broker stores: its partitions with their scrubber and journals, the disk reserve, and the archive.
 final class BrokerStorage implements AutoCloseable {
     private static final int SHARD_INBOX_APPENDS_MAX = 16_384;
     private static final Duration RETENTION_INTERVAL = Duration.ofMinutes(1);
+
+    /// The trash leaves this much free beyond the reserve, or a second reserve if that is more. Writes between two of
+    /// its checks then find room.
+    private static final long TRASH_HEADROOM_BYTES_MIN = 64L << 20;
 
     private final ResourceStack resources = new ResourceStack();
     private final BrokerDevices devices;
@@ -34,6 +41,9 @@ final class BrokerStorage implements AutoCloseable {
     private final Optional<NodeArchive> archive;
     private final BrokerId self;
     private final BrokerMetadata metadata;
+    private final Map<Path, Object> fileSystems = new HashMap<>();
+    /// The reserve measures the disks before the partitions exist.
+    private volatile ToLongFunction<Path> trashBytes = _ -> 0;
 
     BrokerStorage(
             NodeConfig config,
@@ -52,7 +62,7 @@ final class BrokerStorage implements AutoCloseable {
                     devices.directories().stream().map(DataDirectory::path).toList(),
                     logs.diskReserveBytes(),
                     registry,
-                    devices::usableBytes));
+                    this::usableBytes));
             partitions = resources.opened(devices.openPartitions(
                     new ReplicaManagerConfig(
                             devices.directories(),
@@ -69,6 +79,7 @@ final class BrokerStorage implements AutoCloseable {
                             logs.reassignmentBytesPerSecond(),
                             reserve),
                     isrController));
+            shareDisksWithTrash();
             archive = openArchive(config, identity, registry);
             archive.ifPresent(opened -> opened.startUploads(self, metadata, partitions, devices.clock()));
             partitions.guardLocalCopies(archive.map(NodeArchive::guard).orElse(ArchiveGuard.NO_STORE));
@@ -82,6 +93,40 @@ final class BrokerStorage implements AutoCloseable {
             resources.close();
             throw e;
         }
+    }
+
+    /// Counts the trash as free. Its size is read on both sides of the measurement, because an eviction moves bytes
+    /// from one summand to the other.
+    private long usableBytes(Path directory) {
+        long before = trashBytes.applyAsLong(directory);
+        return devices.usableBytes(directory) + Math.max(before, trashBytes.applyAsLong(directory));
+    }
+
+    private void shareDisksWithTrash() {
+        var trash = partitions.disks().trash();
+        partitions.disks().dataDirectories().forEach((directory, problem) -> {
+            if (problem.isEmpty()) {
+                fileSystems.put(directory, devices.fileSystemOf(directory));
+            }
+        });
+        trash.setFileSystems(fileSystems);
+        trashBytes = trash::bytesOnDiskOf;
+        partitions.trashKeeper().makeRoom(directory -> {
+            long reserveBytes = Math.min(reserve.reserveBytes(), Long.MAX_VALUE / 2);
+            return reserveBytes + Math.max(reserveBytes, TRASH_HEADROOM_BYTES_MIN) - devices.usableBytes(directory);
+        });
+    }
+
+    /// Returns the bytes that producers may still write to all working disks, counting the trash as free.
+    long freeBytes() {
+        var states = partitions.disks().dataDirectories();
+        var free = new HashMap<Object, Long>();
+        for (var room : reserve.rooms()) {
+            if (Optional.empty().equals(states.get(room.folder()))) {
+                free.put(fileSystems.get(room.folder()), Math.max(0, room.usableBytes() - reserve.reserveBytes()));
+            }
+        }
+        return free.values().stream().mapToLong(Long::longValue).sum();
     }
 
     private Optional<NodeArchive> openArchive(NodeConfig config, NodeIdentity identity, MeterRegistry registry)

@@ -13,6 +13,7 @@ import io.weirlog.server.partition.ProducerIds;
 import io.weirlog.server.partition.RefusedAppends;
 import io.weirlog.server.partition.StorageQuotas;
 import io.weirlog.server.partition.TopicLookup;
+import io.weirlog.server.peer.TrashHoldings;
 import io.weirlog.server.relay.Relay;
 import io.weirlog.server.request.RequestMemory;
 import io.weirlog.wire.DataPlane;
@@ -120,6 +121,12 @@ final class DataServices implements BrokerPart {
     public List<ServerServiceDefinition> relayed() {
         return Stream.concat(transactions.relayedDefinitions().stream(), relayed.stream())
                 .toList();
+    }
+
+    @Override
+    public List<ServerServiceDefinition> forNodes() {
+        var trash = new TrashHoldings(broker.identity, broker.publisher, broker.partitions, broker.storage::freeBytes);
+        return List.of(trash.definition());
     }
 
     @Override

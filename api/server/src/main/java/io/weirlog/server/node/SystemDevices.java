@@ -130,6 +130,11 @@ final class SystemDevices implements BrokerDevices, AutoCloseable {
     }
 
     @Override
+    public Object fileSystemOf(Path directory) {
+        return Ballast.fileSystemOf(directory);
+    }
+
+    @Override
     public boolean isLate(Path directory) {
         return watchOf(directory).filter(watch -> watch.verdict().isFailed()).isPresent();
     }

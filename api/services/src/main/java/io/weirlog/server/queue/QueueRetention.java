@@ -126,7 +126,8 @@ public final class QueueRetention implements MetadataListener {
                 }
             } else if (before.isAfter(leader.start())
                     && knowsEndOf(new LeaderEpoch(position.getLastLeaderEpoch()), id, leader)) {
-                var _ = partitions.deleteRecords(id, Optional.of(before));
+                var ended = partitions.disks().trash().finished(id, before);
+                var _ = partitions.deleteRecords(id, Optional.of(before)).whenComplete((_, _) -> ended.run());
             }
         }
     }

@@ -173,7 +173,7 @@ public final class Ballast implements AutoCloseable {
     }
 
     /// A directory whose device is unknown counts as a file system of its own.
-    private static Object fileSystemOf(Path root) {
+    public static Object fileSystemOf(Path root) {
         try {
             return Files.getAttribute(root, "unix:dev");
         } catch (IOException | UnsupportedOperationException _) {

@@ -3,6 +3,7 @@ package io.weirlog.server.node.directory;
 import io.weirlog.replication.directory.AbsentDirectories;
 import io.weirlog.replication.directory.DataDirectory;
 import io.weirlog.replication.directory.DirectoryAdvice;
+import io.weirlog.replication.directory.DirectoryListing;
 import io.weirlog.server.NodeStartException;
 import io.weirlog.server.peer.NodeIdentity;
 import java.io.IOException;
@@ -65,7 +66,7 @@ public final class BrokerDirectories implements AutoCloseable {
     }
 
     /// Fails if the node's own directory holds partitions but is not in `data.dirs`, since they would be ignored. Plain
-    /// files are allowed, because an evacuation leaves some.
+    /// files and the trash are allowed, because an evacuation leaves some.
     private static void refuseForgotten(List<Path> roots, Path home) throws NodeStartException {
         var partitions = BrokerDirectory.partitionsIn(home);
         if (roots.stream().map(BrokerDirectories::canonical).anyMatch(canonical(home)::equals)
@@ -73,9 +74,18 @@ public final class BrokerDirectories implements AutoCloseable {
             return;
         }
         try (var content = Files.list(partitions)) {
-            if (!content.allMatch(Files::isRegularFile)) {
+            var trash = partitions.resolve(DirectoryListing.TRASH);
+            if (!content.allMatch(entry -> Files.isRegularFile(entry) || entry.equals(trash))) {
                 throw new NodeStartException(partitions + " holds partitions, but " + home
                         + " is not in data.dirs: add it, or move the directory 'partitions' to one that is");
+            }
+            if (Files.isDirectory(trash)) {
+                LOG.warn(
+                        "{} is neither used nor emptied, because {} is not in data.dirs. To delete it, stop the node and"
+                                + " run weirlog disk set-aside {}",
+                        trash,
+                        home,
+                        partitions);
             }
         } catch (IOException e) {
             throw new NodeStartException("cannot read " + partitions + ": " + e, e);

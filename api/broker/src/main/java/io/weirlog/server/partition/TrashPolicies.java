@@ -1,0 +1,72 @@
+package io.weirlog.server.partition;
+
+import com.google.common.base.Suppliers;
+import io.weirlog.common.Offset;
+import io.weirlog.common.TopicId;
+import io.weirlog.common.TopicPartition;
+import io.weirlog.metadata.MetadataImage;
+import io.weirlog.metadata.core.Feature;
+import io.weirlog.metadata.core.TopicConfigs;
+import io.weirlog.metadata.core.TrashRules;
+import io.weirlog.metadata.image.TopicImage;
+import io.weirlog.metadata.image.TrashTable;
+import io.weirlog.replication.trash.TrashPolicy;
+import io.weirlog.server.InternalTopics;
+import java.util.Collections;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+
+/// Translates the metadata for the trash of the data directories. One thread calls it.
+final class TrashPolicies {
+    private TrashTable table = TrashTable.EMPTY;
+    private Map<TopicPartition, Offset> erasedBefore = Map.of();
+
+    TrashPolicy of(MetadataImage image) {
+        if (!Feature.TRASH.isIn(image.featureLevel())) {
+            return TrashPolicy.UNKNOWN;
+        }
+        if (!image.trash().equals(table)) {
+            table = image.trash();
+            var erased = new TreeMap<TopicPartition, Offset>();
+            table.entries()
+                    .forEach(entry -> entry.erasedBefore()
+                            .forEach((partition, before) ->
+                                    erased.put(new TopicPartition(entry.id(), partition), new Offset(before))));
+            erasedBefore = Collections.unmodifiableMap(erased);
+        }
+        var deleted = Suppliers.memoize(image::deletedTopics);
+        var topics = new ConcurrentHashMap<TopicId, TrashPolicy.Topic>();
+        return new TrashPolicy(
+                table.keepMillis(),
+                image.isRecovering(),
+                erasedBefore,
+                Set.copyOf(table.sources().values()),
+                id -> topics.computeIfAbsent(id, _ -> topic(image, deleted, id)));
+    }
+
+    private static TrashPolicy.Topic topic(MetadataImage image, Supplier<Set<TopicId>> deleted, TopicId id) {
+        var live = image.topic(id);
+        if (live.isPresent()) {
+            return InternalTopics.isReserved(live.get().name()) ? new TrashPolicy.Internal() : live(image, live.get());
+        }
+        var kept = image.trash().deletedTopic(id);
+        if (kept.isPresent()) {
+            return new TrashPolicy.Deleted(
+                    partition -> kept.get().partitions().get(partition).leaderEpoch());
+        }
+        return deleted.get().contains(id) ? new TrashPolicy.Erased() : new TrashPolicy.Unknown();
+    }
+
+    private static TrashPolicy.Live live(MetadataImage image, TopicImage topic) {
+        var configs = TopicConfigs.effective(TrashRules.generousConfigs(image.trash(), topic));
+        var byQueue = !configs.text(TopicConfigs.RETENTION_QUEUE).isEmpty();
+        return byQueue || !configs.list(TopicConfigs.CLEANUP_POLICY).contains("delete")
+                ? new TrashPolicy.Live(OptionalLong.empty(), OptionalLong.empty(), byQueue)
+                : new TrashPolicy.Live(
+                        configs.limit(TopicConfigs.RETENTION_MS), configs.limit(TopicConfigs.RETENTION_BYTES), false);
+    }
+}

@@ -1,0 +1,119 @@
+package io.weirlog.replication.trash;
+
+import io.weirlog.common.Offset;
+import io.weirlog.common.TopicPartition;
+import io.weirlog.log.LogTrash;
+import io.weirlog.log.OffsetRange;
+import io.weirlog.log.TrashedSegment;
+import io.weirlog.replication.execution.ReplicationClock;
+import java.io.IOException;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The trash as one log uses it. It touches only the log's own disk, and writes a range at most 24 times in
+/// `trash.keep.ms` while a client deletes steadily.
+///
+/// @param items the partition's items in all data directories
+record ReplicaTrash(
+        TopicPartition id,
+        TrashFolder folder,
+        Supplier<PartitionItems> items,
+        Supplier<TrashPolicy> policy,
+        ReplicationClock clock,
+        Role role)
+        implements LogTrash {
+    private static final Logger LOG = LoggerFactory.getLogger(ReplicaTrash.class);
+
+    /// @param finishedEnd the end of the jobs that `retention.queue` has asked this replica to delete
+    record Role(BooleanSupplier leads, Supplier<Offset> finishedEnd) {}
+
+    @Override
+    public Optional<Ordinary> ordinary() {
+        var now = policy.get();
+        var topic = now.topic(id.topicId());
+        // The log of a deleted topic may apply a last deletion before its owner releases it.
+        if (topic instanceof TrashPolicy.Deleted) {
+            topic = new TrashPolicy.Live(OptionalLong.empty(), OptionalLong.empty(), false);
+        }
+        if (now.keepMillis() == 0 || !(topic instanceof TrashPolicy.Live live)) {
+            return Optional.empty();
+        }
+        var follows = !role.leads().getAsBoolean();
+        // Only the leader knows which jobs are finished.
+        if (live.byQueue() && follows) {
+            return Optional.empty();
+        }
+        var end = Math.max(
+                now.erasedEnd(id), live.byQueue() ? role.finishedEnd().get().value() : 0);
+        return Optional.of(new Ordinary(
+                live.retentionMillis(), live.retentionBytes(), new Offset(end), follows, clock.trustedMillis()));
+    }
+
+    @Override
+    public void keep(OffsetRange range) {
+        var start = range.from().value();
+        var nowMillis = clock.wallMillis();
+        var now = policy.get();
+        var extended = items.get()
+                .openRange()
+                .filter(open -> open.takesMoreAt(nowMillis, now.keepMillis()))
+                .filter(open -> open.start() <= start && start <= open.end() && now.erasedEnd(id) < start)
+                .filter(open -> folder.replace(open, open.extendedTo(range.to().value(), nowMillis)));
+        if (extended.isPresent()) {
+            return;
+        }
+        skipFrom(range.from());
+        try {
+            folder.create(new TrashItem.Range(
+                    id, folder.root(), nowMillis, start, range.to().value(), true, OptionalLong.of(nowMillis)));
+        } catch (IOException e) {
+            LOG.warn(
+                    "the offsets {} of {} are deleted, because the trash cannot keep them: {}",
+                    range,
+                    id,
+                    e.toString());
+        }
+    }
+
+    /// A range on a disk that the log has left stays open there. A closed one here ends it, also if that is empty.
+    @Override
+    public void skipFrom(Offset start) {
+        var open = items.get().openRange().orElse(null);
+        if (open == null) {
+            return;
+        }
+        try {
+            if (open.folder().equals(folder.root())) {
+                folder.rename(open, open.closedAt(start.value()));
+            } else {
+                var end = Math.max(open.start(), start.value());
+                var nowMillis = Math.max(clock.wallMillis(), open.sinceMillis() + 1);
+                folder.create(new TrashItem.Range(id, folder.root(), nowMillis, end, end, false, OptionalLong.empty()));
+            }
+        } catch (IOException e) {
+            LOG.warn("{} cannot be closed: {}", TrashNames.pathOf(open), e.toString());
+        }
+    }
+
+    @Override
+    public boolean wants(OffsetRange range) {
+        var from = Math.max(range.from().value(), policy.get().erasedEnd(id));
+        return from < range.to().value() && items.get().lacks(from, range.to().value());
+    }
+
+    @Override
+    public void take(TrashedSegment segment) {
+        var nowMillis = clock.wallMillis();
+        var target = TrashNames.segment(folder.root(), id, nowMillis, segment);
+        try {
+            folder.moveIn(segment.file(), target);
+            folder.add(new TrashItem.Segment(id, folder.root(), nowMillis, segment.renamedTo(target), false));
+        } catch (IOException e) {
+            LOG.warn("{} is deleted, because the trash cannot keep it: {}", segment.file(), e.toString());
+        }
+    }
+}

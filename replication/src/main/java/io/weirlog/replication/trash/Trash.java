@@ -1,0 +1,194 @@
+package io.weirlog.replication.trash;
+
+import io.weirlog.common.LeaderEpoch;
+import io.weirlog.common.Offset;
+import io.weirlog.common.TopicPartition;
+import io.weirlog.log.DeletedLog;
+import io.weirlog.log.LogTrash;
+import io.weirlog.log.PartitionIdentity;
+import io.weirlog.log.storage.Storage;
+import io.weirlog.replication.directory.DataDirectories;
+import io.weirlog.replication.directory.StorageFailures;
+import io.weirlog.replication.execution.ReplicationClock;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Keeps deleted records and the logs of deleted topics in the folder `trash` of each data directory. Thread-safe.
+///
+/// Files enter it only by a rename. A live log first notes the range of offsets that leaves it. Its segments then
+/// follow as they leave, and until then the range's records lie in the log's first segment. A deleted topic's log
+/// enters whole. Whatever fails here, the log is deleted as it would be without a trash.
+public final class Trash {
+    private static final Logger LOG = LoggerFactory.getLogger(Trash.class);
+
+    private final Storage storage;
+    private final DataDirectories directories;
+    private final ReplicationClock clock;
+    private final Map<Path, TrashFolder> folders = new LinkedHashMap<>();
+    /// The end of each leader's deletion by `retention.queue`, while that is under way.
+    private final Map<TopicPartition, Offset> finishedEnds = new ConcurrentHashMap<>();
+    /// The latest read of each partition, while its restore may still run.
+    private final Map<TopicPartition, Read> reads = new ConcurrentHashMap<>();
+
+    private volatile TrashPolicy policy = TrashPolicy.UNKNOWN;
+    private volatile Map<Path, Object> disks = Map.of();
+
+    record Read(long fromOffset, long nanos) {}
+
+    /// A replica at the deletion of its topic.
+    ///
+    /// @param ledEpoch the epoch in which it led, if its watermark had reached the start of that epoch
+    /// @param end the end of its log, if that was open
+    /// @param isDurable whether a crash cannot shorten the log
+    public record Replica(Offset highWatermark, Optional<LeaderEpoch> ledEpoch, OptionalLong end, boolean isDurable) {
+        public static Replica unopened(Offset highWatermark) {
+            return new Replica(highWatermark, Optional.empty(), OptionalLong.empty(), false);
+        }
+    }
+
+    /// Reads the trash of all working data directories.
+    public Trash(Storage storage, DataDirectories directories, ReplicationClock clock) {
+        this.storage = storage;
+        this.directories = directories;
+        this.clock = clock;
+        directories.online().forEach(root -> folders.put(root, new TrashFolder(storage, root)));
+        folders.values().forEach(TrashFolder::load);
+    }
+
+    /// Call it with each version of the metadata, before the partitions get that version.
+    public void follow(TrashPolicy next) {
+        policy = next;
+    }
+
+    public TrashPolicy policy() {
+        return policy;
+    }
+
+    /// Returns the trash for the log in a directory.
+    ///
+    /// @param leads whether the replica leads; must not block
+    public LogTrash of(TopicPartition id, Path directory, BooleanSupplier leads) {
+        var folder = folders.get(StorageFailures.folderOf(directory));
+        var role = new ReplicaTrash.Role(leads, () -> finishedEnds.getOrDefault(id, Offset.ZERO));
+        return folder == null
+                ? LogTrash.NONE
+                : new ReplicaTrash(id, folder, () -> items(id), this::policy, clock, role);
+    }
+
+    /// Notes that the records before an offset are finished jobs, which need no trash.
+    ///
+    /// @return the action that forgets the note, once the deletion has ended
+    public Runnable finished(TopicPartition id, Offset end) {
+        finishedEnds.put(id, end);
+        return () -> finishedEnds.remove(id, end);
+    }
+
+    /// Moves a closed log into the trash if its topic is deleted and can be restored. It waits for the disk.
+    ///
+    /// @return false if the directory is still in its place
+    public boolean keep(Path directory, PartitionIdentity identity, Replica replica) {
+        var id = identity.id();
+        var folder = folders.get(StorageFailures.folderOf(directory));
+        if (folder == null || !(policy.topic(id.topicId()) instanceof TrashPolicy.Deleted(var lastEpochs))) {
+            return false;
+        }
+        var sinceMillis = clock.wallMillis();
+        var watermark = replica.highWatermark().value();
+        var isFinal = replica.ledEpoch()
+                .filter(epoch -> epoch.equals(lastEpochs.apply(id.partition())))
+                .isPresent();
+        var durableEnd = replica.isDurable() ? replica.end() : OptionalLong.empty();
+        var target = TrashNames.log(folder.root(), id, sinceMillis, watermark, isFinal, durableEnd);
+        try {
+            DeletedLog.prepare(storage, directory, identity, of(id, directory, () -> false));
+            folder.moveIn(directory, target);
+        } catch (IOException e) {
+            LOG.warn("{} is deleted, because the trash cannot keep it: {}", directory, e.toString());
+            return false;
+        }
+        var log = new DeletedLog(storage, target, replica.end());
+        folder.addLog(new TrashItem.Log(id, folder.root(), sinceMillis, log, watermark, isFinal));
+        try {
+            folder.sync();
+            storage.syncDirectory(folder.root());
+        } catch (IOException e) {
+            LOG.warn("{} may return to {} after a power failure: {}", target, directory, e.toString());
+        }
+        LOG.info("{} is in the trash, because its topic was deleted", directory);
+        return true;
+    }
+
+    /// The bytes in a data directory's trash; 0 if the directory is offline, because nothing can free them then.
+    public long bytes(Path root) {
+        var folder = folders.get(root);
+        return folder == null || !isOnline(folder) ? 0 : folder.bytes();
+    }
+
+    /// Tells which data directories share a file system. Without this call each has its own.
+    public void setFileSystems(Map<Path, Object> byDirectory) {
+        disks = Map.copyOf(byDirectory);
+    }
+
+    /// The bytes in the trash of all data directories on the file system of this one. They count as free there.
+    public long bytesOnDiskOf(Path root) {
+        var known = disks;
+        return folders.keySet().stream()
+                .filter(other -> known.getOrDefault(other, other).equals(known.getOrDefault(root, root)))
+                .mapToLong(this::bytes)
+                .sum();
+    }
+
+    /// The bytes that have left a data directory's trash before their time, since the broker's start.
+    public long evictedBytes(Path root) {
+        var folder = folders.get(root);
+        return folder == null ? 0 : folder.evictedBytes();
+    }
+
+    /// Whether a data directory is offline or missing, or its trash could not be read.
+    public boolean isPartlyUnknown() {
+        return online().size() < directories.states().size()
+                || !directories.uncertain().absentDirectories().isEmpty()
+                || folders.values().stream().anyMatch(TrashFolder::isUnread);
+    }
+
+    private boolean isOnline(TrashFolder folder) {
+        return directories.problem(folder.root()).isEmpty();
+    }
+
+    List<TrashFolder> online() {
+        return folders.values().stream().filter(this::isOnline).toList();
+    }
+
+    PartitionItems items(TopicPartition id) {
+        return new PartitionItems(online().stream()
+                .flatMap(folder -> folder.of(id).stream())
+                .sorted(Comparator.comparingLong(TrashItem::sinceMillis))
+                .toList());
+    }
+
+    Optional<TrashFolder> folder(Path root) {
+        return Optional.ofNullable(folders.get(root)).filter(this::isOnline);
+    }
+
+    Map<TopicPartition, Read> reads() {
+        return reads;
+    }
+
+    Storage storage() {
+        return storage;
+    }
+
+    ReplicationClock clock() {
+        return clock;
+    }
+}

@@ -1,0 +1,63 @@
+package io.weirlog.replication.trash;
+
+import io.weirlog.common.LeaderEpoch;
+import io.weirlog.common.Offset;
+import io.weirlog.common.TopicId;
+import io.weirlog.common.TopicPartition;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.IntFunction;
+
+/// What one version of the metadata says about the trash.
+///
+/// @param keepMillis `trash.keep.ms`; 0 if the trash is off
+/// @param isHeld whether nothing may expire or be erased, as during a recovery
+/// @param erasedBefore no file may keep a partition's deleted records before these offsets
+/// @param restored the topics with an unfinished restore, whose records do not expire
+/// @param topics must not block
+public record TrashPolicy(
+        long keepMillis,
+        boolean isHeld,
+        Map<TopicPartition, Offset> erasedBefore,
+        Set<TopicId> restored,
+        Function<TopicId, Topic> topics) {
+    /// Applies until the broker has metadata with a trash: nothing enters it, and only pressure removes anything.
+    public static final TrashPolicy UNKNOWN = new TrashPolicy(0, true, Map.of(), Set.of(), _ -> new Unknown());
+
+    public sealed interface Topic {}
+
+    /// A topic with a trash, and the most generous of its recent configs.
+    ///
+    /// @param byQueue whether `retention.queue` has applied all that time
+    public record Live(OptionalLong retentionMillis, OptionalLong retentionBytes, boolean byQueue) implements Topic {}
+
+    /// A topic that exists, and has no trash.
+    public record Internal() implements Topic {}
+
+    /// A deleted topic that can be restored.
+    ///
+    /// @param lastEpochs gives each partition's leader epoch at the deletion
+    public record Deleted(IntFunction<LeaderEpoch> lastEpochs) implements Topic {}
+
+    /// A deleted topic of which no file may keep records.
+    public record Erased() implements Topic {}
+
+    /// A topic that the metadata have forgotten, or do not know because they went back.
+    public record Unknown() implements Topic {}
+
+    public Topic topic(TopicId id) {
+        return topics.apply(id);
+    }
+
+    /// Returns the offset before which no file may keep the partition's deleted records.
+    public long erasedEnd(TopicPartition id) {
+        if (isHeld) {
+            return 0;
+        }
+        return topic(id.topicId()) instanceof Erased
+                ? Long.MAX_VALUE
+                : erasedBefore.getOrDefault(id, Offset.ZERO).value();
+    }
+}

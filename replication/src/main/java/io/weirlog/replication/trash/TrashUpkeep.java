@@ -1,0 +1,238 @@
+package io.weirlog.replication.trash;
+
+import io.weirlog.common.TopicId;
+import io.weirlog.common.TopicPartition;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.LongPredicate;
+import java.util.function.Predicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Removes items from the trash of one data directory. Each method waits for the disk.
+///
+/// | An item | Leaves |
+/// |---|---|
+/// | a range | `trash.keep.ms` after its last deletion, or once it is erased |
+/// | a segment of a live log | with the last range that needs it |
+/// | a deleted topic's log | when the metadata no longer keep the topic |
+/// | any | earlier, if the disk needs its room or the trash has too many files |
+public final class TrashUpkeep {
+    private static final Logger LOG = LoggerFactory.getLogger(TrashUpkeep.class);
+
+    static final int FILES_MAX = 100_000;
+
+    /// A restore that has read nothing for this long may begin again at an earlier offset.
+    private static final long READING_NANOS = Duration.ofMinutes(5).toNanos();
+
+    /// Metadata that do not know a topic may be old, so their `trash.keep.ms` cannot shorten its time.
+    private static final long UNKNOWN_KEEP_MILLIS_MIN = Duration.ofDays(1).toMillis();
+
+    private static final long WARNING_NANOS = Duration.ofMinutes(1).toNanos();
+
+    private final Trash trash;
+    private final Path root;
+    private Optional<Long> warnedNanos = Optional.empty();
+
+    public TrashUpkeep(Trash trash, Path root) {
+        this.trash = trash;
+        this.root = root;
+    }
+
+    /// Deletes what has expired, or is erased as a whole. One thread calls this and [#evict].
+    public void expire() {
+        var folder = trash.folder(root).orElse(null);
+        if (folder == null) {
+            return;
+        }
+        var nowNanos = trash.clock().nanoTime();
+        trash.reads().values().removeIf(read -> nowNanos - read.nanos() > READING_NANOS);
+        folder.partitions().forEach(id -> expire(folder, id));
+        folder.deleteDoomed();
+    }
+
+    private void expire(TrashFolder folder, TopicPartition id) {
+        var own = new PartitionItems(folder.of(id));
+        // The policy comes second, so that it is no older than the one under which these items have entered.
+        var policy = trash.policy();
+        if (policy.isHeld()) {
+            return;
+        }
+        var topic = policy.topic(id.topicId());
+        var erasedEnd = policy.erasedEnd(id);
+        var nowMillis = trash.clock().trustedMillis();
+        var keepMillis = topic instanceof TrashPolicy.Unknown
+                ? Math.max(policy.keepMillis(), UNKNOWN_KEEP_MILLIS_MIN)
+                : policy.keepMillis();
+        var mayExpire = !policy.restored().contains(id.topicId());
+        own.only(TrashItem.Range.class)
+                .filter(range -> range.end() <= erasedEnd
+                        || keepMillis == 0
+                        || (mayExpire && range.expiresMillis(keepMillis) <= nowMillis))
+                .forEach(folder::doom);
+        var ranges = trash.items(id).ranges();
+        own.only(TrashItem.Segment.class)
+                .filter(segment -> segment.batches().endOffset() <= erasedEnd
+                        || (!segment.isInLog() && !isNeeded(segment, ranges, erasedEnd)))
+                .forEach(folder::doom);
+        for (var log : own.only(TrashItem.Log.class).toList()) {
+            var hasEnded = switch (topic) {
+                case TrashPolicy.Erased _ -> true;
+                case TrashPolicy.Deleted _ -> false;
+                case TrashPolicy.Unknown _, TrashPolicy.Live _, TrashPolicy.Internal _ ->
+                    TrashItem.later(log.sinceMillis(), Math.max(keepMillis, UNKNOWN_KEEP_MILLIS_MIN)) <= nowMillis;
+            };
+            if (hasEnded) {
+                own.only(TrashItem.Segment.class).filter(log::has).forEach(folder::doom);
+                folder.doom(log);
+            }
+        }
+    }
+
+    private static boolean isNeeded(TrashItem.Segment segment, List<TrashItem.Range> ranges, long erasedEnd) {
+        var from = Math.max(erasedEnd, segment.batches().baseOffset());
+        return ranges.stream()
+                .anyMatch(range -> range.overlaps(from, segment.batches().endOffset()));
+    }
+
+    /// Deletes items until this many bytes are freed, and the trash has few enough files. The segments that a running
+    /// restore has read go first, then the oldest, and last those of topics that are being restored.
+    public void evict(long neededBytes) {
+        evict(neededBytes, FILES_MAX);
+    }
+
+    void evict(long neededBytes, int filesMax) {
+        var folder = trash.folder(root).orElse(null);
+        if (folder == null || ((neededBytes <= 0 || folder.bytes() == 0) && folder.files() <= filesMax)) {
+            return;
+        }
+        var bytesLeft = neededBytes;
+        var filesLeft = folder.files() - filesMax;
+        var evictedBefore = folder.evictedBytes();
+        for (var item : inOrderOfEviction(folder)) {
+            if (filesLeft > 0 || (bytesLeft > 0 && TrashFolder.bytesOf(item) > 0)) {
+                if (item instanceof TrashItem.Segment segment) {
+                    cutRanges(folder, segment);
+                }
+                folder.evict(item);
+                bytesLeft -= TrashFolder.bytesOf(item);
+                filesLeft -= TrashFolder.filesOf(item);
+            }
+        }
+        folder.deleteDoomed();
+        var nowNanos = trash.clock().nanoTime();
+        if (warnedNanos.map(nanos -> nowNanos - nanos > WARNING_NANOS).orElse(true)) {
+            warnedNanos = Optional.of(nowNanos);
+            LOG.warn(
+                    "{}: {} bytes have left the trash before their time, because {}",
+                    root,
+                    folder.evictedBytes() - evictedBefore,
+                    neededBytes > 0 ? "the disk needs the room" : "it has more than " + filesMax + " files");
+        }
+    }
+
+    private record Ranked(TrashItem item, int rank) {}
+
+    private List<TrashItem> inOrderOfEviction(TrashFolder folder) {
+        var restored = trash.policy().restored();
+        return folder.all().stream()
+                .map(item -> new Ranked(item, rank(item, restored)))
+                .sorted(Comparator.comparingInt(Ranked::rank)
+                        .thenComparingLong(ranked -> ranked.item().sinceMillis())
+                        // A log goes after its segments, whose order stays.
+                        .thenComparing(ranked -> !(ranked.item() instanceof TrashItem.Segment)))
+                .map(Ranked::item)
+                .toList();
+    }
+
+    private int rank(TrashItem item, Set<TopicId> restored) {
+        var read = trash.reads().get(item.id());
+        if (read != null
+                && item instanceof TrashItem.Segment segment
+                && segment.batches().endOffset() <= read.fromOffset()) {
+            return 0;
+        }
+        return restored.contains(item.id().topicId()) ? 2 : 1;
+    }
+
+    /// A segment that was taken before its end has a rewritten successor, which has its offsets without the records. So
+    /// the ranges must give up these offsets before the segment goes.
+    private void cutRanges(TrashFolder folder, TrashItem.Segment segment) {
+        var end = segment.batches().endOffset();
+        if (segment.isInLog() || end == segment.batches().fileEndOffset()) {
+            return;
+        }
+        for (var range : trash.items(segment.id()).only(TrashItem.Range.class).toList()) {
+            var holder = trash.folder(range.folder()).orElse(folder);
+            try {
+                if (range.end() <= end) {
+                    holder.doom(range);
+                } else if (range.start() < end) {
+                    holder.rename(range, range.startingAt(end));
+                }
+            } catch (IOException e) {
+                LOG.warn("{} leaves the trash: {}", TrashNames.pathOf(range), e.toString());
+            }
+        }
+    }
+
+    /// Whether a file of the trash may still have erased records of the partitions.
+    public boolean isErasing(Predicate<TopicPartition> concerned) {
+        var policy = trash.policy();
+        return trash.folder(root)
+                .filter(folder -> folder.all().stream()
+                                .filter(item -> concerned.test(item.id()))
+                                .anyMatch(item -> mayHaveErased(item, policy))
+                        || folder.hasDoomed(concerned))
+                .isPresent();
+    }
+
+    private static boolean mayHaveErased(TrashItem item, TrashPolicy policy) {
+        var erasedEnd = policy.erasedEnd(item.id());
+        return switch (item) {
+            case TrashItem.Range _ -> false;
+            case TrashItem.Segment segment -> !segment.batches().isErasedBefore(erasedEnd);
+            case TrashItem.Log _ -> erasedEnd == Long.MAX_VALUE;
+        };
+    }
+
+    /// Returns the rewrites of the segments that have both erased offsets and others. They take long, so they run on
+    /// another thread than [#evict], one at a time.
+    public List<Runnable> erasures(LongPredicate hasRoomFor) {
+        var policy = trash.policy();
+        return trash.folder(root).stream()
+                .flatMap(folder -> folder.partitions().stream()
+                        .filter(policy.erasedBefore()::containsKey)
+                        .flatMap(id -> new PartitionItems(folder.of(id)).only(TrashItem.Segment.class))
+                        .filter(segment -> mayHaveErased(segment, policy)
+                                && policy.erasedEnd(segment.id())
+                                        < segment.batches().endOffset())
+                        .<Runnable>map(
+                                segment -> () -> erase(folder, segment, policy.erasedEnd(segment.id()), hasRoomFor)))
+                .toList();
+    }
+
+    private void erase(TrashFolder folder, TrashItem.Segment segment, long end, LongPredicate hasRoomFor) {
+        try {
+            var batches = segment.batches().eraseBefore(trash.storage(), end, hasRoomFor);
+            var erased = new TrashItem.Segment(segment.id(), root, segment.sinceMillis(), batches, segment.isInLog());
+            if (!folder.replace(segment, erased)) {
+                // The segment was removed meanwhile, and the rewrite may have brought its file back.
+                folder.add(erased);
+                folder.doom(erased);
+            }
+        } catch (IOException e) {
+            LOG.warn(
+                    "{} leaves the trash, because it cannot be erased in part: {}",
+                    segment.batches().file(),
+                    e.toString());
+            cutRanges(folder, segment);
+            folder.evict(segment);
+        }
+    }
+}
