@@ -106,7 +106,10 @@ class ControllersAwayTest {
         servers.kill(CONTROLLERS);
         newcomersAreServed(servers);
         changesAreRefused(servers);
-        load.await(AWAY.minusNanos(System.nanoTime() - goneNanos));
+        // Late acknowledgements come in a burst, so only the clock proves that the sessions have expired.
+        do {
+            load.awaitWrites(SteadyLoad.PER_SECOND);
+        } while (System.nanoTime() - goneNanos < AWAY.toNanos());
         for (int id = 1; id <= BROKERS; id++) {
             assertEquals("200 ready", readiness(servers.host(id)));
         }

@@ -64,7 +64,7 @@ class ReassignmentUnderLoadTest {
             servers.startAll();
             var filled = fill(servers);
             load.start();
-            load.await(Duration.ofSeconds(4));
+            load.awaitWrites(4 * SteadyLoad.PER_SECOND);
             var quiet = load.takeLatencies();
             var moving = new ArrayList<Long>();
             var killing = new ArrayList<Long>();
@@ -75,13 +75,13 @@ class ReassignmentUnderLoadTest {
             moving.addAll(load.takeLatencies());
             first.kill();
             servers.run(3).kill();
-            load.await(Duration.ofSeconds(2));
+            load.awaitWrites(2 * SteadyLoad.PER_SECOND);
             servers.start(3);
             killing.addAll(load.takeLatencies());
             await(servers, "the new broker has the half", client -> copiedBytes(client) > BYTES / 2);
             moving.addAll(load.takeLatencies());
             servers.run(1).kill();
-            load.await(Duration.ofSeconds(2));
+            load.awaitWrites(2 * SteadyLoad.PER_SECOND);
             servers.start(1);
             killing.addAll(load.takeLatencies());
             try (var again = evacuate(servers)) {

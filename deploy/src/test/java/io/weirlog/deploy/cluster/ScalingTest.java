@@ -69,9 +69,9 @@ class ScalingTest {
                     .success();
             watch(prometheus, 3);
             load.start();
-            load.await(Duration.ofSeconds(5));
+            load.awaitWrites(5 * RECORDS_PER_SECOND);
             print("three brokers, warming up", load);
-            load.await(Duration.ofSeconds(10));
+            load.awaitWrites(10 * RECORDS_PER_SECOND);
             print("three brokers", load);
 
             servers.startEach(id -> servers.launchAmong(id, 1, 2, 3), 4, 5);

@@ -28,6 +28,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
@@ -44,6 +45,7 @@ public final class SteadyLoad implements AutoCloseable {
     private final int partitions;
     private final Writer writer;
     private final LoadThreads threads = new LoadThreads();
+    private final AtomicLong acknowledged = new AtomicLong();
     private final Queue<String> unknown = new ConcurrentLinkedQueue<>();
     private final BlockingQueue<Long> latenciesNanos = new LinkedBlockingQueue<>();
 
@@ -83,9 +85,13 @@ public final class SteadyLoad implements AutoCloseable {
         IntStream.range(0, partitions).forEach(one -> threads.start("reader-" + one, () -> read(one)));
     }
 
-    /// Lets the load run for this long.
-    void await(Duration duration) throws InterruptedException {
-        Thread.sleep(duration);
+    /// Waits until this many more writes are acknowledged. Each has its own deadline, so any number can be awaited.
+    void awaitWrites(long count) {
+        long target = acknowledged.get() + count;
+        while (acknowledged.get() < target) {
+            long before = acknowledged.get();
+            threads.await("a write is acknowledged", () -> acknowledged.get() > before);
+        }
         threads.assertNoFailure();
     }
 
@@ -108,6 +114,7 @@ public final class SteadyLoad implements AutoCloseable {
             if (failure == null) {
                 latenciesNanos.add(System.nanoTime() - dueNanos);
                 history.acknowledge(send, answer.offset());
+                acknowledged.incrementAndGet();
             } else {
                 failed(send, failure);
             }
