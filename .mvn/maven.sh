@@ -44,6 +44,8 @@ weirlog_find_maven() {
 
 weirlog_maven() { # runs Maven with the options that make a build fastest
     weirlog_find_maven || return
-    # A JVM refuses two collectors, so this one cannot stand in jvm.config beside the user's own options.
-    MAVEN_OPTS=${MAVEN_OPTS:--XX:+UseParallelGC -Xms1g} "$weirlog_mvn" -B -T1C "$@"
+    # A JVM refuses two collectors, so this one cannot stand in jvm.config beside the user's own options. That file limits
+    # inlining, so that the JVM has optimized javac by the end of proto, for which all other modules wait.
+    MAVEN_OPTS=${MAVEN_OPTS:--XX:+UseParallelGC -Xms1g -XX:MetaspaceSize=256m -XX:+UseTransparentHugePages} \
+        "$weirlog_mvn" -B -T1C "$@"
 }

@@ -48,36 +48,4 @@
       </plugin>
     </plugins>
   </build>
-
-  <profiles>
-    <profile>
-      <!-- The other modules wait for these 32 MB of generated code, so a processor is free for the JVM's second compiler,
-           which Maven's own JVM does not use. -->
-      <id>own-javac</id>
-      <activation><activeByDefault>true</activeByDefault></activation>
-      <build>
-        <plugins>
-          <plugin>
-            <artifactId>maven-compiler-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>default-compile</id>
-                <configuration>
-                  <fork>true</fork>
-                  <executable>${java.home}/bin/javac</executable>
-                  <compilerArgs>
-                    <arg>-J-XX:MaxInlineLevel=4</arg>
-                    <arg>-J-XX:FreqInlineSize=80</arg>
-                    <arg>-J-XX:InlineSmallCode=1000</arg>
-                  </compilerArgs>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-    <!-- This profile turns the default one off, because the linter needs the options of Maven's JVM. -->
-    <profile><id>lint</id></profile>
-  </profiles>
 </project>
