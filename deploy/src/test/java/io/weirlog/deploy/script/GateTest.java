@@ -25,6 +25,7 @@ class GateTest extends StandIns {
                 "jdk/bin/shellcheck",
                 "jdk/bin/npm",
                 "jdk/bin/gcc",
+                "weirlog",
                 "api/python/lint",
                 "deploy/librdkafka/run")) {
             checkout.program(step, "");

@@ -24,6 +24,10 @@ record TestClass(String module, String name, String methods, int weight, boolean
         var source = Files.readString(root.resolve(parts.group(1)));
         var module = parts.group(2);
         int weight = module.matches("deploy|api/(server|kafka|cli|simulation)") ? 3 : 1;
+        // These few classes start nodes. At the end of a run, each would get a cold JVM of its own.
+        if (module.equals("api/testing")) {
+            weight = 12;
+        }
         if (source.contains("\n@Order(") || (tier == Tier.SLOW && source.contains("@Tag(\"slow\")"))) {
             weight *= 4;
         }

@@ -40,7 +40,8 @@ import org.junit.jupiter.api.Test;
 class AuditLogTest {
     private static final ClientIdentity ANN = from("10.0.0.1").provedToBe("ann");
     private static final ClientIdentity BOB = from("10.0.0.2").provedToBe("bob");
-    private static final String LONG = "x".repeat(240);
+    /// The first letter differs, because searching megabytes of equal letters for equal letters takes seconds.
+    private static final String LONG = "L" + "x".repeat(239);
 
     private Instant now = Instant.parse("2026-01-31T12:00:00Z");
 
