@@ -13,7 +13,14 @@ import io.weirlog.metadata.Commands;
 import io.weirlog.metadata.MetadataUnavailableException;
 import io.weirlog.metadata.QuorumConfig;
 import io.weirlog.metadata.QuorumRole;
+import io.weirlog.metadata.access.AccessRule;
+import io.weirlog.metadata.access.HostPattern;
+import io.weirlog.metadata.access.Operation;
+import io.weirlog.metadata.access.ResourcePattern;
+import io.weirlog.metadata.access.ResourceType;
 import io.weirlog.metadata.codec.SnapshotCodec;
+import io.weirlog.metadata.command.AccessRequest;
+import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.command.MetadataReply;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -21,6 +28,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -164,15 +172,12 @@ class QuorumClusterTest {
     @Timeout(300)
     void aSnapshotMayBeLargerThanAMessage() throws Exception {
         try (var cluster = new QuorumCluster(directory, 3, SMALL).startAll(1, 2, 3)) {
-            // Large ids, for large records of partitions.
-            for (int broker = 1; broker <= 10; broker++) {
-                cluster.propose(Commands.register(1_000_000 + broker));
-            }
+            cluster.propose(Commands.register(7));
+            cluster.propose(new MetadataCommand.FinalizeFeatureLevel(Commands.request(), 2));
             int away = cluster.active() == 3 ? 2 : 3;
             cluster.stop(away);
-            for (int i = 0; i < 14; i++) {
-                assertInstanceOf(
-                        MetadataReply.TopicCreated.class, cluster.propose(Commands.create("large-" + i, 10_000, 10)));
+            for (int i = 0; i < 12; i++) {
+                cluster.propose(longRules(i));
             }
             for (int i = 0; i < 60; i++) {
                 cluster.propose(Commands.register(7));
@@ -183,6 +188,15 @@ class QuorumClusterTest {
             cluster.start(away);
             cluster.awaitSameState();
         }
+    }
+
+    /// Returns a command that adds 790 KB to a snapshot. As many bytes of partitions take seconds to place and encode.
+    private static MetadataCommand longRules(int round) {
+        var resource = ResourcePattern.literal(ResourceType.GROUP, "g".repeat(990) + round);
+        var rules = IntStream.range(0, 400)
+                .mapToObj(i -> new AccessRule(resource, "u".repeat(990) + i, HostPattern.ANY, Operation.READ, true))
+                .toList();
+        return new MetadataCommand.AlterAccess(Commands.request(), new AccessRequest.AlterRules(List.of(), rules));
     }
 
     private static long firstLogIndex(Path log) {
