@@ -4,7 +4,7 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.OptionalLong;
 
-/// Rewrites stored batches with fewer records, for compaction.
+/// Rewrites stored batches with fewer records, for compaction and restores.
 ///
 /// A rewritten batch keeps its base offset, last offset, epoch and producer, so no offset moves and the producer's next
 /// sequence can still be derived. Each kept record is copied unchanged, unless the base timestamp changes. A batch may
@@ -78,6 +78,47 @@ public final class BatchRewriter {
         var horizonBit = newHorizon ? BatchFormat.DELETE_HORIZON_BIT : 0;
         writeHeader(batch, source, source.attributes() | horizonBit, appendTime ? source.maxTimestamp() : maxTimestamp);
         return batch;
+    }
+
+    /// Returns a batch that takes only the source's offsets from `from` to before `end`, of which it must have one. Its
+    /// sequences no longer match the producer's. Valid until the next call.
+    public ByteBuffer part(RecordBatch source, long from, long end, int decompressedBytesMax)
+            throws MalformedBatchException {
+        long baseOffset = Math.max(from, source.baseOffset());
+        start(source, OptionalLong.empty());
+        var record = RecordReader.open(source, decompressedBytesMax);
+        while (record.next()) {
+            if (record.offset() >= baseOffset && record.offset() < end) {
+                keepAt(record, Math.toIntExact(record.offset() - baseOffset));
+            }
+        }
+        var batch = finish(source);
+        batch.putInt(
+                BatchFormat.LAST_OFFSET_DELTA_AT, Math.toIntExact(Math.min(end, source.nextOffset()) - baseOffset - 1));
+        RecordBatch.stampBaseOffset(batch, 0, baseOffset);
+        RecordBatch.stampCrc(batch, 0);
+        return batch;
+    }
+
+    private void keepAt(RecordReader record, int offsetDelta) {
+        var restPosition = record.offsetDeltaPosition();
+        // Each byte of a varint but the last has its highest bit set.
+        while (record.unpacked().get(restPosition) < 0) {
+            restPosition++;
+        }
+        restPosition++;
+        var timestampDelta = record.createTimestampMillis() - baseTimestamp;
+        var restBytes = record.recordEndPosition() - restPosition;
+        var bodyBytes =
+                RECORD_ATTRIBUTES_BYTES + Varints.sizeOf(timestampDelta) + Varints.sizeOf(offsetDelta) + restBytes;
+        ensureRoom((long) bodyBytes + Varints.INT_BYTES_MAX);
+        size = Varints.write(array, size, bodyBytes);
+        array[size++] = 0;
+        size = Varints.write(array, size, timestampDelta);
+        size = Varints.write(array, size, offsetDelta);
+        size = copy(record.unpacked(), restPosition, restBytes);
+        recordCount++;
+        maxTimestamp = Math.max(maxTimestamp, record.createTimestampMillis());
     }
 
     /// Returns the batch's header alone, which preserves its offsets and producer. Valid until the next call.

@@ -210,6 +210,25 @@ public final class Admin {
         return delete(DeleteTopicRequest.newBuilder().setName(topic));
     }
 
+    /// Works like [#deleteTopicWithWarning], and keeps nothing in the trash. It needs feature level 5.
+    public Optional<String> eraseTopic(String topic) {
+        requireErasure();
+        return delete(DeleteTopicRequest.newBuilder().setName(topic).setErase(true));
+    }
+
+    /// An older broker would ignore the option. No cluster at this level has one.
+    private void requireErasure() {
+        int level = calls.call(
+                        ClusterServiceGrpc.getDescribeClusterMethod(),
+                        DescribeClusterRequest.getDefaultInstance(),
+                        timeout)
+                .getFeatureLevel();
+        if (level < Trash.FEATURE_LEVEL) {
+            throw Backups.unsupported("erasing needs feature level " + Trash.FEATURE_LEVEL
+                    + ", and the cluster works at " + level + ": raise the level with: weirlog cluster upgrade");
+        }
+    }
+
     private Optional<String> delete(DeleteTopicRequest.Builder request) {
         var answer = calls.call(
                 AdminServiceGrpc.getDeleteTopicMethod(),
@@ -388,7 +407,14 @@ public final class Admin {
     /// @param before the first offset that stays, by partition
     /// @throws WeirlogException if no broker can be reached
     public Map<PartitionRef, DeletionOutcome> deleteRecords(Map<PartitionRef, Long> before) {
-        return new RecordDeletion(calls, before).run(timeout);
+        return new RecordDeletion(calls, before, false).run(timeout);
+    }
+
+    /// Works like [#deleteRecords], and also erases all records before those offsets from the trash and from all other
+    /// files. It needs feature level 5.
+    public Map<PartitionRef, DeletionOutcome> eraseRecords(Map<PartitionRef, Long> before) {
+        requireErasure();
+        return new RecordDeletion(calls, before, true).run(timeout);
     }
 
     /// Gives up damaged records between two offsets, inclusive, of which no replica has supplied a good copy. Sound

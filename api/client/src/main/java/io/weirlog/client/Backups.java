@@ -140,7 +140,7 @@ public final class Backups {
         return calls.call(BackupServiceGrpc.getAdoptBackupMethod(), request.build(), requestTimeout);
     }
 
-    private static WeirlogException unsupported(String message) {
+    static WeirlogException unsupported(String message) {
         return WeirlogException.local(
                 Status.Code.FAILED_PRECONDITION, ErrorReason.ERROR_REASON_INVALID_REQUEST, message);
     }

@@ -18,9 +18,11 @@ final class RecordDeletion implements LeaderCalls.Exchange {
 
     private final UnaryCalls calls;
     private final Map<PartitionRef, Long> before;
+    private final boolean erases;
     private final TreeMap<PartitionRef, DeletionOutcome> outcomes = new TreeMap<>();
 
-    RecordDeletion(UnaryCalls calls, Map<PartitionRef, Long> before) {
+    RecordDeletion(UnaryCalls calls, Map<PartitionRef, Long> before, boolean erases) {
+        this.erases = erases;
         this.calls = calls;
         this.before = Map.copyOf(before);
     }
@@ -36,7 +38,7 @@ final class RecordDeletion implements LeaderCalls.Exchange {
 
     @Override
     public Map<PartitionRef, Problem> ask(Optional<Address> broker, List<PartitionRef> partitions, Duration remaining) {
-        var request = DeleteRecordsRequest.newBuilder();
+        var request = DeleteRecordsRequest.newBuilder().setErase(erases);
         for (var partition : partitions) {
             request.addPartitions(DeleteRecordsPartition.newBuilder()
                     .setTopic(partition.topic())

@@ -1,5 +1,8 @@
 package io.weirlog.client;
 
+import io.grpc.MethodDescriptor;
+import io.weirlog.v1.ClusterServiceGrpc;
+import io.weirlog.v1.DescribeClusterRequest;
 import io.weirlog.v1.EmptyTrashRequest;
 import io.weirlog.v1.EmptyTrashResponse;
 import io.weirlog.v1.ListTrashRequest;
@@ -14,6 +17,8 @@ import java.util.function.Consumer;
 /// Lists, restores and erases the deleted topics and records that the brokers still keep. `trash.proto` describes the
 /// fields of the results. Every call blocks, and throws a [WeirlogException] if it fails. Thread-safe.
 public final class Trash {
+    static final int FEATURE_LEVEL = 5;
+
     private final UnaryCalls calls;
     private final Duration requestTimeout;
 
@@ -29,7 +34,7 @@ public final class Trash {
     /// @param topic a topic's name or id
     public ListTrashResponse list(String topic) {
         var request = ListTrashRequest.newBuilder().setTopic(topic);
-        return calls.call(TrashServiceGrpc.getListTrashMethod(), request.build(), requestTimeout);
+        return patiently(TrashServiceGrpc.getListTrashMethod(), request.build());
     }
 
     /// Returns what [#restore] would do, and changes nothing.
@@ -60,7 +65,17 @@ public final class Trash {
     }
 
     private EmptyTrashResponse empty(EmptyTrashRequest.Builder request) {
-        return calls.call(TrashServiceGrpc.getEmptyTrashMethod(), request.build(), requestTimeout);
+        return patiently(TrashServiceGrpc.getEmptyTrashMethod(), request.build());
+    }
+
+    /// The broker may wait for an absent one for longer than an attempt lasts, so a responsive one gets the whole
+    /// timeout.
+    private <Q, R> R patiently(MethodDescriptor<Q, R> method, Q request) {
+        calls.call(
+                ClusterServiceGrpc.getDescribeClusterMethod(),
+                DescribeClusterRequest.getDefaultInstance(),
+                requestTimeout);
+        return calls.callAt(calls.connections().any(), method, request, requestTimeout);
     }
 
     private static RestoreTrashRequest.Builder request(TrashRestore restore) {

@@ -29,6 +29,7 @@ import io.weirlog.v1.RecoveryServiceGrpc;
 import io.weirlog.v1.SchemaServiceGrpc;
 import io.weirlog.v1.SettingsServiceGrpc;
 import io.weirlog.v1.TransactionServiceGrpc;
+import io.weirlog.v1.TrashServiceGrpc;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
@@ -61,6 +62,7 @@ class StrangersTest {
             AccessServiceGrpc.getServiceDescriptor(),
             AdminServiceGrpc.getServiceDescriptor(),
             BackupServiceGrpc.getServiceDescriptor(),
+            TrashServiceGrpc.getServiceDescriptor(),
             BalanceServiceGrpc.getServiceDescriptor(),
             ClusterServiceGrpc.getServiceDescriptor(),
             ConsumerServiceGrpc.getServiceDescriptor(),

@@ -92,7 +92,13 @@ public final class CallRights {
     /// Returns the denial if the stream may not read a topic that its group assigns. If it may, the stream ends when
     /// that right is withdrawn.
     public Optional<Problem> readRefusal(String topic) {
-        return caller.flatMap(by -> by.lasting().apply(RequiredPermission.topic(Operation.READ, topic)));
+        return lastingRefusal(RequiredPermission.topic(Operation.READ, topic));
+    }
+
+    /// Returns the denial if the client lacks a permission that its request does not name. Otherwise the stream ends
+    /// when that permission is withdrawn.
+    public Optional<Problem> lastingRefusal(RequiredPermission need) {
+        return caller.flatMap(by -> by.lasting().apply(need));
     }
 
     /// As [#readRefusal], but the call outlives the withdrawal of the right.
@@ -102,8 +108,12 @@ public final class CallRights {
 
     /// Returns whether the client may read the topic now, and records no denial.
     public boolean mayRead(String topic) {
-        return caller.map(
-                        by -> by.authorizer().permits(by.origin().client(), Operation.READ, ResourceType.TOPIC, topic))
+        return may(Operation.READ, topic);
+    }
+
+    /// Returns whether the client has a right to the topic now, and records no denial.
+    public boolean may(Operation operation, String topic) {
+        return caller.map(by -> by.authorizer().permits(by.origin().client(), operation, ResourceType.TOPIC, topic))
                 .orElse(true);
     }
 

@@ -3,6 +3,7 @@ package io.weirlog.server.explain;
 import io.weirlog.common.BrokerId;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.core.SafeDefaults;
+import io.weirlog.metadata.core.TrashRules;
 import io.weirlog.metadata.image.BrokerImage;
 import io.weirlog.metadata.image.Endpoint;
 import io.weirlog.metadata.image.TopicImage;
@@ -59,6 +60,17 @@ public final class LayoutNotices {
                         "the safe defaults are off, so one lost disk or one wrong timestamp can lose records. See what"
                                 + " they change with `weirlog config set cluster.defaults=safe --dry-run`, or decline them with"
                                 + " cluster.defaults=compatible")
+                : List.of();
+    }
+
+    /// Recommends the trash to an upgraded cluster, as [#ofDefaults] does.
+    public static List<String> ofTrash(MetadataImage image) {
+        return TrashRules.isUndecided(image.state())
+                        && !image.trash().isOn()
+                        && image.brokers().size() > 1
+                ? List.of(
+                        "the trash is off, so a deleted topic or a mistyped retention cannot be undone. Switch it on with"
+                                + " `weirlog config set trash.keep.ms=1d`, or decline it with trash.keep.ms=0")
                 : List.of();
     }
 

@@ -2,20 +2,15 @@ package io.weirlog.server.restore;
 
 import io.grpc.Context;
 import io.grpc.ServerServiceDefinition;
-import io.grpc.Status;
-import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
 import io.weirlog.server.ProtoTimes;
-import io.weirlog.server.ServerProblems;
 import io.weirlog.server.partition.RestoredTopics;
-import io.weirlog.server.request.ProblemException;
 import io.weirlog.server.request.ServiceBuilder;
 import io.weirlog.server.status.UploadFlushes;
 import io.weirlog.v1.AdoptBackupRequest;
 import io.weirlog.v1.AdoptBackupResponse;
 import io.weirlog.v1.BackupServiceGrpc;
-import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.FlushArchiveResponse;
 import io.weirlog.v1.ListBackupsRequest;
 import io.weirlog.v1.ListBackupsResponse;
@@ -25,30 +20,23 @@ import io.weirlog.v1.RestoreRequest;
 import io.weirlog.v1.RestoreResponse;
 import io.weirlog.v1.ResumeArchiveRequest;
 import io.weirlog.v1.ResumeArchiveResponse;
-import io.weirlog.wire.Problems;
 import java.io.IOException;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
 
 /// Implements `weirlog.v1.BackupService`.
 public final class BackupApi {
-    private static final long TURN_WAIT_SECONDS = 10;
-
     private final Optional<BackupContext> context;
-    private final Executor executor;
 
     /// Only one restore or adoption runs at a time, because each holds another cluster's metadata in the heap.
-    private final Semaphore turn = new Semaphore(1, true);
+    private final BlockingWork work;
 
     /// @param context absent without an archive
     /// @param executor runs blocking tasks
     public BackupApi(Optional<BackupContext> context, Executor executor) {
         this.context = context;
-        this.executor = executor;
+        this.work = new BlockingWork(executor, 1);
     }
 
     public ServerServiceDefinition definition(UploadFlushes flushes) {
@@ -56,7 +44,7 @@ public final class BackupApi {
                 .async(BackupServiceGrpc.getFlushArchiveMethod(), request -> flush(request.getTopic(), flushes))
                 .async(BackupServiceGrpc.getResumeArchiveMethod(), this::resume)
                 .async(BackupServiceGrpc.getReleaseBackupMethod(), this::release)
-                .async(BackupServiceGrpc.getListBackupsMethod(), request -> later(() -> list(request)))
+                .async(BackupServiceGrpc.getListBackupsMethod(), request -> work.later(() -> list(request)))
                 .add(BackupServiceGrpc.getRestoreMethod(), ServerCalls.asyncServerStreamingCall(this::restore))
                 .async(BackupServiceGrpc.getAdoptBackupMethod(), this::adopt)
                 .build();
@@ -97,79 +85,39 @@ public final class BackupApi {
     private CompletableFuture<FlushArchiveResponse> flush(String topic, UploadFlushes flushes) {
         var flush = new ArchiveFlush(context(), flushes);
         var call = Context.current();
-        return later(() -> flush.topics(topic)).thenCompose(topics -> {
+        return work.later(() -> flush.topics(topic)).thenCompose(topics -> {
             CompletableFuture<Optional<Checkpoint>> begun = flush.hasDelays()
-                    ? inTurn(() -> Optional.of(flush.write(Optional.empty(), call)))
+                    ? work.inTurn(() -> Optional.of(flush.write(Optional.empty(), call)))
                     : CompletableFuture.completedFuture(Optional.empty());
-            return begun.thenCompose(first -> later(() -> flush.upload(topics, call))
-                    .thenCompose(unflushed -> inTurn(() -> flush.checkpoint(topics, first, unflushed, call))));
+            return begun.thenCompose(first -> work.later(() -> flush.upload(topics, call))
+                    .thenCompose(unflushed -> work.inTurn(() -> flush.checkpoint(topics, first, unflushed, call))));
         });
     }
 
     private void restore(RestoreRequest request, StreamObserver<RestoreResponse> responses) {
         var call = Context.current();
-        // With a handler, a message to a cancelled call is dropped instead of throwing.
-        ((ServerCallStreamObserver<RestoreResponse>) responses).setOnCancelHandler(() -> {});
-        var _ = inTurn(() -> {
-                    new RestoreRun(
-                                    context(),
-                                    new ClusterCalls(context(), call::isCancelled),
-                                    Optional.ofNullable(call.getDeadline()),
-                                    responses::onNext)
-                            .run(request);
-                    return request;
-                })
-                .whenComplete((_, failure) -> {
-                    if (failure == null) {
-                        responses.onCompleted();
-                    } else {
-                        responses.onError(Problems.toStatus(RestoreProblems.of(failure)));
-                    }
-                });
+        work.stream(
+                responses,
+                () -> new RestoreRun(
+                                context(),
+                                new ClusterCalls(context(), call::isCancelled),
+                                Optional.ofNullable(call.getDeadline()),
+                                responses::onNext)
+                        .run(request));
     }
 
     private CompletableFuture<AdoptBackupResponse> adopt(AdoptBackupRequest request) {
         var calls = new ClusterCalls(context(), Context.current()::isCancelled);
-        return inTurn(() -> new Adoption(context(), context().find(request.getBackup())).run(request, calls));
+        return work.inTurn(() -> new Adoption(context(), context().find(request.getBackup())).run(request, calls));
     }
 
     private CompletableFuture<ReleaseBackupResponse> release(ReleaseBackupRequest request) {
-        return inTurn(() -> new Adoption(context(), context().find(request.getBackup())).release(request.getUser()));
+        return work.inTurn(
+                () -> new Adoption(context(), context().find(request.getBackup())).release(request.getUser()));
     }
 
     private CompletableFuture<ResumeArchiveResponse> resume(ResumeArchiveRequest request) {
         var calls = new ClusterCalls(context(), Context.current()::isCancelled);
-        return inTurn(() -> new Resumption(context(), calls).run(request));
-    }
-
-    private <T> CompletableFuture<T> inTurn(Callable<T> work) {
-        return later(() -> {
-            if (!turn.tryAcquire(TURN_WAIT_SECONDS, TimeUnit.SECONDS)) {
-                throw new ProblemException(ServerProblems.retryable(Problems.problem(
-                        Status.Code.RESOURCE_EXHAUSTED,
-                        ErrorReason.ERROR_REASON_OVERLOADED,
-                        "this broker is busy with another restore")));
-            }
-            try {
-                return work.call();
-            } finally {
-                turn.release();
-            }
-        });
-    }
-
-    private <T> CompletableFuture<T> later(Callable<T> work) {
-        return CompletableFuture.supplyAsync(
-                () -> {
-                    try {
-                        return work.call();
-                    } catch (InterruptedException _) {
-                        Thread.currentThread().interrupt();
-                        throw new ProblemException(ServerProblems.shuttingDown());
-                    } catch (Exception e) {
-                        throw new ProblemException(RestoreProblems.of(e));
-                    }
-                },
-                executor);
+        return work.inTurn(() -> new Resumption(context(), calls).run(request));
     }
 }

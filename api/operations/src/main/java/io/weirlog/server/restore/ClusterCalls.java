@@ -6,6 +6,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.stub.ClientCalls;
 import io.weirlog.common.Backoff;
+import io.weirlog.metadata.MetadataClient;
 import io.weirlog.metadata.command.AccessRequest;
 import io.weirlog.metadata.command.ArchiveRequest;
 import io.weirlog.metadata.command.MetadataCommand;
@@ -43,7 +44,8 @@ final class ClusterCalls {
     private static final Backoff BACKOFF = new Backoff(50, 2_000);
     private static final int CONCURRENCY = 16;
 
-    private final BackupContext context;
+    private final Channel services;
+    private final MetadataClient metadata;
     private final BooleanSupplier cancelled;
 
     @FunctionalInterface
@@ -52,7 +54,12 @@ final class ClusterCalls {
     }
 
     ClusterCalls(BackupContext context, BooleanSupplier cancelled) {
-        this.context = context;
+        this(context.services(), context.metadata(), cancelled);
+    }
+
+    ClusterCalls(Channel services, MetadataClient metadata, BooleanSupplier cancelled) {
+        this.services = services;
+        this.metadata = metadata;
         this.cancelled = cancelled;
     }
 
@@ -68,7 +75,7 @@ final class ClusterCalls {
     }
 
     Channel services() {
-        return context.services();
+        return services;
     }
 
     void checkCancelled() {
@@ -143,7 +150,7 @@ final class ClusterCalls {
     }
 
     void propose(MetadataCommand command) {
-        requireAccepted(retry(() -> context.metadata().propose(command).join()));
+        requireAccepted(retry(() -> metadata.propose(command).join()));
     }
 
     static void requireAccepted(MetadataReply reply) {

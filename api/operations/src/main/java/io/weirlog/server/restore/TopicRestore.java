@@ -5,10 +5,14 @@ import io.weirlog.common.Offset;
 import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.log.archive.ArchiveKey;
+import io.weirlog.log.archive.ObjectFooter;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.command.ArchiveRequest;
 import io.weirlog.metadata.command.MetadataCommand;
+import io.weirlog.metadata.core.TopicConfigs;
 import io.weirlog.metadata.image.TopicImage;
+import io.weirlog.record.MalformedBatchException;
+import io.weirlog.record.RecordBatch;
 import io.weirlog.server.ServerProblems;
 import io.weirlog.server.Uuids;
 import io.weirlog.server.partition.RestoredTopics;
@@ -253,13 +257,21 @@ final class TopicRestore implements ReaderRestore.Target {
                 return;
             }
             try {
-                new CompactedImport(
-                                calls,
-                                created(),
+                var copy = new PartitionCopy(calls, created(), partition);
+                copy.run(
+                        (stopsEarly ? objects.getLast().end() : head.end()).value(),
+                        (from, batches) -> ArchivedBatches.read(
+                                context.store(),
                                 partition,
-                                head.start(),
-                                stopsEarly ? objects.getLast().end() : head.end())
-                        .run(context.store(), objects, check::isDamaged, progress);
+                                objects,
+                                new Offset(Math.max(from, head.start().value())),
+                                visitor(check, batches, progress)));
+                if (head.start().value() > 0
+                        && TopicConfigs.effective(created().configs())
+                                .list(TopicConfigs.CLEANUP_POLICY)
+                                .contains("delete")) {
+                    copy.deleteBefore(head.start().value());
+                }
             } catch (ProblemException e) {
                 if (RestoreProblems.isTransient(e.problem())) {
                     throw e;
@@ -275,6 +287,22 @@ final class TopicRestore implements ReaderRestore.Target {
             fail(BackupFolder.some(failures));
             failIfDamaged();
         }
+    }
+
+    private static ArchivedBatches.Visitor visitor(
+            PartitionCheck check, PartitionCopy.Batches batches, LongConsumer progress) {
+        return new ArchivedBatches.Visitor() {
+            @Override
+            public boolean skips(ObjectFooter.Block block) {
+                return check.isDamaged(block);
+            }
+
+            @Override
+            public void visit(int number, RecordBatch batch, long start) throws MalformedBatchException {
+                batches.accept(batch, start);
+                progress.accept(batch.sizeBytes());
+            }
+        };
     }
 
     /// The store may be a copy that is still incomplete, so only an operator may accept a loss.

@@ -1,5 +1,5 @@
-/// Writes checkpoints to the archive, and restores topics and clusters from it. Begin with [Checkpointer] and
-/// [RestoreRun].
+/// Writes checkpoints to the archive, and restores topics and clusters from it or from the trash. Begin with
+/// [Checkpointer], [RestoreRun] and [TrashApi].
 @NullMarked
 package io.weirlog.server.restore;
 

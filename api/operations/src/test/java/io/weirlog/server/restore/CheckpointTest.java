@@ -128,7 +128,7 @@ class CheckpointTest {
             cleaner.keep(records);
         }
 
-        var imported = RecordBatch.of(CompactedImport.importable(RecordBatch.of(cleaner.finish(original)), 1));
+        var imported = RecordBatch.of(PartitionCopy.importable(RecordBatch.of(cleaner.finish(original)), 1));
 
         assertEquals(RecordReader.readAll(original, 1024).subList(1, 4), RecordReader.readAll(imported, 1024));
         assertTrue(imported.crcIsValid());

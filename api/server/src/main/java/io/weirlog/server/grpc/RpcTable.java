@@ -6,13 +6,16 @@ import static io.weirlog.metadata.access.Operation.CREATE;
 import static io.weirlog.metadata.access.Operation.DELETE;
 import static io.weirlog.metadata.access.Operation.DESCRIBE;
 import static io.weirlog.metadata.access.Operation.DESCRIBE_CONFIGS;
+import static io.weirlog.metadata.access.Operation.READ;
 
 import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
 import io.grpc.health.v1.HealthGrpc;
 import io.grpc.reflection.v1.ServerReflectionGrpc;
 import io.weirlog.metadata.access.Operation;
+import io.weirlog.metadata.access.ResourceType;
 import io.weirlog.server.security.RequiredPermission;
+import io.weirlog.server.trash.TrashedTopic;
 import io.weirlog.v1.AccessServiceGrpc;
 import io.weirlog.v1.AdminServiceGrpc;
 import io.weirlog.v1.BackupServiceGrpc;
@@ -23,6 +26,7 @@ import io.weirlog.v1.PartitionRef;
 import io.weirlog.v1.QuorumServiceGrpc;
 import io.weirlog.v1.RecoveryServiceGrpc;
 import io.weirlog.v1.SettingsServiceGrpc;
+import io.weirlog.v1.TrashServiceGrpc;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -46,6 +50,7 @@ public final class RpcTable {
                     cluster(),
                     balance(),
                     backups(),
+                    trash(),
                     quorum(),
                     recovery(),
                     settings(),
@@ -176,6 +181,31 @@ public final class RpcTable {
                 cluster(BackupServiceGrpc.getReleaseBackupMethod(), Rpc.Kind.CHANGING, ALTER),
                 cluster(BackupServiceGrpc.getRestoreMethod(), Rpc.Kind.CHANGING, ALTER),
                 cluster(BackupServiceGrpc.getAdoptBackupMethod(), Rpc.Kind.CHANGING, ALTER));
+    }
+
+    /// The service checks the rights that depend on the entry which a restore takes.
+    private static Stream<Rpc> trash() {
+        return Stream.of(
+                Rpc.monitoring(
+                        TrashServiceGrpc.getListTrashMethod(), LOGIN + "; DESCRIBE topic for each", _ -> identity()),
+                Rpc.of(
+                        TrashServiceGrpc.getRestoreTrashMethod(),
+                        Rpc.Kind.CHANGING,
+                        "READ topic and DELETE topic; the rights to create the new topic and to reset the old one's configs",
+                        (request, image) -> {
+                            var name = TrashedTopic.nameOf(image, request.getTopic());
+                            return List.of(
+                                    RequiredPermission.topic(READ, name), RequiredPermission.topic(DELETE, name));
+                        }),
+                Rpc.of(
+                        TrashServiceGrpc.getEmptyTrashMethod(),
+                        Rpc.Kind.CHANGING,
+                        "DELETE topic for each",
+                        (request, image) -> List.of(
+                                request.hasAll()
+                                        ? new RequiredPermission.Some(DELETE, ResourceType.TOPIC)
+                                        : RequiredPermission.topic(
+                                                DELETE, TrashedTopic.nameOf(image, request.getTopic())))));
     }
 
     private static Stream<Rpc> quorum() {

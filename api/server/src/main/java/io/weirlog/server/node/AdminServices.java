@@ -1,5 +1,6 @@
 package io.weirlog.server.node;
 
+import io.grpc.Channel;
 import io.grpc.ServerServiceDefinition;
 import io.micrometer.core.instrument.Gauge;
 import io.weirlog.metadata.MetadataListener;
@@ -19,16 +20,18 @@ import io.weirlog.server.replication.LostOffsets;
 import io.weirlog.server.restore.BackupApi;
 import io.weirlog.server.restore.BackupContext;
 import io.weirlog.server.restore.Checkpointer;
+import io.weirlog.server.restore.TrashApi;
 import io.weirlog.server.settings.ClusterSettings;
 import io.weirlog.server.topic.ArchiveWaits;
 import io.weirlog.server.topic.DeletionEstimates;
 import io.weirlog.server.topic.PendingSwitchOffs;
+import io.weirlog.server.trash.TrashHolders;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Wires the administration of topics, balance, settings, access and backups.
+/// Wires the administration of topics, balance, settings, access, backups and the trash.
 final class AdminServices implements BrokerPart {
     private final List<ServerServiceDefinition> forClients;
     private final MoveRate moveRate;
@@ -59,10 +62,23 @@ final class AdminServices implements BrokerPart {
                         .definition(),
                 new AccessApi(topics, metadata.requests(), propagation, broker.access, capacity, executor)
                         .definition());
-        var backups = startCheckpoints(
-                broker, Stream.concat(others.stream(), own.stream()).toList(), delays);
-        forClients = Stream.concat(own.stream(), Stream.of(new BackupApi(backups, executor).definition(status.flushes)))
+        var local = connect(broker, Stream.concat(others.stream(), own.stream()).toList());
+        var backups = new BackupApi(startCheckpoints(broker, local, delays), executor);
+        var holders = new TrashHolders(broker.identity, broker.fanOut, metadata.connections());
+        var trash = new TrashApi(
+                new TrashApi.Parts(topics, metadata.requests(), broker.openings, local, holders), executor);
+        forClients = Stream.concat(own.stream(), Stream.of(backups.definition(status.flushes), trash.definition()))
                 .toList();
+    }
+
+    /// @param services have no interceptors: a restore is authorized as a whole, and a checkpoint has no user
+    private static Channel connect(BrokerContext broker, List<ServerServiceDefinition> services)
+            throws NodeStartException {
+        try {
+            return broker.storage.devices().connect(services, broker.executor, broker.resources);
+        } catch (IOException e) {
+            throw new NodeStartException("cannot start the calls of restores: " + e.getMessage(), e);
+        }
     }
 
     private AdminApi topicApi(BrokerContext broker, StatusServices status, BalanceCalls brokers) {
@@ -83,40 +99,32 @@ final class AdminServices implements BrokerPart {
     }
 
     /// Starts the periodic checkpoints, if the broker has an archive.
-    ///
-    /// @param services have no interceptors: a restore is authorized as a whole, and a checkpoint has no user
     private static Optional<BackupContext> startCheckpoints(
-            BrokerContext broker, List<ServerServiceDefinition> services, BackupContext.Delays delays)
-            throws NodeStartException {
+            BrokerContext broker, Channel local, BackupContext.Delays delays) {
         var archive = broker.storage.archive();
         if (archive.isEmpty()) {
             return Optional.empty();
         }
-        try {
-            var devices = broker.storage.devices();
-            var metadata = broker.metadata.requests();
-            var local = devices.connect(services, broker.executor, broker.resources);
-            var context = new BackupContext(
-                    archive.get().config(),
-                    archive.get().store(),
-                    archive.get().ownership(),
-                    broker.topics,
-                    metadata,
-                    broker.openings,
-                    local,
-                    archive.get().schemas(),
-                    delays);
-            var sweeper = archive.get().sweeper();
-            var checkpointer =
-                    broker.resources.opened(new Checkpointer(context, sweeper::sweep, devices.clock()::trustedMillis));
-            Gauge.builder("weirlog.archive.checkpoint.age", checkpointer, Checkpointer::ageSeconds)
-                    .baseUnit("seconds")
-                    .description("The age of the archive's newest checkpoint, on the brokers that may write one")
-                    .register(broker.registry);
-            return Optional.of(context);
-        } catch (IOException e) {
-            throw new NodeStartException("cannot start the archive's checkpoints: " + e.getMessage(), e);
-        }
+        var devices = broker.storage.devices();
+        var metadata = broker.metadata.requests();
+        var context = new BackupContext(
+                archive.get().config(),
+                archive.get().store(),
+                archive.get().ownership(),
+                broker.topics,
+                metadata,
+                broker.openings,
+                local,
+                archive.get().schemas(),
+                delays);
+        var sweeper = archive.get().sweeper();
+        var checkpointer =
+                broker.resources.opened(new Checkpointer(context, sweeper::sweep, devices.clock()::trustedMillis));
+        Gauge.builder("weirlog.archive.checkpoint.age", checkpointer, Checkpointer::ageSeconds)
+                .baseUnit("seconds")
+                .description("The age of the archive's newest checkpoint, on the brokers that may write one")
+                .register(broker.registry);
+        return Optional.of(context);
     }
 
     @Override

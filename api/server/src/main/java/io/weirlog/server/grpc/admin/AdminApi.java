@@ -48,6 +48,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /// Serves `weirlog.v1.AdminService`. It only translates messages; the metadata state machine decides.
@@ -64,7 +65,7 @@ public final class AdminApi {
     private final TopicDescriptions descriptions;
     private final TopicChanges changes;
     private final Reassignments reassignments;
-    private final DeleteRecordsCalls deletions;
+    private final Erasures erasures;
     private final RecordSkips skips;
     private final ArchiveWaits archive;
     private final DeletionEstimates estimates;
@@ -92,7 +93,7 @@ public final class AdminApi {
         this.openings = openings;
         this.descriptions = new TopicDescriptions(topics, partitions);
         this.reassignments = new Reassignments(topics, partitions, evacuations);
-        this.deletions = deletions;
+        this.erasures = new Erasures(topics, requests, deletions);
         this.skips = skips;
         this.archive = archive;
         this.estimates = estimates;
@@ -117,7 +118,7 @@ public final class AdminApi {
                 .unary(AdminServiceGrpc.getListReassignmentsMethod(), _ -> reassignments.list())
                 .async(AdminServiceGrpc.getPlanReassignmentMethod(), reassignments::plan)
                 .unary(AdminServiceGrpc.getDescribeReplicasMethod(), reassignments::describeReplicas)
-                .async(AdminServiceGrpc.getDeleteRecordsMethod(), deletions::deleteRecords)
+                .async(AdminServiceGrpc.getDeleteRecordsMethod(), erasures::deleteRecords)
                 .async(AdminServiceGrpc.getSkipLostRecordsMethod(), skips::skip)
                 .build();
         return ServerInterceptors.intercept(service, new ArchiveWaitLimit());
@@ -248,14 +249,27 @@ public final class AdminApi {
                         topics.require(request.getName(), request.getTopicId(), OptionalInt.empty())
                                 .id())
                 : new MetadataCommand.DeleteTopic(requestId, request.getName());
+        if (!request.getErase()) {
+            return deleteTopic(request, command, deleted -> CompletableFuture.completedFuture(deleted.index()));
+        }
+        return erasures.possible()
+                .thenComposeAsync(
+                        _ -> deleteTopic(request, command, deleted -> erasures.ofTopic(deleted.id(), deleted.index())),
+                        Context.current().fixedContextExecutor(Runnable::run));
+    }
+
+    /// @param then completes with the metadata index of the response
+    private CompletableFuture<DeleteTopicResponse> deleteTopic(
+            DeleteTopicRequest request,
+            MetadataCommand.DeleteTopic command,
+            Function<MetadataReply.TopicDeleted, CompletableFuture<Long>> then) {
         return archive.beforeDeletion(
                         request.getName(), command, !request.getRequestId().isEmpty())
                 .thenCompose(problem -> requests.propose(
-                        command,
-                        MetadataReply.TopicDeleted.class,
-                        request.getName(),
-                        deleted -> DeleteTopicResponse.newBuilder()
-                                .setMetadataIndex(deleted.index())
+                                command, MetadataReply.TopicDeleted.class, request.getName(), deleted -> deleted)
+                        .thenCompose(then)
+                        .thenApply(index -> DeleteTopicResponse.newBuilder()
+                                .setMetadataIndex(index)
                                 .setArchiveProblem(problem)
                                 .build()));
     }

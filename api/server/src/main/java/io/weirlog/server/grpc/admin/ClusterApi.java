@@ -214,6 +214,7 @@ public final class ClusterApi {
                                         snapshot.image(),
                                         topic -> rights.seesTopic(topic) && rights.seesTopicConfigs(topic)))
                                 .addAllNotices(LayoutNotices.ofDefaults(snapshot.image()))
+                                .addAllNotices(LayoutNotices.ofTrash(snapshot.image()))
                                 .addAllNotices(ExpiryNotices.of(snapshot, rights::seesTopic))
                                 .addAllProductionChecks(
                                         request.getProduction() ? productionChecks(snapshot, rights) : List.of())

@@ -41,6 +41,7 @@ import io.weirlog.v1.RecoveryServiceGrpc;
 import io.weirlog.v1.SchemaServiceGrpc;
 import io.weirlog.v1.SettingsServiceGrpc;
 import io.weirlog.v1.TransactionServiceGrpc;
+import io.weirlog.v1.TrashServiceGrpc;
 import io.weirlog.wire.Problems;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -80,6 +81,7 @@ class AccessMatrixTest {
                     TransactionServiceGrpc.getServiceDescriptor(),
                     AdminServiceGrpc.getServiceDescriptor(),
                     BackupServiceGrpc.getServiceDescriptor(),
+                    TrashServiceGrpc.getServiceDescriptor(),
                     BalanceServiceGrpc.getServiceDescriptor(),
                     ClusterServiceGrpc.getServiceDescriptor(),
                     QueueServiceGrpc.getServiceDescriptor(),

@@ -2,12 +2,7 @@ package io.weirlog.server.restore;
 
 import com.google.protobuf.ByteString;
 import io.weirlog.common.LeaderEpoch;
-import io.weirlog.common.Offset;
 import io.weirlog.log.EmptyBatch;
-import io.weirlog.log.archive.ArchivedObject;
-import io.weirlog.log.archive.ObjectFooter;
-import io.weirlog.log.store.ObjectStore;
-import io.weirlog.metadata.core.TopicConfigs;
 import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.record.BatchFormat;
 import io.weirlog.record.BatchRewriter;
@@ -24,98 +19,86 @@ import io.weirlog.v1.ListOffsetsRequest;
 import io.weirlog.wire.ImportWindow;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.List;
 import java.util.OptionalLong;
-import java.util.function.LongConsumer;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/// Copies one partition of a compacted topic from the store into its new log, at the same offsets. Batches without
-/// records fill the gaps. Each attempt builds the same batches, so the leader recognises those that it has.
-final class CompactedImport {
+/// Copies one partition from the archive or the trash into its new log, at the same offsets. Batches without records
+/// fill the gaps. Each attempt builds the same batches, so the leader recognises those that it has.
+final class PartitionCopy {
     private static final int IN_FLIGHT_MAX = 256;
     private static final int IN_FLIGHT_BYTES_MAX = 2 << 20;
-    private static final int DECOMPRESSED_BYTES_MAX = 256 << 20;
+    static final int DECOMPRESSED_BYTES_MAX = 256 << 20;
 
     private final ClusterCalls calls;
     private final TopicImage topic;
     private final int partition;
-    private final Offset startOffset;
-    private final Offset endOffset;
 
-    /// Each attempt begins with an empty window, because it reads the unacknowledged batches from the store again.
+    /// Each attempt begins with an empty window, because it reads the unacknowledged batches from the source again.
     private ImportWindow window = windowAt(0);
 
-    CompactedImport(ClusterCalls calls, TopicImage topic, int partition, Offset startOffset, Offset endOffset) {
+    @FunctionalInterface
+    interface Source {
+        /// Supplies the batches from an offset on, in order.
+        void read(long from, Batches batches) throws IOException;
+    }
+
+    @FunctionalInterface
+    interface Batches {
+        /// Takes a batch, without its records before `start`.
+        void accept(RecordBatch batch, long start) throws MalformedBatchException;
+    }
+
+    PartitionCopy(ClusterCalls calls, TopicImage topic, int partition) {
         this.calls = calls;
         this.topic = topic;
         this.partition = partition;
-        this.startOffset = startOffset;
-        this.endOffset = endOffset;
     }
 
-    /// @param progress receives the size of each batch
-    void run(
-            ObjectStore store,
-            List<ArchivedObject> objects,
-            Predicate<ObjectFooter.Block> isLost,
-            LongConsumer progress) {
+    /// Continues the log up to `end`.
+    void run(long end, Source source) {
         window = windowAt(logEnd());
-        calls.retry(() -> copy(store, objects, isLost, progress), () -> window.acknowledgedEnd());
-        if (startOffset.value() > 0
-                && TopicConfigs.effective(topic.configs())
-                        .list(TopicConfigs.CLEANUP_POLICY)
-                        .contains("delete")) {
-            var request = DeleteRecordsRequest.newBuilder();
-            request.addPartitionsBuilder()
-                    .setTopic(topic.name())
-                    .setTopicId(Uuids.bytes(topic.id()))
-                    .setPartition(partition)
-                    .setOffset(startOffset.value());
-            calls.call(
-                    AdminServiceGrpc.getDeleteRecordsMethod(),
-                    request.build(),
-                    response -> Stream.of(response.getResults(0).getProblem()));
+        calls.retry(() -> copy(end, source), () -> window.acknowledgedEnd());
+    }
+
+    /// Moves the start of a log that is still empty. One with batches stays as it is: the source may have lost those.
+    void beginAt(long start) {
+        if (start > 0 && logEnd() == 0) {
+            run(start, (_, _) -> {});
+            deleteBefore(start);
         }
     }
 
-    private long logEnd() {
+    void deleteBefore(long start) {
+        var request = DeleteRecordsRequest.newBuilder();
+        request.addPartitionsBuilder()
+                .setTopic(topic.name())
+                .setTopicId(Uuids.bytes(topic.id()))
+                .setPartition(partition)
+                .setOffset(start);
+        calls.call(
+                AdminServiceGrpc.getDeleteRecordsMethod(),
+                request.build(),
+                response -> Stream.of(response.getResults(0).getProblem()));
+    }
+
+    long logEnd() {
         var request = ListOffsetsRequest.newBuilder();
         request.addPartitions(Positions.query(topic.name(), Uuids.bytes(topic.id()), partition, Positions.LATEST));
         return calls.offset(request).getOffset();
     }
 
-    private long copy(
-            ObjectStore store,
-            List<ArchivedObject> objects,
-            Predicate<ObjectFooter.Block> isLost,
-            LongConsumer progress)
-            throws IOException {
+    private long copy(long end, Source source) throws IOException {
         window = windowAt(window.acknowledgedEnd());
         try (var stream = new AppendStream(calls.services())) {
-            ArchivedBatches.read(
-                    store,
-                    partition,
-                    objects,
-                    new Offset(Math.max(window.position(), startOffset.value())),
-                    new ArchivedBatches.Visitor() {
-                        @Override
-                        public boolean skips(ObjectFooter.Block block) {
-                            return isLost.test(block);
-                        }
-
-                        @Override
-                        public void visit(int number, RecordBatch batch, long start) throws MalformedBatchException {
-                            if (batch.baseOffset() < window.position()) {
-                                throw RestoreProblems.refused(
-                                        "the backup has changed since the restore began: delete the topic and restore it again");
-                            }
-                            fillGap(stream, batch.baseOffset());
-                            send(stream, importable(batch, start));
-                            progress.accept(batch.sizeBytes());
-                        }
-                    });
-            fillGap(stream, endOffset.value());
+            source.read(window.position(), (batch, start) -> {
+                if (batch.baseOffset() < window.position()) {
+                    throw RestoreProblems.refused(
+                            "the backup has changed since the restore began: delete the topic and restore it again");
+                }
+                fillGap(stream, batch.baseOffset());
+                send(stream, importable(batch, start));
+            });
+            fillGap(stream, end);
             while (!window.isEmpty()) {
                 awaitResult(stream);
             }

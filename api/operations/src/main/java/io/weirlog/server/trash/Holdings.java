@@ -1,0 +1,62 @@
+package io.weirlog.server.trash;
+
+import io.weirlog.common.BrokerId;
+import io.weirlog.common.TopicPartition;
+import io.weirlog.internal.v1.Holding;
+import io.weirlog.internal.v1.ListHoldingsResponse;
+import io.weirlog.metadata.MetadataImage;
+import io.weirlog.metadata.image.BrokerImage;
+import io.weirlog.server.Uuids;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/// The brokers' answers about their trash.
+///
+/// @param absent the registered brokers that did not answer, or that have an offline data directory
+/// @param erased the brokers that have carried out all erasures
+/// @param freeBytes the room of each broker that answered
+/// @param nowMillis the time of the question
+public record Holdings(
+        Map<TopicPartition, Map<BrokerId, Holding>> byPartition,
+        Set<BrokerId> absent,
+        Set<BrokerId> erased,
+        List<Long> freeBytes,
+        long nowMillis) {
+    public static Holdings of(MetadataImage image, Map<BrokerId, ListHoldingsResponse> answers, long nowMillis) {
+        var byPartition = new HashMap<TopicPartition, Map<BrokerId, Holding>>();
+        var absent = new TreeSet<>(image.brokers().stream().map(BrokerImage::id).toList());
+        var erased = new TreeSet<BrokerId>();
+        answers.forEach((broker, answer) -> {
+            for (var holding : answer.getHoldingsList()) {
+                Uuids.partition(holding.getTopicId(), holding.getPartition())
+                        .ifPresent(id -> byPartition
+                                .computeIfAbsent(id, _ -> new TreeMap<>())
+                                .put(broker, holding));
+            }
+            if (!answer.getPartial()) {
+                absent.remove(broker);
+                if (!answer.getErasurePending()) {
+                    erased.add(broker);
+                }
+            }
+        });
+        var free = answers.values().stream()
+                .map(ListHoldingsResponse::getFreeBytes)
+                .toList();
+        return new Holdings(byPartition, absent, erased, free, nowMillis);
+    }
+
+    public Map<BrokerId, Holding> of(TopicPartition partition) {
+        return byPartition.getOrDefault(partition, Map.of());
+    }
+
+    /// Returns whether the brokers can take that many copies. A broker takes at most one.
+    public boolean haveRoom(long bytes, int copies) {
+        return freeBytes.stream().mapToLong(free -> Math.min(free, bytes)).sum()
+                >= bytes * Math.min(copies, freeBytes.size());
+    }
+}

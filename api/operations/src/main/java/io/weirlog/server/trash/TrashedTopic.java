@@ -1,0 +1,223 @@
+package io.weirlog.server.trash;
+
+import io.weirlog.common.BrokerId;
+import io.weirlog.common.TopicId;
+import io.weirlog.common.TopicPartition;
+import io.weirlog.internal.v1.HeldRange;
+import io.weirlog.internal.v1.Holding;
+import io.weirlog.metadata.MetadataImage;
+import io.weirlog.metadata.access.ReservedTopics;
+import io.weirlog.metadata.core.MetadataLimits;
+import io.weirlog.metadata.core.SafeDefaults;
+import io.weirlog.metadata.core.SwitchOffRules;
+import io.weirlog.metadata.core.TopicConfigs;
+import io.weirlog.metadata.core.TrashRules;
+import io.weirlog.metadata.image.TopicImage;
+import io.weirlog.metadata.image.TrashEntry;
+import io.weirlog.server.ProtoTimes;
+import io.weirlog.v1.TrashKind;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/// A deleted topic, or a live one with its deleted records. It decides the name and the configs of a restore. Pure.
+///
+/// @param partitions indexed by partition number
+public record TrashedTopic(
+        MetadataImage image, TopicImage topic, Holdings holdings, List<TrashedPartition> partitions) {
+    private static final String SUFFIX = ".restored";
+
+    public static TrashedTopic of(MetadataImage image, TopicImage topic, Holdings holdings) {
+        boolean isDeleted = image.topic(topic.id()).isEmpty();
+        var partitions = topic.partitions().stream()
+                .map(partition -> {
+                    var id = new TopicPartition(topic.id(), partition.partition());
+                    long erasedBefore = image.trash().erasedBefore(id).value();
+                    return TrashedPartition.of(partition, isDeleted, erasedBefore, holdings.of(id), holdings.absent());
+                })
+                .toList();
+        return new TrashedTopic(image, topic, holdings, partitions);
+    }
+
+    /// Returns the live and the deleted topics that may have a trash, by name and then newest first.
+    ///
+    /// @param selector an id, a name, or empty for all
+    public static List<TopicImage> candidates(MetadataImage image, String selector) {
+        var deleted = image.trash().deleted().values().stream()
+                .flatMap(entry -> entry.deletion().stream())
+                .sorted(Comparator.comparingLong(deletion -> -deletion.stamp().index()))
+                .map(TrashEntry.Deletion::topic);
+        var live = selector.isEmpty() ? image.topics().stream() : image.topic(selector).stream();
+        return byId(image, selector)
+                .map(Stream::of)
+                .orElseGet(() -> Stream.concat(live, deleted)
+                        .filter(topic -> selector.isEmpty() || topic.name().equals(selector)))
+                .filter(topic -> !ReservedTopics.contains(topic.name()))
+                .sorted(Comparator.comparing(TopicImage::name))
+                .toList();
+    }
+
+    /// Returns the name whose rights a request for this id or name needs.
+    public static String nameOf(MetadataImage image, String selector) {
+        return byId(image, selector).map(TopicImage::name).orElse(selector);
+    }
+
+    private static Optional<TopicImage> byId(MetadataImage image, String text) {
+        if (!text.matches("\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}")) {
+            return Optional.empty();
+        }
+        var id = TopicId.parse(text);
+        return image.topic(id).or(() -> image.trash().deletedTopic(id));
+    }
+
+    /// Returns the entry that a restore takes: one that it has begun, or else the first.
+    public static Optional<TrashedTopic> choose(List<TrashedTopic> entries) {
+        return entries.stream().min(Comparator.comparing(entry -> entry.target().isEmpty()));
+    }
+
+    public boolean isDeleted() {
+        return image.topic(topic.id()).isEmpty();
+    }
+
+    /// Whether there is anything to list or restore.
+    public boolean isEntry() {
+        return isDeleted() || target().isPresent() || partitions.stream().anyMatch(one -> one.offsets() > 0);
+    }
+
+    /// Returns the topic that an unfinished restore has created.
+    public Optional<TopicImage> target() {
+        return entry().flatMap(TrashEntry::restore).flatMap(restore -> image.topic(restore.target()));
+    }
+
+    private Optional<TrashEntry> entry() {
+        return image.trash().entry(topic.id());
+    }
+
+    /// Returns the brokers with replicas that did not answer.
+    public List<BrokerId> absentReplicas() {
+        return topic.partitions().stream()
+                .flatMap(partition -> partition.replicas().stream())
+                .filter(holdings.absent()::contains)
+                .distinct()
+                .sorted()
+                .toList();
+    }
+
+    /// Returns what all brokers hold of the topic.
+    public List<Holding> held() {
+        return topic.partitions().stream()
+                .flatMap(one -> holdings.of(new TopicPartition(topic.id(), one.partition())).values().stream())
+                .toList();
+    }
+
+    private Stream<HeldRange> ranges() {
+        return held().stream().flatMap(holding -> holding.getRangesList().stream());
+    }
+
+    public SortedMap<String, String> formerConfigs() {
+        return TrashRules.formerConfigs(image.trash(), topic);
+    }
+
+    /// Returns the old name if it is free, and otherwise the first free one of `NAME.restored`, `NAME.restored-2`, ….
+    public String freeName() {
+        var name = topic.name();
+        for (int number = 1; image.topic(name).isPresent(); number++) {
+            var suffix = number == 1 ? SUFFIX : SUFFIX + "-" + number;
+            int room = MetadataLimits.TOPIC_NAME_CHARS_MAX - suffix.length();
+            name = topic.name().substring(0, Math.min(room, topic.name().length())) + suffix;
+        }
+        return name;
+    }
+
+    /// Returns the configs of a restore's topic: the former ones, unless those would delete the records again.
+    ///
+    /// @param requested replace all others
+    public SortedMap<String, String> configs(
+            String name, Map<String, String> requested, long nowMillis, Consumer<String> notes) {
+        var configs = SafeDefaults.unmarked(SwitchOffRules.cancelled(topic));
+        configs.putAll(formerConfigs());
+        configs.putAll(requested);
+        var queue = TopicConfigs.effective(configs).text(TopicConfigs.RETENTION_QUEUE);
+        boolean losesQueue =
+                !name.equals(topic.name()) && !queue.isEmpty() && !requested.containsKey(TopicConfigs.RETENTION_QUEUE);
+        if (!name.equals(topic.name())) {
+            configs.remove(TopicConfigs.MIGRATION);
+        }
+        if (losesQueue) {
+            configs.put(TopicConfigs.RETENTION_QUEUE, "");
+        }
+        var effective = TopicConfigs.effective(configs);
+        boolean hasLimits = effective.list(TopicConfigs.CLEANUP_POLICY).contains("delete")
+                && effective.text(TopicConfigs.RETENTION_QUEUE).isEmpty();
+        for (var limit : List.of(TopicConfigs.RETENTION_MS, TopicConfigs.RETENTION_BYTES)) {
+            var value = effective.limit(limit);
+            if (hasLimits
+                    && value.isPresent()
+                    && !requested.containsKey(limit)
+                    && (losesQueue || exceeds(limit, value.getAsLong(), nowMillis))) {
+                configs.put(limit, "-1");
+                notes.accept("topic %s gets %s=-1, because %s would delete restored records"
+                        .formatted(name, limit, value.getAsLong()));
+            }
+        }
+        if (TopicConfigs.effective(topic.configs()).wasCompacted() && !effective.isCompacted()) {
+            configs.put(TopicConfigs.ONCE_COMPACTED, "true");
+        }
+        if (requested.containsKey(TopicConfigs.COMPRESSION_TYPE)) {
+            configs.put(TopicConfigs.LEADERS_COMPRESS, "true");
+        }
+        configs.put(TopicConfigs.IMPORTING, "true");
+        return configs;
+    }
+
+    /// A deleted topic goes on with its retention, so its records are judged as they were when they entered the trash.
+    /// A busy topic always has a little more than its size limit, so only the part before its log start counts.
+    private boolean exceeds(String limit, long value, long nowMillis) {
+        if (limit.equals(TopicConfigs.RETENTION_MS)) {
+            return ranges().filter(HeldRange::hasOldestSegmentMillis)
+                    .anyMatch(range ->
+                            (isDeleted() ? range.getEnteredMillis() : nowMillis) - range.getOldestSegmentMillis()
+                                    > value);
+        }
+        boolean hadLostRecords = !isDeleted()
+                || !formerConfigs().isEmpty()
+                || held().stream()
+                        .anyMatch(one -> one.getRangesList().stream()
+                                .anyMatch(range ->
+                                        range.getStartOffset() < one.getLog().getLogStartOffset()));
+        return hadLostRecords && partitions.stream().anyMatch(one -> one.bytesFrom(0) > value);
+    }
+
+    /// Returns the entry as `ListTrash` shows it.
+    public io.weirlog.v1.TrashEntry describe(boolean showsConfigs) {
+        var entry = io.weirlog.v1.TrashEntry.newBuilder()
+                .setTopic(topic.name())
+                .setId(topic.id().toString())
+                .setKind(isDeleted() ? TrashKind.TRASH_KIND_TOPIC : TrashKind.TRASH_KIND_RECORDS)
+                .setPartitions(partitions.size())
+                .setRecords(
+                        partitions.stream().mapToLong(TrashedPartition::offsets).sum())
+                .setSizeBytes(
+                        partitions.stream().mapToLong(one -> one.bytesFrom(0)).sum())
+                .setDiskBytes(ranges().mapToLong(HeldRange::getSizeBytes).sum())
+                .setComplete(partitions.stream().noneMatch(one -> one.losesFrom(0)))
+                .addAllAbsentBrokers(
+                        absentReplicas().stream().map(BrokerId::value).toList())
+                .setRestoringAs(target().map(TopicImage::name).orElse(""))
+                .putAllFormerConfigs(showsConfigs ? formerConfigs() : Map.of());
+        var deletion = entry().flatMap(TrashEntry::deletion);
+        // The active controller stamps a deletion within a second.
+        var since = deletion.map(one -> one.stamp().millis().orElse(holdings.nowMillis()))
+                .or(() -> ranges().map(HeldRange::getEnteredMillis).min(Long::compare));
+        var until = deletion.isPresent()
+                ? since.map(millis -> millis + image.trash().keepMillis())
+                : ranges().map(HeldRange::getExpiresMillis).min(Long::compare);
+        since.map(ProtoTimes::timestamp).ifPresent(entry::setSince);
+        until.map(ProtoTimes::timestamp).ifPresent(entry::setUntil);
+        return entry.build();
+    }
+}
