@@ -9,6 +9,7 @@ import io.weirlog.metadata.controller.BrokerLiveness;
 import io.weirlog.metadata.controller.BrokerLiveness.Effect;
 import io.weirlog.metadata.controller.BrokerLiveness.Event;
 import io.weirlog.metadata.controller.DiskDelay;
+import io.weirlog.metadata.controller.FullLeaders;
 import io.weirlog.metadata.controller.LateReplicas;
 import java.util.List;
 
@@ -23,6 +24,7 @@ final class SimController {
     private final ClusterSim cluster;
     private final BrokerLiveness liveness;
     private final LateReplicas late;
+    private final FullLeaders full;
     private boolean active;
     private long term;
 
@@ -31,6 +33,7 @@ final class SimController {
         this.liveness = new BrokerLiveness(
                 new BrokerLiveness.Times(cluster.plan.sessionMillis(), BROKEN_STREAM_GRACE_MILLIS, EAGER_MILLIS));
         this.late = new LateReplicas(cluster.plan.sessionMillis());
+        this.full = new FullLeaders(late);
         this.tasks = new SimControllerTasks(cluster, this::role);
     }
 
@@ -66,6 +69,7 @@ final class SimController {
             active = leads;
             term++;
             late.deactivate();
+            full.deactivate();
             step(leads ? new Event.Activated(nowMillis(), true) : new Event.Deactivated());
         }
     }
@@ -86,7 +90,15 @@ final class SimController {
                 life.incarnation(),
                 appliedIndex,
                 BrokerLiveness.Wish.SERVE));
-        life.hangs().late().ifPresent(disks -> judgeDisks(life, epoch, disks.slowDirectories()));
+        life.hangs().late().ifPresent(disks -> {
+            judgeDisks(life, epoch, disks.slowDirectories());
+            full.heard(image(), nowMillis(), life.id(), disks.scarceDirectories())
+                    .ifPresent(handover -> {
+                        cluster.world.count("full leader asked to hand over");
+                        cluster.metadata.propose(
+                                handover.command(cluster.metadata.newRequest()), _ -> full.proposalEnded(life.id()));
+                    });
+        });
     }
 
     private void judgeDisks(SimLife life, BrokerEpoch epoch, List<DiskDelay> disks) {

@@ -3,6 +3,7 @@ package io.weirlog.simulation;
 import io.weirlog.replication.directory.DiskWatch;
 import io.weirlog.server.controller.LateDisks;
 import io.weirlog.server.partition.BrokerMetadataPublisher;
+import io.weirlog.server.partition.DiskReserve;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -37,11 +38,11 @@ final class SimDisk {
     }
 
     /// Starts the watchdog.
-    void watch(BrokerMetadataPublisher broker, List<Path> folders) {
+    void watch(BrokerMetadataPublisher broker, DiskReserve reserve, List<Path> folders) {
         var watches = new LinkedHashMap<Path, DiskWatch>();
         folders.forEach(folder -> watches.put(folder, watch));
         late = Optional.of(new LateDisks(
-                broker, life.partitions(), watches, life.world()::nowMillis, task -> life.after(100, task)));
+                broker, life.partitions(), watches, reserve, life.world()::nowMillis, task -> life.after(100, task)));
         look();
     }
 

@@ -286,7 +286,7 @@ final class SimLife extends SimHost {
                         world().count("node stopped because of its disks");
                         node.crash();
                     }));
-            hangs.watch(broker().publisher(), node.folders());
+            hangs.watch(broker().publisher(), broker().reserve(), node.folders());
             reads = new ReadPort(feed, partitions(), id());
             register(cluster.metadata.newRequest());
             after(random().nextLong(TICK_MICROS), this::tick);

@@ -14,6 +14,8 @@ public enum ElectionReason {
     LEADER_GONE,
     /// The partition's leader is about to stop, and another could take over.
     DRAINING,
+    /// The leader's disk is full, and another in-sync replica has space.
+    DISK_FULL,
     /// The leader restarted, and must not continue the leader epoch of its previous incarnation (R1).
     NEW_LIFE,
     /// The partition had no leader, and an electable replica has returned.

@@ -151,7 +151,8 @@ public sealed interface MetadataCommand {
     ///
     /// @param partitions at most `MetadataLimits.ELECTIONS_PER_COMMAND_MAX`
     /// @param candidates the leaders for unclean elections, chosen by comparing the replicas' logs. For a partition
-    ///     without a candidate, the machine takes the first available replica
+    ///     without a candidate, the machine takes the first available replica. In a preferred election, a candidate
+    ///     is the in-sync successor of a leader whose disk is full
     /// @param comparedAt the partition epochs at which the logs were compared; a partition that has changed
     ///     since stays as it is
     record ElectLeaders(

@@ -43,7 +43,17 @@ public final class LateReplicas {
     private final Set<BrokerId> proposing = new HashSet<>();
 
     private record Report(
-            BrokerEpoch epoch, long atMillis, Map<TopicPartition, Long> delaysMillis, Set<TopicPartition> barred) {}
+            BrokerEpoch epoch, long atMillis, Map<TopicPartition, DiskDelay> disks, Set<TopicPartition> barred) {
+        long delayMillis(TopicPartition id) {
+            var disk = disks.get(id);
+            return disk == null ? 0 : disk.delayMillis();
+        }
+
+        boolean meetsDeadlines(TopicPartition id) {
+            var disk = disks.get(id);
+            return disk == null || disk.state() == DiskDelay.State.SLOW;
+        }
+    }
 
     /// @param sessionMillis `broker.session.timeout.ms`
     public LateReplicas(long sessionMillis) {
@@ -62,7 +72,7 @@ public final class LateReplicas {
         var changes = new ArrayList<IsrChange>();
         for (var disk : disks) {
             for (var id : disk.partitions()) {
-                report.delaysMillis().put(id, disk.delayMillis());
+                report.disks().put(id, disk);
                 var partition = image.partition(id).orElse(null);
                 if (disk.state() == DiskDelay.State.SLOW
                         || partition == null
@@ -117,16 +127,25 @@ public final class LateReplicas {
     private boolean isOutpaced(
             MetadataImage image, long nowMillis, TopicPartition id, PartitionImage partition, DiskDelay disk) {
         boolean late = disk.state() == DiskDelay.State.LATE;
-        return partition.inSyncReplicas().stream().anyMatch(other -> {
-            var report = reports.get(other);
-            return report != null
-                    && nowMillis - report.atMillis() < freshMillis
-                    && image.broker(other)
-                            .filter(broker -> !broker.fenced() && (late || !broker.draining()))
-                            .filter(broker -> broker.epoch().equals(report.epoch()))
-                            .isPresent()
-                    && report.delaysMillis().getOrDefault(id, 0L) < disk.delayMillis() / FASTER;
-        });
+        return partition.inSyncReplicas().stream()
+                .flatMap(other -> recentReport(image, nowMillis, other, late).stream())
+                .anyMatch(report -> report.delayMillis(id) < disk.delayMillis() / FASTER);
+    }
+
+    /// Whether the replica's broker serves and was just heard from, and its disk meets the deadlines.
+    boolean isTrusted(MetadataImage image, long nowMillis, BrokerId broker, TopicPartition id) {
+        return recentReport(image, nowMillis, broker, false)
+                .filter(report -> report.meetsDeadlines(id))
+                .isPresent();
+    }
+
+    private Optional<Report> recentReport(MetadataImage image, long nowMillis, BrokerId id, boolean mayDrain) {
+        return Optional.ofNullable(reports.get(id))
+                .filter(report -> nowMillis - report.atMillis() < freshMillis)
+                .filter(report -> image.broker(id)
+                        .filter(broker -> !broker.fenced() && (mayDrain || !broker.draining()))
+                        .filter(broker -> broker.epoch().equals(report.epoch()))
+                        .isPresent());
     }
 
     /// Whether `min.insync.replicas` are in sync without this broker's replica.

@@ -72,7 +72,10 @@ final class ElectionRules {
             return Result.unchanged(ElectionResult.UNKNOWN_PARTITION);
         }
         return switch (kind) {
-            case PREFERRED -> preferred(state, topic.get(), partition.get());
+            case PREFERRED ->
+                candidate.isPresent() && state.has(Feature.FULL_LEADERS_HAND_OVER)
+                        ? handOver(state, topic.get(), partition.get(), candidate.get())
+                        : preferred(state, topic.get(), partition.get());
             case UNCLEAN -> unclean(state, topic.get(), partition.get(), candidate);
         };
     }
@@ -90,6 +93,19 @@ final class ElectionRules {
         return new Result(
                 new PartitionChange(state, topic, ElectionReason.PREFERRED, Losses.ofLeadership(leader)).of(partition),
                 ElectionResult.ELECTED);
+    }
+
+    private static Result handOver(
+            MetadataState state, TopicImage topic, PartitionImage partition, BrokerId successor) {
+        if (partition.leader().equals(Optional.of(successor))) {
+            return Result.unchanged(ElectionResult.LEADS_ALREADY);
+        }
+        if (partition.leader().isEmpty()
+                || !partition.inSyncReplicas().contains(successor)
+                || !state.isServing(successor)) {
+            return Result.unchanged(ElectionResult.NOT_AVAILABLE);
+        }
+        return new Result(PartitionChange.handover(state, topic, successor).of(partition), ElectionResult.ELECTED);
     }
 
     /// If the candidate is no longer available, no other replica is elected in its place: that one might have fewer

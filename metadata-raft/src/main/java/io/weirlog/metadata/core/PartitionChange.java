@@ -84,6 +84,11 @@ final class PartitionChange {
         return new PartitionChange(state, topic, ElectionReason.UNCLEAN, Losses.NONE, candidate);
     }
 
+    /// Creates a change that makes an in-sync replica the leader, and keeps the in-sync set.
+    static PartitionChange handover(MetadataState state, TopicImage topic, BrokerId successor) {
+        return new PartitionChange(state, topic, ElectionReason.DISK_FULL, Losses.NONE, Optional.of(successor));
+    }
+
     private PartitionChange(
             MetadataState state, TopicImage topic, ElectionReason reason, Losses losses, Optional<BrokerId> candidate) {
         this.state = state;
@@ -179,7 +184,7 @@ final class PartitionChange {
         var inSync = filter(layout, replica -> wanted.contains(replica) && mayStay(before, replica, complete));
         var live = inSync.stream().filter(state::isLive).toList();
         if (!live.isEmpty()) {
-            var current = before.leader()
+            var current = (reason == ElectionReason.DISK_FULL ? candidate : before.leader())
                     .filter(live::contains)
                     .filter(leader -> !losses.renewed().contains(leader));
             return outcome(layout, live, complete, LeaderChooser.chooseInSync(state, live, current));

@@ -22,11 +22,14 @@ import java.util.UUID;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class LateReplicasTest {
     private static final long SESSION_MILLIS = 3_000;
 
     private final LateReplicas late = new LateReplicas(SESSION_MILLIS);
+    private final FullLeaders full = new FullLeaders(late);
     private MetadataState state = MetadataState.EMPTY;
     private List<TopicPartition> all = List.of();
     private long nowMillis;
@@ -202,6 +205,79 @@ class LateReplicasTest {
 
         beat(1, disk(State.LATE, 3_000));
         assertEquals(Set.of(new BrokerId(1)), late.barred(nowMillis).keySet(), "a disk that hangs is no successor");
+    }
+
+    /// Returns how many leaderships were to move.
+    private int lacksSpace(int broker, boolean isFull) {
+        beat(broker);
+        var id = new BrokerId(broker);
+        var handover = full.heard(image(), nowMillis, id, List.of(new DiskShortage(isFull, all)));
+        handover.ifPresent(due -> apply(due.command(Commands.request())));
+        full.proposalEnded(id);
+        return handover.map(due -> due.successors().size()).orElse(0);
+    }
+
+    private void clusterAtLevel(int level, int minInSync) {
+        cluster(3, minInSync);
+        apply(new MetadataCommand.FinalizeFeatureLevel(Commands.request(), level));
+        IntStream.rangeClosed(1, 3).forEach(this::beat);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2, 3})
+    void aFullLeaderHandsOverToTheReplicaWithSpaceAndStaysInSync(int scarce) {
+        clusterAtLevel(5, 1);
+        assertEquals(0, lacksSpace(scarce, false));
+
+        assertEquals(1, lacksSpace(1, true));
+
+        assertEquals(List.of(0L, 1L, 3L), List.of(led(1), led(scarce), inSync(1)));
+        assertEquals(
+                1, all.stream().filter(id -> full.isPreferredShort(image(), id)).count());
+        assertEquals(Optional.empty(), full.heard(image(), nowMillis, new BrokerId(1), List.of()));
+        assertEquals(
+                0, all.stream().filter(id -> full.isPreferredShort(image(), id)).count());
+    }
+
+    @Test
+    void nothingMovesWhileAllDisksFillAlike() {
+        clusterAtLevel(5, 1);
+        for (boolean isFull : List.of(false, true, true)) {
+            IntStream.rangeClosed(1, 3).forEach(broker -> assertEquals(0, lacksSpace(broker, isFull)));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"scarce", "late", "draining", "fenced", "silent"})
+    void aFullLeaderStaysUnlessTheOthersMeetTheMinimumAlone(String third) {
+        clusterAtLevel(5, 2);
+        switch (third) {
+            case "scarce" -> lacksSpace(3, false);
+            case "late" -> beat(3, disk(State.RECOVERING, 3_000));
+            case "draining" -> apply(Commands.drain(3, epoch(3)));
+            case "fenced" -> apply(Commands.fence(3, epoch(3)));
+            default -> nowMillis += SESSION_MILLIS;
+        }
+        beat(2);
+
+        assertEquals(0, lacksSpace(1, true));
+    }
+
+    @Test
+    void aHandoverNeedsItsFeatureLevelAndAnUnchangedPartition() {
+        clusterAtLevel(4, 1);
+        assertEquals(0, lacksSpace(1, true));
+
+        apply(new MetadataCommand.FinalizeFeatureLevel(Commands.request(), 5));
+        var shortage = List.of(new DiskShortage(true, all));
+        var delayed = full.heard(image(), nowMillis, new BrokerId(1), shortage).orElseThrow();
+        assertEquals(Optional.empty(), full.heard(image(), nowMillis, new BrokerId(1), shortage));
+        int other = 5 - delayed.successors().values().iterator().next().value();
+        apply(Commands.fence(other, epoch(other)));
+        long led = led(1);
+        apply(delayed.command(Commands.request()));
+
+        assertEquals(led, led(1));
     }
 
     @Test

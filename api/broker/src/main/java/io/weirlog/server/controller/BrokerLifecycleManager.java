@@ -13,6 +13,7 @@ import io.weirlog.internal.v1.HeartbeatRequest;
 import io.weirlog.internal.v1.HeartbeatResponse;
 import io.weirlog.internal.v1.NotActive;
 import io.weirlog.metadata.controller.DiskDelay;
+import io.weirlog.metadata.controller.DiskShortage;
 import io.weirlog.scheduler.Scheduler;
 import io.weirlog.server.Timers;
 import io.weirlog.server.Uuids;
@@ -88,6 +89,10 @@ public final class BrokerLifecycleManager implements AutoCloseable {
         long metadataIndex();
 
         default List<DiskDelay> slowDirectories() {
+            return List.of();
+        }
+
+        default List<DiskShortage> scarceDirectories() {
             return List.of();
         }
 
@@ -311,6 +316,9 @@ public final class BrokerLifecycleManager implements AutoCloseable {
                         .setIncarnation(Uuids.bytes(incarnation))
                         .setMetadataIndex(subject.metadataIndex())
                         .addAllSlowDirectories(subject.slowDirectories().stream()
+                                .map(DiskMessages::message)
+                                .toList())
+                        .addAllScarceDirectories(subject.scarceDirectories().stream()
                                 .map(DiskMessages::message)
                                 .toList())
                         .setWish(wish)

@@ -21,6 +21,8 @@ import io.weirlog.metadata.controller.BrokerLiveness;
 import io.weirlog.metadata.controller.BrokerLiveness.Effect;
 import io.weirlog.metadata.controller.BrokerLiveness.Event;
 import io.weirlog.metadata.controller.DiskDelay;
+import io.weirlog.metadata.controller.DiskShortage;
+import io.weirlog.metadata.controller.FullLeaders;
 import io.weirlog.metadata.controller.LateReplicas;
 import io.weirlog.metadata.controller.LeaderBalancer;
 import io.weirlog.metadata.controller.TrashExpiry;
@@ -60,6 +62,7 @@ public final class Controller implements Submitter, AutoCloseable {
     private final BrokerLiveness liveness;
     private final LeaderBalancer balancer;
     private final LateReplicas late;
+    private final FullLeaders full;
     private final LogElector elector;
     private final SelfServiceRate selfService = new SelfServiceRate();
     private final TrashExpiry expiry = new TrashExpiry();
@@ -84,6 +87,7 @@ public final class Controller implements Submitter, AutoCloseable {
         this.liveness = new BrokerLiveness(times);
         this.balancer = new LeaderBalancer(balance);
         this.late = new LateReplicas(times.sessionMillis());
+        this.full = new FullLeaders(late);
         var _ = Scheduler.every(Duration.ofMillis(TICK_MILLIS), thread, "controller", this::tick);
         var _ = Scheduler.every(TRASH_INTERVAL, thread, "trash-expiry", this::sweepTrash);
     }
@@ -100,7 +104,8 @@ public final class Controller implements Submitter, AutoCloseable {
             UUID incarnation,
             long metadataIndex,
             BrokerLiveness.Wish wish,
-            List<DiskDelay> disks) {}
+            List<DiskDelay> disks,
+            List<DiskShortage> shortages) {}
 
     /// A broker's stream to this controller.
     final class Stream {
@@ -121,6 +126,7 @@ public final class Controller implements Submitter, AutoCloseable {
                         beat.metadataIndex(),
                         beat.wish()));
                 judgeDisks(id, beat);
+                relieveFullLeader(id, beat);
             });
         }
 
@@ -254,6 +260,7 @@ public final class Controller implements Submitter, AutoCloseable {
             step(new Event.Deactivated());
             balancer.deactivate();
             late.deactivate();
+            full.deactivate();
             streams.values().forEach(this::endNotActive);
             streams.clear();
         }
@@ -336,6 +343,20 @@ public final class Controller implements Submitter, AutoCloseable {
         var _ = attempt(command).thenRun(() -> execute(() -> late.proposalEnded(beat.broker())));
     }
 
+    private void relieveFullLeader(long stream, Beat beat) {
+        if (!streams.containsKey(stream)) {
+            return;
+        }
+        full.heard(feed.image(), nowMillis(), beat.broker(), beat.shortages()).ifPresent(handover -> {
+            LOG.warn(
+                    "a disk of broker {} is full: {} partitions get other leaders",
+                    beat.broker(),
+                    handover.successors().size());
+            var _ = attempt(handover.command(Uuids.newRequestId()))
+                    .thenRun(() -> execute(() -> full.proposalEnded(beat.broker())));
+        });
+    }
+
     private void tellBarred(Collection<StreamObserver<HeartbeatResponse>> brokers) {
         var barred = late.barred(nowMillis());
         if (!barred.isEmpty()) {
@@ -387,8 +408,15 @@ public final class Controller implements Submitter, AutoCloseable {
     }
 
     private void balance() {
-        var partitions = balancer.tick(feed.image(), nowMillis());
+        var image = feed.image();
+        var due = balancer.tick(image, nowMillis());
+        if (due.isEmpty()) {
+            return;
+        }
+        var partitions =
+                due.stream().filter(id -> !full.isPreferredShort(image, id)).toList();
         if (partitions.isEmpty()) {
+            balancer.ended(true);
             return;
         }
         LOG.info("electing the preferred leaders of {} partitions", partitions.size());

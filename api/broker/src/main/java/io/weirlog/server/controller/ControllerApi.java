@@ -178,6 +178,9 @@ public final class ControllerApi extends ControllerServiceGrpc.ControllerService
                 wish(request.getWish()),
                 request.getSlowDirectoriesList().stream()
                         .map(DiskMessages::delay)
+                        .toList(),
+                request.getScarceDirectoriesList().stream()
+                        .map(DiskMessages::shortage)
                         .toList());
     }
 

@@ -4,10 +4,12 @@ import io.weirlog.common.BrokerId;
 import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.internal.v1.BarredReplicas;
+import io.weirlog.internal.v1.ScarceDirectory;
 import io.weirlog.internal.v1.SlowDirectory;
 import io.weirlog.internal.v1.SlowDirectoryState;
 import io.weirlog.internal.v1.TopicPartitions;
 import io.weirlog.metadata.controller.DiskDelay;
+import io.weirlog.metadata.controller.DiskShortage;
 import io.weirlog.server.Uuids;
 import java.util.Collection;
 import java.util.HashMap;
@@ -17,7 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/// Converts the slow-disk fields of heartbeats and their responses. Invalid entries are skipped.
+/// Converts the fields about disks of heartbeats and their responses. Invalid entries are skipped.
 final class DiskMessages {
 
     private DiskMessages() {}
@@ -42,6 +44,17 @@ final class DiskMessages {
             case SLOW_DIRECTORY_STATE_RECOVERING -> DiskDelay.State.RECOVERING;
         };
         return new DiskDelay(state, Math.max(0, message.getDelayMillis()), partitions(message.getPartitionsList()));
+    }
+
+    static ScarceDirectory message(DiskShortage disk) {
+        return ScarceDirectory.newBuilder()
+                .setFull(disk.isFull())
+                .addAllPartitions(byTopic(disk.partitions()))
+                .build();
+    }
+
+    static DiskShortage shortage(ScarceDirectory message) {
+        return new DiskShortage(message.getFull(), partitions(message.getPartitionsList()));
     }
 
     static BarredReplicas message(Map<BrokerId, Set<TopicPartition>> barred) {

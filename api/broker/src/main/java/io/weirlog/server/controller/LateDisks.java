@@ -3,10 +3,13 @@ package io.weirlog.server.controller;
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.metadata.controller.DiskDelay;
+import io.weirlog.metadata.controller.DiskShortage;
+import io.weirlog.metadata.core.Feature;
 import io.weirlog.replication.ReplicaManager;
 import io.weirlog.replication.core.DiskHealth;
 import io.weirlog.replication.directory.DiskWatch;
 import io.weirlog.server.partition.BrokerMetadataPublisher;
+import io.weirlog.server.partition.DiskReserve;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -19,7 +22,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
 
 /// Handles slow disks on a broker: reports its slow directories in heartbeats, keeps them from delaying the others, and
-/// keeps the replicas that the active controller names out of the in-sync sets.
+/// keeps the replicas that the active controller names out of the in-sync sets. It also reports a lack of space.
 public final class LateDisks implements BrokerLifecycleManager.Subject {
     /// How long replicas stay barred from in-sync sets unless a controller repeats it. This outlasts an election.
     private static final long BAR_MILLIS = 3_000;
@@ -27,6 +30,7 @@ public final class LateDisks implements BrokerLifecycleManager.Subject {
     private final BrokerMetadataPublisher broker;
     private final ReplicaManager partitions;
     private final Map<Path, DiskWatch> directories;
+    private final DiskReserve reserve;
     private final LongSupplier nowMillis;
     private final Executor executor;
     private final AtomicReference<Bar> bar = new AtomicReference<>(Bar.NONE);
@@ -40,11 +44,13 @@ public final class LateDisks implements BrokerLifecycleManager.Subject {
             BrokerMetadataPublisher broker,
             ReplicaManager partitions,
             Map<Path, DiskWatch> directories,
+            DiskReserve reserve,
             LongSupplier nowMillis,
             Executor executor) {
         this.broker = broker;
         this.partitions = partitions;
         this.directories = new LinkedHashMap<>(directories);
+        this.reserve = reserve;
         this.nowMillis = nowMillis;
         this.executor = executor;
     }
@@ -64,6 +70,17 @@ public final class LateDisks implements BrokerLifecycleManager.Subject {
                             state, verdict.delayMillis(), partitions.hosted().in(directory))));
         });
         return slow;
+    }
+
+    @Override
+    public List<DiskShortage> scarceDirectories() {
+        if (!Feature.FULL_LEADERS_HAND_OVER.isIn(broker.featureLevel())) {
+            return List.of();
+        }
+        return reserve.rooms().stream()
+                .filter(room -> room.full() || !reserve.mayMoveIn(room.folder(), 0))
+                .map(room -> new DiskShortage(room.full(), partitions.hosted().in(room.folder())))
+                .toList();
     }
 
     private static Optional<DiskDelay.State> state(DiskHealth.State state) {

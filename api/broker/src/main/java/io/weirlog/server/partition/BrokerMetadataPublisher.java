@@ -53,7 +53,7 @@ public final class BrokerMetadataPublisher implements MetadataListener {
     /// monitor also keeps assignments in order.
     private Map<BrokerId, Set<TopicPartition>> barred = Map.of();
 
-    private MetadataImage assigned = MetadataImage.EMPTY;
+    private volatile MetadataImage assigned = MetadataImage.EMPTY;
     /// The metadata index up to which partitions have got their roles; −1 before the first snapshot. Guarded by `lock`.
     private long appliedIndex = NOTHING_YET;
 
@@ -195,6 +195,11 @@ public final class BrokerMetadataPublisher implements MetadataListener {
         } else {
             former.removed(image, new TopicPartition(topic.id(), number), partition);
         }
+    }
+
+    /// Returns the feature level of the last assignments, without waiting for one in progress.
+    public int featureLevel() {
+        return assigned.featureLevel();
     }
 
     /// Keeps these replicas, and no others, from joining the in-sync sets of the partitions that this broker leads.

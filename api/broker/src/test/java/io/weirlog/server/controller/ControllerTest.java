@@ -130,7 +130,7 @@ class ControllerTest {
                     controller
                             .open(new Callbacks<>(_ -> {}))
                             .heard(new Controller.Beat(
-                                    BROKER, epoch, incarnation, 2, BrokerLiveness.Wish.SERVE, List.of()));
+                                    BROKER, epoch, incarnation, 2, BrokerLiveness.Wish.SERVE, List.of(), List.of()));
                     var _ = controller.submit(again);
                 }
                 await("the cancel and the drain", () -> areDrains.size() == 2);

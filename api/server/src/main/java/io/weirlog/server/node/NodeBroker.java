@@ -225,7 +225,13 @@ final class NodeBroker implements AutoCloseable {
                 Thread.ofPlatform().daemon().name("weirlog-bar").factory(),
                 new ThreadPoolExecutor.DiscardPolicy());
         resources.opened((AutoCloseable) thread::shutdown);
-        var late = new LateDisks(broker, partitions, devices.watches(), DiskWatchdog::nowMillis, thread);
+        var late = new LateDisks(
+                broker,
+                partitions,
+                devices.watches(),
+                services.context.storage.reserve(),
+                DiskWatchdog::nowMillis,
+                thread);
         resources.opened(metadata.disks().afterEachLook(late::tick));
         lateDisks = late;
         return late;
