@@ -17,6 +17,7 @@ import io.weirlog.replication.append.AppendResult;
 import io.weirlog.replication.directory.HighWatermarkCheckpoint;
 import io.weirlog.replication.directory.KeptTails;
 import io.weirlog.replication.partition.FollowerRole;
+import io.weirlog.replication.partition.IsrController;
 import io.weirlog.replication.partition.PartitionView;
 import io.weirlog.testing.Folders;
 import java.io.IOException;
@@ -24,7 +25,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -36,6 +39,9 @@ import org.slf4j.LoggerFactory;
 /// All brokers stop with ten committed records. The first one comes back with less, and the controller elects it.
 class LostLogTest extends ThreeBrokers {
     private static final String LOG = "orders-0";
+
+    /// The brokers whose proposals never reach the controller.
+    private final Set<BrokerId> unheard = ConcurrentHashMap.newKeySet();
 
     LostLogTest() {
         lagMax = Duration.ofMinutes(1);
@@ -76,6 +82,11 @@ class LostLogTest extends ThreeBrokers {
             start(id);
             broker(id).assignments().quarantineUnexpected(Set.of(LOG));
         }
+    }
+
+    @Override
+    IsrController controllerOf(BrokerId id) {
+        return changes -> (unheard.contains(id) ? IsrController.NONE : super.controllerOf(id)).alter(changes);
     }
 
     private void restartWith(List<BrokerId> inSync) throws Exception {
@@ -289,6 +300,7 @@ class LostLogTest extends ThreeBrokers {
     @ValueSource(booleans = {false, true})
     void followersKeepWhatACleanlyElectedLeaderLacks(boolean emptied) throws Exception {
         writeAndStop(Durability.FSYNC);
+        controller().recordCleanElections();
         Folders.delete(first());
         if (emptied) {
             Files.createDirectories(first().resolve(LOG));
@@ -301,25 +313,37 @@ class LostLogTest extends ThreeBrokers {
         var logger = (Logger) LoggerFactory.getLogger(FollowerRole.class);
         logger.addAppender(logged);
         try {
-            restartWith(ALL);
+            restartWith(List.of(ONE));
             await(() -> highWatermark(TWO) < 10 || logged.list.size() >= 2);
         } finally {
             logger.detachAppender(logged);
         }
         assertEquals(List.of(10L, 10L), List.of(highWatermark(TWO), highWatermark(THREE)));
         var message = logged.list.getFirst().getFormattedMessage();
-        assertTrue(message.contains("Stop broker 1") && message.contains((emptied ? 0 : 4) + " to 10"), message);
+        assertTrue(message.matches(".*Broker 1 leads .* " + (emptied ? 0 : 4) + " to 10.* stop it.*"), message);
+        assertEquals(Optional.of(ONE), controller().current().leader(), "they are not complete");
         controller().restartWith(List.of(TWO, THREE));
         assertHealed();
     }
 
-    /// The followers were in sync when the leader was elected.
+    @Test
+    void aLeaderThatACompleteFollowerRefusesResignsAndCatchesUp() throws Exception {
+        writeAndStop(Durability.FSYNC);
+        Folders.delete(first());
+        Folders.copy(older(), first());
+        restartWith(ALL);
+        await(() -> controller().current().leader().equals(Optional.of(TWO)));
+        assertHealed();
+    }
+
+    /// The followers were in sync when the leader was elected, but cannot make it resign.
     @Test
     void followersGiveUpWhatTheLeaderLacksIfTheTopicAllowsIt() throws Exception {
         writeAndStop(Durability.FSYNC);
         Folders.delete(first());
         Folders.copy(older(), first());
         lagMax = Duration.ofMillis(750);
+        unheard.addAll(List.of(TWO, THREE));
         restartWith(ALL);
         await(() -> controller().current().metadata().inSync().equals(List.of(ONE)));
         assertEquals(10, highWatermark(TWO));

@@ -130,6 +130,11 @@ public class FollowerPartition {
         return state == State.FOLLOWING;
     }
 
+    /// Whether the leader has shown that it lacks records which this replica knows to be committed (R12).
+    public boolean refusesLeader() {
+        return state == State.KEEPING;
+    }
+
     /// Returns for how long after the last tick further ticks only advance the clock, unless another event arrives. The
     /// host may skip all of those ticks but the last.
     public long restMillis() {

@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
 /// its log may be elsewhere (L10)      another replica leads, and nobody counts on this one
 /// ```
 ///
-/// In each case the replica asks to leave the in-sync set (see [IsrSelfRemoval]). While it waits for room, retention,
+/// In each case the replica asks to leave the in-sync set (see [IsrRemoval]). While it waits for room, retention,
 /// compaction and the leader's deletions continue. A log whose write has failed is reopened for that.
 ///
 /// Only the owner thread may call it, except for methods that say otherwise, such as [#mayFreeRoom].
@@ -49,7 +49,7 @@ public final class DiskFailureHandler {
     private final ReplicaLog log;
     private final RoleManager roles;
     private final PublishedView published;
-    private final IsrSelfRemoval selfRemoval;
+    private final IsrRemoval selfRemoval;
     private final RepairMachine machine = new RepairMachine();
     private @Nullable Repair repair;
     /// Whether the replica is out of service until its disk has room again.
@@ -65,7 +65,7 @@ public final class DiskFailureHandler {
         this.log = log;
         this.roles = roles;
         this.published = published;
-        this.selfRemoval = new IsrSelfRemoval(services.self());
+        this.selfRemoval = new IsrRemoval(services.self());
     }
 
     RepairMachine machine() {

@@ -14,6 +14,7 @@ import io.weirlog.replication.core.FollowerEffect;
 import io.weirlog.replication.core.FollowerEvent;
 import io.weirlog.replication.core.FollowerMessage;
 import io.weirlog.replication.core.FollowerPartition;
+import io.weirlog.replication.core.IsrProposal;
 import io.weirlog.replication.core.LogOutline;
 import io.weirlog.replication.core.RoomWait;
 import io.weirlog.replication.core.StreamSession;
@@ -60,6 +61,7 @@ public final class FollowerRole implements PartitionRole, LeaderLink.User {
     private final NewestMoved moved = new NewestMoved();
     private final FollowerInbox inbox = new FollowerInbox(this::step);
     private final DiscardCheck discard;
+    private final IsrRemoval leaderRemoval;
     private PartitionAssignment assignment;
 
     /// The offset at which the log restarts once the store has confirmed its records. The inbox is paused meanwhile.
@@ -80,6 +82,7 @@ public final class FollowerRole implements PartitionRole, LeaderLink.User {
         this.assignment = assignment;
         this.log = openLog;
         this.discard = DiscardCheck.ofFollower(services);
+        this.leaderRemoval = new IsrRemoval(assignment.leader().orElseThrow());
         this.hasRoom = !published.isFailed();
         this.link = services.links().to(assignment.leader().orElseThrow());
         this.follower = new FollowerPartition(
@@ -218,6 +221,21 @@ public final class FollowerRole implements PartitionRole, LeaderLink.User {
                 return;
             }
         }
+        if (follower.refusesLeader() && assignment.isComplete(services.self())) {
+            displaceLeader();
+        }
+    }
+
+    /// Asks that the leader leave the in-sync set (ADR 68). It has committed nothing while this replica was complete,
+    /// and the request fails if the partition has changed since.
+    private void displaceLeader() {
+        var leader = assignment.leader().orElseThrow();
+        var member = assignment.metadata().epochOf(leader).map(epoch -> new IsrProposal.Member(leader, epoch));
+        member.flatMap(_ -> leaderRemoval.ask(assignment, services.nowMillis()))
+                .ifPresent(proposal -> services.isrProposals()
+                        .propose(
+                                new IsrController.Change(assignment.id(), proposal, member),
+                                outcome -> host.whileIn(this, () -> leaderRemoval.answered(outcome), () -> {})));
     }
 
     private void run(FollowerEffect effect) throws IOException {
@@ -237,12 +255,15 @@ public final class FollowerRole implements PartitionRole, LeaderLink.User {
             case FollowerEffect.RestoreProducers(var producers, var done) -> restoreProducers(producers, done);
             case FollowerEffect.ReportLeaderLacks(var from) ->
                 LOG.error(
-                        "{}: this replica keeps its log and does not follow. Stop broker {}: it leads without the"
-                                + " committed records from offset {} to {}, though its election was clean (R12)",
+                        "{}: this replica keeps its log and does not follow. Broker {} leads without the"
+                                + " committed records from offset {} to {}, though its election was clean (R12). {}",
                         host.name(),
                         assignment.leader().orElseThrow(),
                         from,
-                        follower.highWatermark());
+                        follower.highWatermark(),
+                        assignment.isComplete(services.self())
+                                ? "It is asked to resign"
+                                : "It may have committed others since. To give those up, stop it and elect a leader");
             case FollowerEffect.NoteDroppedDeletes(var end) -> {
                 // A leader of version 0.1.0 does not report its dropped deletes, even for a log that is not compacted.
                 if (log.config().wasCompacted()) {

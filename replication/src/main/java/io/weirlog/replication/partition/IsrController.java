@@ -18,7 +18,7 @@ public interface IsrController {
             changes.stream().map(change -> (Result) new Result.Unknown()).toList());
 
     /// Asks for changes of in-sync sets, each decided individually. Completes normally, with one outcome for each
-    /// change in their order.
+    /// change in their order. All changes must be on behalf of the same broker.
     CompletableFuture<List<Result>> alter(List<Change> changes);
 
     /// Asks to move the start of a tiered partition. Completes normally, with whether that is committed.
@@ -29,7 +29,12 @@ public interface IsrController {
         return CompletableFuture.completedFuture(false);
     }
 
-    record Change(TopicPartition partition, IsrProposal proposal) {}
+    /// @param onBehalfOf the broker in whose name the change is proposed; empty for this one
+    record Change(TopicPartition partition, IsrProposal proposal, Optional<IsrProposal.Member> onBehalfOf) {
+        public Change(TopicPartition partition, IsrProposal proposal) {
+            this(partition, proposal, Optional.empty());
+        }
+    }
 
     sealed interface Result {
         /// @param leaderEpoch the leader epoch in which the partition is now

@@ -57,7 +57,12 @@ public final class IsrProposals {
     private List<Waiting> take() {
         lock.lock();
         try {
-            var batch = List.copyOf(waiting.subList(0, Math.min(waiting.size(), IsrController.CHANGES_MAX)));
+            var batch = waiting.stream()
+                    .limit(IsrController.CHANGES_MAX)
+                    .takeWhile(one -> one.change()
+                            .onBehalfOf()
+                            .equals(waiting.getFirst().change().onBehalfOf()))
+                    .toList();
             waiting.subList(0, batch.size()).clear();
             underWay = !batch.isEmpty();
             return batch;

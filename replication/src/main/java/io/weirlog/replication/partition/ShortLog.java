@@ -14,7 +14,7 @@ import java.util.Optional;
 /// | The controller counts as complete | The log is used |
 /// |---|---|
 /// | not this replica | at once; a power failure under `durability=page-cache` ends here |
-/// | this replica and others | once this replica has left the set ([IsrSelfRemoval]) |
+/// | this replica and others | once this replica has left the set ([IsrRemoval]) |
 /// | only this replica, which has no saved watermark | at once: the lost part may never have been committed |
 /// | only this replica, and the partition has no other | at once: nobody has more |
 /// | only this replica, and the topic allows unclean elections | at once (R12) |

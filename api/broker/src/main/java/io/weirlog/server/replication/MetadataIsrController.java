@@ -13,6 +13,7 @@ import io.weirlog.metadata.command.IsrChange;
 import io.weirlog.metadata.command.IsrResult;
 import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.command.MetadataReply;
+import io.weirlog.replication.core.IsrProposal;
 import io.weirlog.replication.partition.IsrController;
 import io.weirlog.server.Uuids;
 import java.util.List;
@@ -62,10 +63,14 @@ public final class MetadataIsrController implements IsrController, AutoCloseable
         if (epoch.isEmpty()) {
             return CompletableFuture.completedFuture(all(changes, new Result.Refused(false)));
         }
+        var proposer = changes.stream()
+                .findFirst()
+                .flatMap(Change::onBehalfOf)
+                .orElse(new IsrProposal.Member(self, epoch.get()));
         var command = new MetadataCommand.AlterIsr(
                 Uuids.newRequestId(),
-                self,
-                epoch.get(),
+                proposer.id(),
+                proposer.epoch(),
                 changes.stream().map(MetadataIsrController::change).toList());
         return propose(command).handle((reply, failure) -> outcomes(changes, reply, failure));
     }

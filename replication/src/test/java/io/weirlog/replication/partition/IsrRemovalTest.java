@@ -23,10 +23,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-class IsrSelfRemovalTest {
+class IsrRemovalTest {
     private static final BrokerId SELF = new BrokerId(1);
 
-    private final IsrSelfRemoval selfRemoval = new IsrSelfRemoval(SELF);
+    private final IsrRemoval selfRemoval = new IsrRemoval(SELF);
 
     private static PartitionAssignment assignment(int leader, long partitionEpoch, int... inSync) {
         var replicas = Stream.of(1, 2, 3).map(BrokerId::new).toList();
@@ -61,7 +61,7 @@ class IsrSelfRemovalTest {
     }
 
     private static void assertAsksEvery(long millis, PartitionAssignment assignment) {
-        var removal = new IsrSelfRemoval(SELF);
+        var removal = new IsrRemoval(SELF);
         for (var now = 0L; now < 10 * millis; now += millis) {
             assertTrue(removal.ask(assignment, now).isPresent(), "at " + now);
             removal.answered(new Result.Refused(false));

@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /// Removes a replica that cannot serve from the in-sync set, so that another replica leads and no append waits for it.
+/// The replica is this broker's own, or a leader that this broker's follower refuses.
 ///
 /// ```
 /// state    event                                     next
@@ -19,22 +20,22 @@ import java.util.OptionalLong;
 /// ```
 ///
 /// A partition's only replica stays in the set, because no other could take over.
-final class IsrSelfRemoval {
+final class IsrRemoval {
     /// The retry delay after a refused or lost request. It is short, because producers or the broker's start wait.
     private static final long RETRY_MILLIS = 500;
 
     /// The retry delay if a refusal may last until an operator acts. Each request adds an entry to the metadata log.
     private static final long SLOW_RETRY_MILLIS = 5_000;
 
-    private final BrokerId self;
+    private final BrokerId leaving;
     private long asked;
     private boolean waiting;
     private OptionalLong leftInEpoch = OptionalLong.empty();
     private OptionalLong askedInEpoch = OptionalLong.empty();
     private long askedMillis;
 
-    IsrSelfRemoval(BrokerId self) {
-        this.self = self;
+    IsrRemoval(BrokerId leaving) {
+        this.leaving = leaving;
     }
 
     /// Returns the proposal to send to the controller now, if any.
@@ -46,7 +47,7 @@ final class IsrSelfRemoval {
         }
         var others = new ArrayList<Member>();
         for (var replica : metadata.inSync()) {
-            if (!replica.equals(self)) {
+            if (!replica.equals(leaving)) {
                 var brokerEpoch = metadata.epochOf(replica);
                 if (brokerEpoch.isEmpty()) {
                     return Optional.empty();
@@ -63,7 +64,7 @@ final class IsrSelfRemoval {
 
     private boolean hasOthers(PartitionAssignment assignment) {
         var replicas = assignment.metadata().replicas();
-        return replicas.contains(self) && replicas.size() > 1;
+        return replicas.contains(leaving) && replicas.size() > 1;
     }
 
     private boolean hasLeft(PartitionAssignment assignment) {
@@ -80,8 +81,8 @@ final class IsrSelfRemoval {
     /// would cause an unclean election.
     private boolean mayHaveToStay(PartitionAssignment assignment) {
         var risksUncleanElection = assignment.elections().unclean()
-                && assignment.metadata().inSync().stream().allMatch(self::equals);
-        return assignment.isComplete(self) && (!assignment.hasCompleteBesides(self) || risksUncleanElection);
+                && assignment.metadata().inSync().stream().allMatch(leaving::equals);
+        return assignment.isComplete(leaving) && (!assignment.hasCompleteBesides(leaving) || risksUncleanElection);
     }
 
     void answered(Result outcome) {
@@ -98,7 +99,7 @@ final class IsrSelfRemoval {
         var metadata = assignment.metadata();
         return leftInEpoch.isPresent()
                 && metadata.partitionEpoch() >= leftInEpoch.getAsLong()
-                && !assignment.isComplete(self)
-                && !assignment.isLedBy(self);
+                && !assignment.isComplete(leaving)
+                && !assignment.isLedBy(leaving);
     }
 }
