@@ -31,6 +31,13 @@ final class BrokerReturns {
     /// The incarnation in which each broker was last seen in service.
     private final Map<BrokerId, UUID> served = new HashMap<>();
 
+    /// The brokers that came back from an older copy, and those that came back without a directory. Each stays here
+    /// until it has caught up and all partitions have leaders.
+    private final Set<BrokerId> copies = new HashSet<>();
+
+    private final Set<BrokerId> emptied = new HashSet<>();
+    private long followedIndex;
+
     /// @param image the metadata from before the registration, which may still fail or be repeated
     void registers(MetadataImage image, RegisterBroker next) {
         var id = next.brokerId();
@@ -44,8 +51,11 @@ final class BrokerReturns {
         }
         var end = PreviousShutdown.of(image.state(), former, next);
         var powerCuts = new HashMap<TopicPartition, LeaderEpoch>();
-        if ((end == PreviousShutdown.CLEAN || end == PreviousShutdown.UNCLEAN)
-                && next.directories().containsAll(former.directories())) {
+        if (!next.directories().containsAll(former.directories())) {
+            emptied.add(id);
+        } else if (end == PreviousShutdown.PARTLY_WIPED) {
+            copies.add(id);
+        } else {
             Optional.ofNullable(returns.get(id))
                     .filter(last ->
                             Set.of(former.incarnation(), next.incarnation()).contains(last.incarnation()))
@@ -93,6 +103,18 @@ final class BrokerReturns {
                 .forEach(broker -> served.put(broker.id(), broker.incarnation()));
         returns.keySet().removeIf(id -> image.broker(id).isEmpty());
         starting.removeIf(id -> !returns.containsKey(id) || (of(image, id).isPresent() && LogChoice.isLive(image, id)));
+        if (image.index() != followedIndex
+                && image.state().topics().leaderless().isEmpty()) {
+            followedIndex = image.index();
+            copies.removeIf(id -> hasCaughtUp(image, id));
+            emptied.removeIf(id -> hasCaughtUp(image, id));
+        }
+    }
+
+    private boolean hasCaughtUp(MetadataImage image, BrokerId id) {
+        return !starting.contains(id)
+                && image.partitions(each -> each.replicas().contains(id) && !LogChoice.isComplete(each, id))
+                        .isEmpty();
     }
 
     /// Whether the broker has registered and is on its way into service.
@@ -114,6 +136,14 @@ final class BrokerReturns {
                 .flatMap(replica -> of(image, replica).stream())
                 .anyMatch(
                         back -> partition.leaderEpoch().equals(back.powerCuts().get(id)));
+    }
+
+    /// Whether the cluster was put back from copies, and the partition's replicas are among them. A single copy or a
+    /// missing disk may be a mistake, which an operator can still put right.
+    boolean areCopies(PartitionImage partition) {
+        return copies.size() > 1
+                && partition.replicas().stream().anyMatch(copies::contains)
+                && partition.replicas().stream().noneMatch(emptied::contains);
     }
 
     private Optional<Return> of(MetadataImage image, BrokerId id) {

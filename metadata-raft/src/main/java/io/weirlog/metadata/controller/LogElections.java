@@ -29,6 +29,7 @@ import java.util.TreeSet;
 /// |---|---|---|
 /// | a complete replica returns from a crash | the other replicas, for a limited time | [LogChoice#afterCrash] |
 /// | a power failure has left no complete replica | all replicas | the most complete log leads |
+/// | older copies of several brokers have left none | all replicas | the same |
 /// | no leader, and the topic allows unclean elections | the running replicas, for a limited time | the same |
 ///
 /// The caller runs one round at a time: [#nextSurvey], [#decide], and the proposals. No report outlives its round.
@@ -154,7 +155,7 @@ public final class LogElections {
             var found = new HashMap<TopicPartition, Long>();
             image.state().topics().leaderless().stream()
                     .filter(id -> !image.partition(id).orElseThrow().review().isPending())
-                    .filter(id -> isBackFromPowerFailure(image, id) || hasConsent(image, id))
+                    .filter(id -> isBackIncomplete(image, id) || hasConsent(image, id))
                     .forEach(id -> found.put(id, leaderless.getOrDefault(id, nowMillis + waitMillis)));
             leaderless = found;
         }
@@ -169,11 +170,13 @@ public final class LogElections {
                 .toList();
     }
 
-    /// Whether all replicas are back after a power failure. If one of them were complete, it would already lead.
-    private boolean isBackFromPowerFailure(MetadataImage image, TopicPartition id) {
+    /// Whether all replicas are back after a power failure or from copies. A complete one would already lead.
+    private boolean isBackIncomplete(MetadataImage image, TopicPartition id) {
         var partition = image.partition(id).orElseThrow();
         return partition.replicas().stream().allMatch(replica -> LogChoice.isLive(image, replica))
-                && (!partition.lostPower().isEmpty() || returns.lostOnlyPower(image, id, partition));
+                && (!partition.lostPower().isEmpty()
+                        || returns.lostOnlyPower(image, id, partition)
+                        || returns.areCopies(partition));
     }
 
     /// Whether the topic allows unclean elections and a replica is live. Adding replicas may be empty and do not count.
@@ -279,6 +282,6 @@ public final class LogElections {
                 .allMatch(replica -> reported.contains(replica) && LogChoice.isLive(image, replica));
         return hasConsent(image, id)
                 ? allAreReady || nowMillis >= untilMillis
-                : allAreReady && isBackFromPowerFailure(image, id);
+                : allAreReady && isBackIncomplete(image, id);
     }
 }

@@ -12,6 +12,7 @@ import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.codec.CommandCodec;
 import io.weirlog.metadata.codec.SnapshotCodec;
 import io.weirlog.metadata.command.ElectionKind;
+import io.weirlog.metadata.command.IsrChange;
 import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.command.MetadataReply;
 import io.weirlog.metadata.core.MetadataMachine;
@@ -91,6 +92,54 @@ class LogElectionsTest {
         register(TWO, disk, 6, Optional.empty());
         report(TWO, 0, 0);
         assertEquals(Optional.empty(), leaderAfter(10 * WAIT_MILLIS));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {3, 4, 5})
+    void amongCopiesOfSeveralBrokersTheMostCompleteLogLeadsOnceAllHaveReported(int level) {
+        failAll(level, Map.of());
+        returnsFromCopy(ONE, 30);
+        assertEquals(Optional.empty(), leaderAfter(10 * WAIT_MILLIS));
+        returnsFromCopy(TWO, 60);
+        // A restart must not hide the copy.
+        returns(ONE, 30);
+        apply(Commands.unfence(2, epoch(TWO)));
+        reports.remove(TWO);
+        assertEquals(Optional.empty(), leaderAfter(10 * WAIT_MILLIS));
+
+        report(TWO, 60, 60);
+        assertEquals(Optional.of(TWO), leaderAfter(500));
+    }
+
+    @Test
+    void copiesWaitForAnOperatorIfADiskIsMissing() {
+        failAll(5, Map.of());
+        returnsFromCopy(ONE, 30);
+        returnsFromCopy(TWO, 60);
+        register(TWO, new UUID(9, 9), 1, Optional.empty());
+        report(TWO, 0, 0);
+        assertEquals(Optional.empty(), leaderAfter(10 * WAIT_MILLIS));
+    }
+
+    @Test
+    void aCopyThatHasCaughtUpDoesNotExcuseALaterOne() {
+        create(5, Map.of("min.insync.replicas", "1"));
+        returnsFromCopy(ONE, 30);
+        assertEquals(Optional.of(TWO), leaderAfter(500));
+        var both = List.of(new IsrChange.Member(ONE, epoch(ONE)), new IsrChange.Member(TWO, epoch(TWO)));
+        var join = new IsrChange(id(), partition().leaderEpoch(), partition().partitionEpoch(), both);
+        apply(new MetadataCommand.AlterIsr(Commands.request(), TWO, epoch(TWO), List.of(join)));
+        assertEquals(Optional.of(TWO), leaderAfter(500));
+
+        List.of(ONE, TWO).forEach(broker -> apply(Commands.fence(broker.value(), epoch(broker))));
+        returnsFromCopy(TWO, 40);
+        assertEquals(Optional.empty(), leaderAfter(10 * WAIT_MILLIS));
+    }
+
+    private void returnsFromCopy(BrokerId broker, long end) {
+        apply(new MetadataCommand.RecordGeneration(Commands.request(), broker, epoch(broker), disk(broker), 5));
+        register(broker, disk(broker), 4, Optional.empty());
+        report(broker, end, end);
     }
 
     @Test

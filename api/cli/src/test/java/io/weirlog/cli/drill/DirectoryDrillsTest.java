@@ -99,6 +99,27 @@ class DirectoryDrillsTest extends DrillBase {
     }
 
     @Test
+    @Drill(of = OLDER)
+    void allReplicasReturnFromCopiesOfDifferentTimes() throws Exception {
+        beginIdle(cluster(3, 1));
+        topics.create(ORDERS, Map.of(), 2, 3);
+        topics.write(ORDERS, 0, 3);
+        var second = copyOf(2);
+        topics.write(ORDERS, 3, 6);
+        var third = copyOf(3);
+        topics.write(ORDERS, 6, 9);
+        nodes.stop(2);
+        nodes.stop(3);
+
+        replace(dataDir(2), second);
+        replace(dataDir(3), third);
+        nodes.start(2, 3);
+
+        topics.assertContinues(ORDERS, 0, 6);
+        awaitHealthy();
+    }
+
+    @Test
     @Drill(of = "disks.md#syncs", runs = "disk accept-loss")
     void aJournalIsMissing() throws Exception {
         var partitions = beginWithTwoDisks().getFirst().resolve("partitions");
