@@ -170,8 +170,8 @@ public final class LogSlice implements AutoCloseable {
         }
     }
 
-    /// Validates the batches' checksums and offsets if a read has loaded some of their bytes from the disk, and reports
-    /// damage. It does nothing for bytes that have stayed in the page cache since they were written or validated.
+    /// Validates the batches' checksums and offsets if some of their bytes may have come from the disk, and reports
+    /// damage. It does nothing for bytes that this log has written or validated, and that no read has loaded since.
     ///
     /// @throws io.weirlog.log.storage.ColdReadException within [CachedReads#only], instead of validating
     public void validateLoaded() throws IOException {

@@ -35,6 +35,9 @@ final class Segment implements LogSlice.Pin {
     /// Whether all of the completed segment is on stable storage, indexes included. Only under the log's sync
     /// lock.
     private boolean durable;
+    /// Whether all batches of the file were appended through this object.
+    private volatile boolean beganEmpty;
+
     /// Whether the file is longer than its batches. Owner thread only.
     private boolean preallocated;
     /// Whether the log has released the segment or is about to. Its files may then be renamed or unlinked, and all
@@ -232,6 +235,9 @@ final class Segment implements LogSlice.Pin {
                 if (open == null) {
                     checkOpenable();
                     open = SegmentFile.open(context, file);
+                    if (!beganEmpty) {
+                        open.inherited();
+                    }
                     reader = open;
                 }
             }
@@ -391,6 +397,7 @@ final class Segment implements LogSlice.Pin {
         try {
             // An existing file of this name is left over from an undone roll, so its contents are discarded.
             segment.writer().truncate(0);
+            segment.beganEmpty = true;
             segment.transactions = TransactionIndex.create(context, baseOffset);
             if (context.config().preallocate()) {
                 segment.writer().write(context.config().rollBytes(0) - 1L, ByteBuffer.allocate(1));

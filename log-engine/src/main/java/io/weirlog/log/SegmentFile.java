@@ -20,11 +20,15 @@ import org.slf4j.LoggerFactory;
 final class SegmentFile implements Closeable {
     private static final Logger LOG = LoggerFactory.getLogger(SegmentFile.class);
 
+    /// The kernel loads whole folios, which may begin this far before the bytes that were asked for.
+    private static final long FOLIO_BYTES_MAX = 2 << 20;
+
     private final DamageReports reports;
     private final Path path;
     private final Storage.ReadableFile file;
     private final AtomicBoolean failed = new AtomicBoolean();
     private final UnvalidatedBytes unvalidated = new UnvalidatedBytes();
+    private volatile boolean isInherited;
 
     SegmentFile(DamageReports reports, Path path, Storage.ReadableFile file) {
         this.reports = reports;
@@ -41,10 +45,19 @@ final class SegmentFile implements Closeable {
         } catch (IOException e) {
             end = Long.MAX_VALUE; // The read reports the failure.
         }
-        unvalidated.add(position, end);
+        unvalidated.add(position - position % FOLIO_BYTES_MAX, end);
+    }
+
+    /// Notes that the file existed before its segment, so nothing is known of the origin of its cached pages.
+    void inherited() {
+        isInherited = true;
     }
 
     UnvalidatedBytes unvalidated() {
+        if (isInherited) {
+            loading(0);
+            isInherited = false;
+        }
         return unvalidated;
     }
 

@@ -164,7 +164,7 @@ public interface Storage {
             return false;
         }
 
-        /// Sets the listener that gets the position of each read of a client that has to wait for the disk.
+        /// Sets the listener that gets the position of each read that has to wait for the disk.
         default void onColdRead(LongConsumer listener) {}
 
         /// Memory-maps the first `sizeBytes` of the file until the arena is closed. The file must not be

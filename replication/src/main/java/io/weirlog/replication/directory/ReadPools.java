@@ -15,6 +15,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
 
 /// A storage that keeps waits for a disk away from threads that serve many clients.
 ///
@@ -78,7 +79,7 @@ public final class ReadPools extends ForwardingStorage implements AutoCloseable 
     private static final class Reader implements ReadableFile {
         private final ReadPool pool;
         private final ReadableFile file;
-        private volatile LongConsumer coldReads = _ -> {};
+        private volatile @Nullable LongConsumer coldReads;
 
         Reader(ReadPool pool, ReadableFile file) {
             this.pool = pool;
@@ -92,15 +93,21 @@ public final class ReadPools extends ForwardingStorage implements AutoCloseable 
 
         /// The listener comes first, because other readers find the bytes in the cache as soon as they are loaded.
         private <T> T load(long position, IoCall<T> read) throws IOException {
-            return pool.await(() -> {
-                coldReads.accept(position);
+            IoCall<T> noted = () -> {
+                Optional.ofNullable(coldReads).ifPresent(listener -> listener.accept(position));
                 return read.run();
-            });
+            };
+            return CachedReads.mayBlock() ? noted.run() : pool.await(noted);
+        }
+
+        /// Whether it makes no difference where the bytes come from, which spares the question to the kernel.
+        private boolean isIndifferent() {
+            return coldReads == null && CachedReads.mayBlock();
         }
 
         @Override
         public void read(long position, ByteBuffer target) throws IOException {
-            if (CachedReads.mayBlock() || file.isCached(position, target.remaining())) {
+            if (isIndifferent() || file.isCached(position, target.remaining())) {
                 file.read(position, target);
             } else {
                 var _ = load(position, () -> {
@@ -112,9 +119,11 @@ public final class ReadPools extends ForwardingStorage implements AutoCloseable 
 
         @Override
         public boolean tryLoad(long position, long count) throws IOException {
-            return CachedReads.mayBlock()
-                    ? file.tryLoad(position, count)
-                    : file.isCached(position, count) || load(position, () -> file.tryLoad(position, count));
+            if (file.isCached(position, count)) {
+                // The answer may be a second old, and a thread that may wait should be sure.
+                return !CachedReads.mayBlock() || file.tryLoad(position, count);
+            }
+            return load(position, () -> file.tryLoad(position, count));
         }
 
         @Override

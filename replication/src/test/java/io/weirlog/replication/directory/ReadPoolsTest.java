@@ -122,6 +122,19 @@ class ReadPoolsTest {
     }
 
     @Test
+    void theColdReadsOfThreadsThatMayWaitAreReportedToo() throws Exception {
+        var reported = new ArrayList<Long>();
+        try (var file = pools.openForRead(OTHER.resolve("log"))) {
+            file.onColdRead(reported::add);
+            for (long position : List.of(CACHED, COLD)) {
+                file.read(position, ByteBuffer.allocate(1));
+                var _ = file.tryLoad(position, 1);
+            }
+        }
+        assertEquals(List.of(COLD, COLD), reported);
+    }
+
+    @Test
     void theDeadlineEndsOnlyReadsThatHaveNotBegun() throws Exception {
         try (var pool = new ReadPool(1, Duration.ZERO)) {
             var first = clients.submit(() -> pool.await(() -> {
