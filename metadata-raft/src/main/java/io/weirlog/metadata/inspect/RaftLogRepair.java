@@ -7,6 +7,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.List;
 import java.util.Optional;
 
 /// Truncates the torn tail of a voter's log, after saving a copy.
@@ -15,6 +16,8 @@ import java.util.Optional;
 /// never acknowledged, and every start cuts it. Other damage at the end may have hit an acknowledged entry. It is cut
 /// only on request, and only for a sole voter: one that has peers must be removed and added again.
 public final class RaftLogRepair {
+    static final int COPIES_MAX = 5;
+
     private RaftLogRepair() {}
 
     public sealed interface Result {
@@ -90,12 +93,22 @@ public final class RaftLogRepair {
     }
 
     /// Returns a path for the copy outside the log's directory, where Ratis would mistake it for a segment.
-    private static Path unusedName(Path metadata, Path file) {
-        for (int number = 1; ; number++) {
-            var name = metadata.resolve("torn-" + number + "-" + file.getFileName());
-            if (!Files.exists(name)) {
-                return name;
-            }
+    /// The last number is used again, so repeated torn writes neither fill the disk nor displace the first copies.
+    private static Path unusedName(Path metadata, Path file) throws IOException {
+        int number = 1;
+        while (number < COPIES_MAX && !copies(metadata, number).isEmpty()) {
+            number++;
+        }
+        for (var former : copies(metadata, number)) {
+            Files.delete(former);
+        }
+        return metadata.resolve("torn-" + number + "-" + file.getFileName());
+    }
+
+    private static List<Path> copies(Path metadata, int number) throws IOException {
+        try (var entries = Files.list(metadata)) {
+            return entries.filter(entry -> String.valueOf(entry.getFileName()).startsWith("torn-" + number + "-"))
+                    .toList();
         }
     }
 

@@ -1,5 +1,6 @@
 package io.weirlog.metadata.inspect;
 
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -20,6 +21,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -151,7 +153,15 @@ class MetadataFilesTest {
         var snapshot = Files.createFile(file.resolveSibling("../sm/snapshot.1_1000"));
         assertEquals(new RaftLogRepair.Result.Whole(), RaftLogRepair.cutUnfinishedWrite(directory), "it was applied");
         Files.delete(snapshot);
-        assertInstanceOf(RaftLogRepair.Result.Cut.class, RaftLogRepair.cutUnfinishedWrite(directory));
+        var torn = Files.readAllBytes(file);
+        var copies = new HashSet<Path>();
+        for (int i = 0; i < RaftLogRepair.COPIES_MAX + 2; i++) {
+            Files.write(file, torn);
+            var cut = assertInstanceOf(RaftLogRepair.Result.Cut.class, RaftLogRepair.cutUnfinishedWrite(directory));
+            assertArrayEquals(torn, Files.readAllBytes(cut.copy().orElseThrow()));
+            copies.add(cut.copy().orElseThrow());
+        }
+        assertEquals(RaftLogRepair.COPIES_MAX, copies.size());
         assertEquals(start, Files.size(file));
         started(50_000).close();
     }

@@ -136,7 +136,7 @@ record QuorumStart(NodeConfig config, NodeIdentity identity, NodeTls tls, Path d
     /// Moves the stale metadata directory aside and returns its new path, so that the node can join the quorum again.
     private Path putAside() throws NodeStartException {
         try {
-            var aside = SetAside.rename(directory);
+            var aside = SetAside.renameBounded(directory);
             Files.createDirectory(directory);
             AtomicFile.syncDirectory(directory.toAbsolutePath().resolveSibling(""));
             return aside;

@@ -9,9 +9,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /// Takes parts of a node's directory out of use, and deletes only such parts.
 public final class SetAside {
+    static final int COPIES_MAX = 5;
+
     private SetAside() {}
 
     /// Renames a part of a stopped node's directory, or all its content, and returns the new path.
@@ -51,8 +54,21 @@ public final class SetAside {
         return aside;
     }
 
+    /// Renames an entry that the node sets aside by itself, under its lock. The last number is used again, so a
+    /// repeated cause neither fills the disk nor displaces the first copies.
+    public static Path renameBounded(Path path) throws IOException {
+        var parent = SmallFiles.directoryOf(path.toAbsolutePath());
+        var names = IntStream.rangeClosed(1, COPIES_MAX)
+                .mapToObj(number -> parent.resolve(NodeFiles.nameOf(path) + ".removed" + number))
+                .toList();
+        if (names.stream().allMatch(Files::exists)) {
+            deleteTree(names.getLast());
+        }
+        return rename(path);
+    }
+
     /// Renames an entry of a directory whose lock the caller holds, and returns the new path.
-    public static Path rename(Path path) throws IOException {
+    private static Path rename(Path path) throws IOException {
         var parent = SmallFiles.directoryOf(path.toAbsolutePath());
         var aside = Files.move(path, NodeFiles.unusedName(parent, NodeFiles.nameOf(path)));
         STORAGE.syncDirectory(parent);
@@ -67,6 +83,10 @@ public final class SetAside {
                 || !place.matches("(partitions/[^/]+\\.stray\\d*|" + NodeFiles.REMOVED + ")(/.*)?")) {
             throw new IOException(given + " is not set aside: only *.stray and *.removed can be deleted");
         }
+        deleteTree(path);
+    }
+
+    private static void deleteTree(Path path) throws IOException {
         try (var tree = Files.walk(path)) {
             for (var file : tree.toList().reversed()) {
                 Files.delete(file);

@@ -20,6 +20,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
@@ -57,6 +58,21 @@ class RepairsTest {
             assertRefused("stop it first", () -> NodeCopy.copy(linked, data.resolveSibling("copy")));
             assertRefused("stop it first", () -> Loss.ENDS.accept(data));
         }
+    }
+
+    @Test
+    void aNodeKeepsItsFirstAndItsLatestMetadata() throws IOException {
+        var kept = new TreeSet<Path>();
+        for (int i = 1; i <= SetAside.COPIES_MAX + 2; i++) {
+            var metadata = Files.createDirectory(data.resolve("metadata"));
+            Files.writeString(metadata.resolve("identity"), Integer.toString(i));
+            kept.add(SetAside.renameBounded(metadata));
+        }
+        var contents = new StringBuilder();
+        for (var copy : kept) {
+            contents.append(Files.readString(copy.resolve("identity")));
+        }
+        assertEquals("12347", contents.toString());
     }
 
     @Test
