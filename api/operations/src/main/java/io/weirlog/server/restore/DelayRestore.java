@@ -35,7 +35,8 @@ import java.util.stream.Stream;
 /// Delays the records of a checkpoint's [DelayCopy] again, for the pending topics of another cluster's backup.
 ///
 /// A topic gets no delivery before its restore has finished. So the parcels of an interrupted restore are still in
-/// `__delayed`, where a repetition finds their ids. Two restores at once send the same requests under the same ids.
+/// `__delayed`, where a repetition finds their ids. A concurrent restore may find only a part of another's transaction,
+/// so a request's id does not depend on the parcels that were found.
 final class DelayRestore {
     private final BackupContext context;
     private final ClusterCalls calls;
@@ -174,21 +175,18 @@ final class DelayRestore {
     }
 
     private void restore(int step, List<CopiedParcel> parcels) {
-        var absent = new LinkedHashMap<Target, List<DelayParcel>>();
+        var needed = new LinkedHashMap<Target, List<DelayParcel>>();
         for (var one : parcels) {
             var parcel = one.getParcel();
             var target = addressed.get(parcel.getTopicId());
             if (target != null && isNeeded(step, one, target.topic.plan()) && target.seen.add(parcel.getId())) {
                 target.records += parcel.getRecordCount();
-                if (!target.present.contains(parcel.getId())) {
-                    absent.computeIfAbsent(target, _ -> new ArrayList<>()).add(parcel);
-                }
+                needed.computeIfAbsent(target, _ -> new ArrayList<>()).add(parcel);
             }
         }
         if (!source.request().getValidateOnly()) {
             ClusterCalls.concurrently(
-                    absent.entrySet(),
-                    some -> some.getKey().topic.attempt(() -> put(some.getKey().topic, some.getValue())));
+                    needed.entrySet(), some -> some.getKey().topic.attempt(() -> put(some.getKey(), some.getValue())));
         }
     }
 
@@ -203,12 +201,14 @@ final class DelayRestore {
                 head == null ? 0 : head.end().value());
     }
 
-    private void put(TopicRestore topic, List<DelayParcel> parcels) {
+    private void put(Target target, List<DelayParcel> parcels) {
+        var topic = target.topic;
         var ids = ByteBuffer.allocate(Long.BYTES * (2 + parcels.size()))
                 .put(Uuids.bytes(topic.id()).toByteArray());
         parcels.forEach(parcel -> ids.putLong(parcel.getId()));
         long index = context.image().index();
         var batches = parcels.stream()
+                .filter(parcel -> !target.present.contains(parcel.getId()))
                 .map(parcel -> new DelayedBatch(
                         new DelayedBatch.Address(
                                 new TopicPartition(
@@ -220,10 +220,12 @@ final class DelayRestore {
                         0,
                         DelayCodec.content(parcel)))
                 .toList();
-        calls.retry(() -> context.delays()
-                .put()
-                .apply(UUID.nameUUIDFromBytes(ids.array()), batches)
-                .join());
+        if (!batches.isEmpty()) {
+            calls.retry(() -> context.delays()
+                    .put()
+                    .apply(UUID.nameUUIDFromBytes(ids.array()), batches)
+                    .join());
+        }
     }
 
     private long waiting(Target target) {

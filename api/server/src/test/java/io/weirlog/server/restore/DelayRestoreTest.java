@@ -32,9 +32,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -191,6 +194,55 @@ class DelayRestoreTest {
             assertEquals(List.of(), report.problems());
             assertEquals(Set.of("mail 3 0"), counts(report));
             await(() -> waiting(node, "mail") == 4);
+        }
+    }
+
+    /// The second restore finds one parcel of the first one's transaction, whose other markers are still under way.
+    @Test
+    void twoRestoresAtOnceDoubleNoJob() throws Exception {
+        String backup;
+        try (var old = start("old")) {
+            old.create("mail", 1, TIERED);
+            IntStream.range(0, 3).forEach(_ -> put(old, "mail", 1, LONG));
+            flush(old);
+            backup = RestoreFaultsTest.contextOf(old).own().name();
+        }
+        try (var node = start("new")) {
+            var real = RestoreFaultsTest.contextOf(node);
+            var put = real.delays().put();
+            var rest = new CompletableFuture<Runnable>();
+            var delays = new BackupContext.Delays(
+                    (id, parcels) -> {
+                        put.apply(UUID.randomUUID(), parcels.subList(0, 1)).join();
+                        rest.complete(() -> put.apply(id, parcels.subList(1, parcels.size()))
+                                .join());
+                        throw new CancellationException();
+                    },
+                    real.delays().census());
+            var first = new BackupContext(
+                    real.config(),
+                    real.store(),
+                    real.ownership(),
+                    real.topics(),
+                    real.metadata(),
+                    real.openings(),
+                    real.services(),
+                    real.schemas(),
+                    delays);
+            var run = new RestoreRun(first, new ClusterCalls(first, rest::isDone), Optional.empty(), _ -> {});
+            assertThrows(
+                    RuntimeException.class,
+                    () -> run.run(RestoreRequest.newBuilder().setBackup(backup).build()));
+            assertTrue(rest.isDone());
+
+            assertEquals(
+                    List.of(),
+                    restore(node.client(), RestoreOptions.cluster(backup)).problems());
+            rest.join().run();
+            put(node, "mail", 10, LONG);
+
+            await(() -> waiting(node, "mail") >= 13);
+            assertEquals(13, waiting(node, "mail"));
         }
     }
 

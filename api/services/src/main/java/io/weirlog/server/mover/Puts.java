@@ -99,7 +99,7 @@ public final class Puts {
 
     /// Delays the parcels of a backup again, in one transaction. They were checked at their first put.
     ///
-    /// @param requestId makes a repetition write nothing
+    /// @param requestId makes a repetition write nothing, even if that has only some of the parcels
     public CompletableFuture<WriteResponse> restore(UUID requestId, List<DelayedBatch> parcels) {
         long deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(MoverWrites.TIMEOUT_MILLIS);
         return steps(deadlineNanos).thenCompose(steps -> {
@@ -114,7 +114,7 @@ public final class Puts {
                             new TopicPartition(steps, some.getKey()),
                             some.getValue().stream().map(DelayCodec::encode)))
                     .toList();
-            var key = Optional.of(new WriteKey(requestId, parcels.size()));
+            var key = Optional.of(new WriteKey(requestId, 0));
             var plan = new WritePlan(key, parts, Optional.empty(), Optional.empty(), MoverWrites.TIMEOUT_MILLIS);
             return broker.writes().write(plan, broker.brokerLogs(), () -> {});
         });
