@@ -38,6 +38,8 @@ export interface QueueStatus
   paused: boolean;
   /** The gone jobs whose reason is known, such as `{ retention: 3 }`. */
   goneBy: Record<string, number>;
+  /** Dead letters that expired or were deleted before a kick. Absent if there are none. */
+  deletedLetters?: number;
 }
 
 /** Names a job. A {@link Job} is one too. */
@@ -94,7 +96,11 @@ export class Queues {
     const { paused, figures } = (await this.#cluster.call('QueueService/DescribeQueue', { queue })).summary!;
     const { put, repeated, kicked, delayed, ready, leased, waiting, dying, done, dead, deadLetters, gone } = figures!;
     const goneBy = Object.fromEntries(Object.entries<number>(figures!.goneBy ?? {}).filter(([, jobs]) => jobs > 0));
-    return { paused, put, repeated, kicked, delayed, ready, leased, waiting, dying, done, dead, deadLetters, gone, goneBy };
+    const { deletedLetters } = figures!;
+    return {
+      paused, put, repeated, kicked, delayed, ready, leased, waiting, dying, done, dead, deadLetters, gone, goneBy,
+      ...(deletedLetters > 0 && { deletedLetters }),
+    };
   }
 
   /** Stops handing out jobs until {@link resume}. Puts and settlements go on. */

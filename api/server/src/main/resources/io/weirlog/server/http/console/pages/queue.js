@@ -39,6 +39,7 @@ const totalsLine = (all = {}) => {
     ...['put', 'repeated', 'kicked', 'dying', 'dead'].map(name => span(`${count(all[name])} ${name}`)),
     span(`${count(all.gone)} gone`, reasons && ` (${reasons})`),
     number(all.suspects) > 0 && span(plural(all.suspects, 'suspect')),
+    number(all.deleted_letters) > 0 && span(`${plural(all.deleted_letters, 'dead letter')} deleted`),
     number(all.delayed_gone) > 0 && span(`${plural(all.delayed_gone, 'delayed job')} of deleted topics`));
 };
 
