@@ -38,6 +38,19 @@ brokerTest('dead jobs can be redriven or kicked', {}, async ({ client: { queues,
   }
 });
 
+brokerTest('letters that are deleted before a kick are counted', {}, async ({ client: { queues, topics }, topic, fill }) => {
+  const dead = `${topic}.dead`;
+  await topics.create(dead, { configs: { 'retention.queue': dead } });
+  await queues.create(topic, { deadTopic: dead });
+  await queues.create(dead, { deadTopic: '' });
+  await fill(['a']);
+  await queues.settle((await queues.take(topic))[0], 'bury');
+  await until(queues, dead, ({ ready }) => ready > 0);
+  assert.equal((await queues.status(topic)).deletedLetters, undefined);
+  await queues.settle((await queues.take(dead))[0], 'done');
+  await until(queues, topic, ({ deletedLetters }) => deletedLetters === 1);
+});
+
 brokerTest('a crashed job is a suspect, and dies at the crash limit', {}, async ({ client: { queues }, topic, fill }) => {
   await queues.create(topic, { deadTopic: '', leaseMs: 500, maxCrashes: 2 });
   await fill(['a']);
