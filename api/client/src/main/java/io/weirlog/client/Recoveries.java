@@ -5,11 +5,13 @@ import io.weirlog.v1.ChooseLogRequest;
 import io.weirlog.v1.ConflictingLog;
 import io.weirlog.v1.ContinueRecoveryRequest;
 import io.weirlog.v1.DescribeRecoveryRequest;
+import io.weirlog.v1.DescribeRecoveryResponse;
 import io.weirlog.v1.EndRecoveryRequest;
 import io.weirlog.v1.RecoveryServiceGrpc;
 import io.weirlog.v1.StoppedPartition;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -20,6 +22,14 @@ public final class Recoveries {
     private final UnaryCalls calls;
     private final Duration timeout;
 
+    /// The metadata under which a log was written.
+    public enum History {
+        /// The metadata that the controllers have now.
+        CURRENT,
+        /// The newer metadata that the controllers have lost.
+        LOST
+    }
+
     Recoveries(UnaryCalls calls) {
         this.calls = calls;
         this.timeout = calls.connections().config().requestTimeout();
@@ -27,8 +37,7 @@ public final class Recoveries {
 
     /// Returns the open recovery, or else the last one.
     public RecoveryDescription describe() {
-        var answer = calls.call(
-                RecoveryServiceGrpc.getDescribeRecoveryMethod(), DescribeRecoveryRequest.getDefaultInstance(), timeout);
+        var answer = status();
         var cause = new RecoveryDescription.Cause(
                 Instant.ofEpochSecond(answer.getOpenTime().getSeconds()),
                 answer.getForced(),
@@ -53,6 +62,11 @@ public final class Recoveries {
                 Optional.of(answer.getResumeReason()).filter(reason -> !reason.isEmpty()));
     }
 
+    private DescribeRecoveryResponse status() {
+        return calls.call(
+                RecoveryServiceGrpc.getDescribeRecoveryMethod(), DescribeRecoveryRequest.getDefaultInstance(), timeout);
+    }
+
     /// Stops waiting for the brokers that are down. A broker that has only just failed stays awaited until its session
     /// ends, and needs another call.
     ///
@@ -75,6 +89,36 @@ public final class Recoveries {
                 .setBrokerId(broker.value());
         return calls.call(RecoveryServiceGrpc.getChooseLogMethod(), request.build(), timeout)
                 .getChanged();
+    }
+
+    /// Resumes each partition in conflict with the most complete log of one history. It leaves the conflicts in which
+    /// no running broker has a log of that history, or all logs count as the same history.
+    ///
+    /// @return the partitions that have resumed
+    public List<PartitionRef> choose(History history) {
+        var resumed = new LinkedHashSet<PartitionRef>();
+        // A status lists a limited number of conflicts.
+        for (int before = -1; resumed.size() > before; ) {
+            before = resumed.size();
+            for (var stopped : status().getStoppedPartitionsList()) {
+                var partition = new PartitionRef(stopped.getTopic(), stopped.getPartition());
+                var best = bestLog(stopped, history == History.LOST);
+                if (best.isPresent() && !resumed.contains(partition)) {
+                    choose(partition, best.get());
+                    resumed.add(partition);
+                }
+            }
+        }
+        return List.copyOf(resumed);
+    }
+
+    private static Optional<BrokerId> bestLog(StoppedPartition stopped, boolean isLost) {
+        var logs = stopped.getLogsList();
+        return logs.stream()
+                .filter(log -> log.getMostComplete() && log.getLostHistory() == isLost)
+                .filter(log -> logs.stream().anyMatch(other -> other.getLostHistory() != isLost))
+                .map(log -> new BrokerId(log.getBrokerId()))
+                .findFirst();
     }
 
     /// Ends the recovery, which allows deletions again.

@@ -3,9 +3,12 @@ package io.weirlog.server;
 import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.weirlog.client.JobResult;
 import io.weirlog.client.PartitionRef;
+import io.weirlog.client.Recoveries;
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.metadata.MetadataImage;
@@ -21,6 +24,7 @@ import io.weirlog.testing.Folders;
 import io.weirlog.v1.AlterReassignmentsRequest;
 import io.weirlog.v1.CommitOffsetsRequest;
 import io.weirlog.v1.CreateTopicRequest;
+import io.weirlog.v1.FetchOffsetsRequest;
 import io.weirlog.v1.OffsetCommit;
 import io.weirlog.v1.PartitionMove;
 import io.weirlog.v1.Replicas;
@@ -29,9 +33,14 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -73,7 +82,7 @@ class OlderMetadataTest {
             create(topic, 1);
             cluster.node(1).write(topic, 0, 0, 3);
         }
-        commit(2);
+        commit("moved", 2);
         var lost = image();
         cluster.stop(2);
         putBack("node-1/metadata");
@@ -95,7 +104,7 @@ class OlderMetadataTest {
         assertEquals(List.of(new BrokerId(2)), partition("moved").replicas());
         assertTrue(image().state().nextProducerId() > lost.state().nextProducerId());
         assertEquals(lost.topic("__offsets").orElseThrow().id(), id("__offsets").topicId());
-        commit(4);
+        commit("moved", 4);
         propose(new HistoryRequest.End());
         cluster.restart(2);
         cluster.restart(1);
@@ -133,6 +142,54 @@ class OlderMetadataTest {
         cluster.stop(2);
         awaitValues("both", "0", "1");
         assertTrue(Files.size(log(1, "both-0.stray/00000000000000000000.log")) > 0);
+    }
+
+    @Test
+    void groupsAndQueuesOfTheLostHistoryGoBackToTheFork() throws Exception {
+        cluster.start(2);
+        create("jobs", 1, 2);
+        cluster.stop(2);
+        copyAndRestart("node-1");
+        cluster.start(2);
+        awaitInSync("jobs");
+        cluster.node(1).client().queues().create("jobs");
+        cluster.node(1).write("jobs", 0, 0, 100);
+        assertEquals(numbers(0, 100), workUntil("99"));
+        commit("jobs", 100);
+        int lostEpoch = cluster.node(1).fetch("jobs", 0, 99).getLastLeaderEpoch();
+        cluster.stop(2);
+        putBack("node-1");
+        cluster.start(1);
+        cluster.node(1).write("jobs", 0, 1_000, 1_120);
+        int currentEpoch = cluster.node(1).fetch("jobs", 0, 99).getLastLeaderEpoch();
+
+        cluster.start(2);
+
+        await(() -> RecoveryStatus.of(image()).conflicts().equals(List.of(id("jobs"))));
+        var recoveries = cluster.node(1).client().recoveries();
+        await(() -> recoveries.choose(Recoveries.History.CURRENT).equals(List.of(new PartitionRef("jobs", 0))));
+        awaitInSync("jobs");
+        assertEquals(numbers(1_000, 1_120), workUntil("1119"));
+        var offsets = FetchOffsetsRequest.newBuilder().setGroupId("g").build();
+        await(() -> cluster.node(1).groups().fetchOffsets(offsets).getOffsets(0).getNextOffset() == 0);
+        assertNotEquals(lostEpoch, currentEpoch);
+    }
+
+    private static Set<String> numbers(int from, int to) {
+        return IntStream.range(from, to).mapToObj(Integer::toString).collect(Collectors.toSet());
+    }
+
+    /// Finishes jobs until it has run the one with this value.
+    private Set<String> workUntil(String last) {
+        var queues = cluster.node(1).client().queues();
+        var done = new HashSet<String>();
+        await("job " + last, () -> {
+            var jobs = queues.take("jobs", 200, Duration.ofSeconds(1));
+            jobs.forEach(job -> done.add(job.record().valueText().orElseThrow()));
+            queues.settle(jobs, JobResult.done());
+            return done.contains(last);
+        });
+        return done;
     }
 
     @Test
@@ -276,12 +333,12 @@ class OlderMetadataTest {
     }
 
     /// A coordinator serves only once the metadata have reached the index in its records.
-    private void commit(long offset) {
+    private void commit(String topic, long offset) {
         var answer = cluster.node(1)
                 .groups()
                 .commitOffsets(CommitOffsetsRequest.newBuilder()
                         .setGroupId("g")
-                        .addOffsets(OffsetCommit.newBuilder().setTopic("moved").setNextOffset(offset))
+                        .addOffsets(OffsetCommit.newBuilder().setTopic(topic).setNextOffset(offset))
                         .build());
         assertFalse(answer.toString().contains("problem"), answer::toString);
     }

@@ -56,7 +56,9 @@ record ArchivePlan(
                         : OptionalInt.empty(),
                 switches,
                 KEEP_MILLIS,
-                ingredients.contains(Workload.QUEUES) ? Sequel.QUEUE : SEQUELS.get(random.nextInt(SEQUELS.size())));
+                ingredients.contains(Workload.QUEUES) && !ingredients.contains(Fault.OLDER_NODES)
+                        ? Sequel.QUEUE
+                        : SEQUELS.get(random.nextInt(SEQUELS.size())));
     }
 
     ArchivePlan later(long keep) {

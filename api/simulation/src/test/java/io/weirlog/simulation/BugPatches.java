@@ -79,7 +79,7 @@ final class BugPatches {
             case SOUND_DIRECTORY_DISTRUSTED ->
                 List.of(new Patch.Returns("io.weirlog.metadata.core.DirectoryRules", "isSound", false));
             case LEADER_EPOCHS_REPEAT ->
-                List.of(former("io.weirlog.metadata.core.HistoryRules", "jump", "epochAfter", "nextEpoch"));
+                List.of(former("io.weirlog.metadata.core.ReviewChange", "jumpPast", "epochAfter", "nextEpoch"));
             case FOUND_LOGS_NOT_ADOPTED -> List.of(new Patch.Skip("io.weirlog.metadata.core.LogAdoption", "adopt"));
             case LATER_HISTORY_OVERRULED ->
                 List.of(new Patch.Returns("io.weirlog.metadata.controller.LogReview", "holds", true));

@@ -86,7 +86,9 @@ public final class ClusterSim {
         this.groups = new SimGroups(this);
         this.transactions = new SimTransactions(this);
 
-        this.queues = plan.has(Workload.QUEUES) ? Optional.of(new SimQueues(this)) : Optional.empty();
+        this.queues = plan.has(Workload.QUEUES) && !plan.has(Fault.OLDER_NODES)
+                ? Optional.of(new SimQueues(this))
+                : Optional.empty();
         this.schemas = plan.has(Workload.SCHEMAS) && isFirst() ? Optional.of(new SimSchemas(this)) : Optional.empty();
         this.faults = new SimFaults(this);
         this.losses = new SimLosses(this);

@@ -53,8 +53,8 @@ record Exclusion(String name, Set<? extends Ingredient> these, Set<? extends Ing
             new Exclusion(
                     "two histories",
                     Set.of(Fault.OLDER_NODES),
-                    EnumSet.range(Workload.GROUPS, Workload.QUEUES),
-                    "the oracles follow a lost history only in the main topic, and only in a log without gaps"));
+                    EnumSet.range(Workload.SERVICE_CLIENTS, Workload.SCHEMAS),
+                    "their oracles know one history, and the main topic's follows two only in a log without gaps"));
 
     private static Set<Ingredient> union(Set<Fault> faults, Ingredient... more) {
         var all = new LinkedHashSet<Ingredient>(faults);

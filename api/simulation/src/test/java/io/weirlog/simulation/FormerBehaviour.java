@@ -5,7 +5,8 @@ import io.weirlog.common.Offset;
 import io.weirlog.coordinator.group.LastTransaction;
 import io.weirlog.coordinator.group.Topics;
 import io.weirlog.metadata.core.Feature;
-import io.weirlog.metadata.image.Recovery;
+import io.weirlog.metadata.core.MetadataState;
+import io.weirlog.metadata.image.PartitionLineage;
 import io.weirlog.record.RecordBatch;
 import io.weirlog.replication.partition.PartitionView;
 import java.util.Optional;
@@ -33,7 +34,7 @@ public final class FormerBehaviour {
     }
 
     /// [io.weirlog.replication.core.Bug#LEADER_EPOCHS_REPEAT]
-    public static LeaderEpoch nextEpoch(int known, Recovery.Cause cause) {
+    public static LeaderEpoch nextEpoch(MetadataState state, int known, PartitionLineage lineage) {
         return new LeaderEpoch(known + 1);
     }
 

@@ -198,8 +198,9 @@ final class ReplicaOracle {
         cluster.world.say(() -> copy + " leads epoch " + epoch + " from "
                 + view.log().logEndOffset() + ", watermark " + view.highWatermark());
         var other = truth.leaders.putIfAbsent(epoch.value(), name);
-        // Older metadata repeat epochs until they are noticed.
+        // Older metadata without leaps repeat epochs until they are noticed.
         var mayRepeat = truth.isForked()
+                && !cluster.rollback.hasUniqueEpochs()
                 && (!copy.life().feed().image().history().hasHadRecovery() || wasElectedBeforeRecovery(copy, epoch));
         check(other == null || other.equals(name) || mayRepeat, "R3: %s and %s lead in epoch %s", other, name, epoch);
         if (!truth.uncleanTakenOver && epoch.value() >= truth.uncleanEpoch) {

@@ -82,6 +82,7 @@ final class SimController {
     }
 
     private void admitted(SimLife life, BrokerEpoch epoch, long appliedIndex) {
+        tasks.elector().ifPresent(elector -> elector.heard(life.id()));
         step(new Event.Heard(
                 stream(life),
                 nowMillis(),

@@ -59,7 +59,7 @@ final class SimControllerTasks extends SimHost {
         var _ = new InternalTopicMaintenance(role, this::submit, feed, TOPIC_CHECK_INTERVAL);
         var _ = new Rebalancer(role, this::submitBalancing, feed, brokers, config);
         var probes = new LogProbes(identity, new BrokerFanOut(identity, connections, this::spawn));
-        var _ = new LogReviewer(role, new EraGate(role, this::submit, this::latest), this::latest, probes);
+        var _ = new LogReviewer(role, new EraGate(role, this::submit, this::latest, _ -> true), this::latest, probes);
         var logs = new LogReports(identity, connections, this::spawn);
         elector = Optional.of(new LogElector(
                 cluster.plan.sessionMillis(),

@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
@@ -37,6 +38,9 @@ final class SimRollback implements Activity {
     private final SimMetadata metadata;
     private final Random random;
     private final boolean forks;
+    private List<TopicPartition> unwitnessed = List.of();
+    private boolean hasUniqueEpochs;
+    private boolean isOver;
 
     /// A snapshot of the metadata and of some brokers' disks, all at one moment.
     ///
@@ -84,6 +88,13 @@ final class SimRollback implements Activity {
         world.tookEffect(forks ? Fault.OLDER_NODES : Fault.FORCE_SINGLE);
         world.say(() -> "rollback to metadata " + metadata.at(copy.position()).index() + (isForced ? ", forced" : ""));
         cluster.controller.replaceIn(1 + random.nextLong(300_000));
+        hasUniqueEpochs = metadata.at(copy.position()).has(Feature.UNIQUE_EPOCHS);
+        var witnesses = cluster.nodes().stream()
+                .filter(node -> isWitness(node, copy))
+                .map(SimNode::id)
+                .toList();
+        unwitnessed = MetadataImage.of(metadata.latest())
+                .partitions(partition -> Collections.disjoint(partition.inSyncReplicas(), witnesses));
         copy.disks().forEach((node, disk) -> {
             node.crash();
             node.putBack(disk);
@@ -93,7 +104,7 @@ final class SimRollback implements Activity {
         }
         HistoryRequest first = isForced
                 ? new HistoryRequest.Open(Optional.empty(), cluster.clients.wallMillis())
-                : new HistoryRequest.BeginEra();
+                : new HistoryRequest.BeginEra(true);
         metadata.rollBack(copy.position(), new MetadataCommand.AlterHistory(metadata.newRequest(), first));
         var areAllLate = forks && random.nextBoolean();
         cluster.nodes().stream()
@@ -111,6 +122,20 @@ final class SimRollback implements Activity {
                         .flatMap(mark -> HistoryPosition.parse(mark).stream())
                         .anyMatch(seen ->
                                 seen.index() > metadata.at(copy.position()).index());
+    }
+
+    /// Whether a complete replica of the partition remembers the lost history, if there is one.
+    boolean isWitnessed(TopicPartition id) {
+        return !unwitnessed.contains(id);
+    }
+
+    /// Whether the copy was at the feature level from which no leader epoch may repeat.
+    boolean hasUniqueEpochs() {
+        return hasUniqueEpochs;
+    }
+
+    boolean isOver() {
+        return isOver;
     }
 
     private void delay(SimNode node) {
@@ -156,6 +181,7 @@ final class SimRollback implements Activity {
             ClusterOracle.check(world.nowMicros() < untilMicros, "liveness: no recovery after 60 s: %s", why.get());
             cluster.runFor(LOOK_MICROS);
         }
+        isOver = true;
         cluster.noteOutage();
         if (forks) {
             cluster.oracle.recovery.endFork();

@@ -7,12 +7,12 @@ import java.util.function.Function;
 enum Workload implements Ingredient {
     PLAIN_WRITES(cluster -> cluster.producers.writers(false)),
     IDEMPOTENT_WRITES(cluster -> cluster.producers.writers(true)),
-    GROUPS(cluster -> cluster.groups),
+    GROUPS(cluster -> cluster.plan.has(Fault.OLDER_NODES) ? new SimForkedGroup(cluster) : cluster.groups),
     SERVICE_CLIENTS(SimServiceClients::new),
     COMPACTION(SimCompaction::new),
     TRANSACTIONS(cluster -> cluster.transactions),
     SCHEMAS(cluster -> cluster.schemas.orElseThrow()),
-    QUEUES(cluster -> cluster.queues.orElseThrow()),
+    QUEUES(cluster -> cluster.queues.isPresent() ? cluster.queues.get() : new SimForkedQueue(cluster)),
     ARCHIVE(cluster -> cluster.archive.orElseThrow());
 
     final Function<ClusterSim, Activity> activity;

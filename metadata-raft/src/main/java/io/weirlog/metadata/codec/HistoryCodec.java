@@ -1,19 +1,28 @@
 package io.weirlog.metadata.codec;
 
+import io.weirlog.common.BrokerId;
+import io.weirlog.common.Fork;
 import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.metadata.command.HistoryRequest;
 import io.weirlog.metadata.image.HistoryPosition;
 import io.weirlog.metadata.image.MetadataLineage;
+import io.weirlog.metadata.image.PartitionLineage;
 import io.weirlog.metadata.image.PartitionReview;
 import io.weirlog.metadata.image.Recovery;
 import io.weirlog.storage.v1.AlterHistoryRecord;
+import io.weirlog.storage.v1.BrokerForkRecord;
+import io.weirlog.storage.v1.ForkRecord;
 import io.weirlog.storage.v1.HistoryRecord;
 import io.weirlog.storage.v1.LogIdRecord;
+import io.weirlog.storage.v1.PartitionLineageRecord;
 import io.weirlog.storage.v1.PartitionReviewRecord;
 import io.weirlog.storage.v1.ReviewStage;
 import io.weirlog.storage.v1.ReviewStep;
 import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 
 /// Encodes the history and its recoveries, in commands, events and snapshots.
 public final class HistoryCodec {
@@ -25,7 +34,10 @@ public final class HistoryCodec {
     private HistoryCodec() {}
 
     public static HistoryRecord encoded(MetadataLineage history) {
-        var record = HistoryRecord.newBuilder().setOrigin(history.origin()).setSkipped(history.skipped());
+        var record = HistoryRecord.newBuilder()
+                .setOrigin(history.origin())
+                .setSkipped(history.skipped())
+                .setLeap(history.leap());
         history.eras().forEach(era -> record.addErasBuilder().setId(era.id()).setAfterIndex(era.afterIndex()));
         var recovery = history.recovery();
         var cause = recovery.cause();
@@ -60,7 +72,61 @@ public final class HistoryCodec {
                 Fields.brokers(stored.getExcusedList()),
                 new Recovery.Adopted(topics.toList(), partitions, stored.getAdoptedLogs()));
         var eras = record.getErasList().stream().map(era -> new MetadataLineage.Era(era.getId(), era.getAfterIndex()));
-        return new MetadataLineage(record.getOrigin(), eras.toList(), record.getSkipped(), recovery);
+        return new MetadataLineage(record.getOrigin(), eras.toList(), record.getSkipped(), recovery, record.getLeap());
+    }
+
+    static PartitionLineageRecord encoded(PartitionLineage lineage) {
+        var record = PartitionLineageRecord.newBuilder()
+                .setLeap(lineage.leap())
+                .setLeaps(lineage.leaps())
+                .addAllChoices(encoded(lineage.choices()));
+        lineage.forks().forEach(fork -> record.addForks(encoded(fork)));
+        return record.build();
+    }
+
+    static PartitionLineage decoded(PartitionLineageRecord record) throws MalformedRecordException {
+        if (record.getLeaps() < 0) {
+            throw new MalformedRecordException("a partition with " + record.getLeaps() + " leaps");
+        }
+        return new PartitionLineage(
+                record.getLeap(),
+                record.getLeaps(),
+                forks(record.getChoicesList()),
+                Fields.list(record.getForksList(), HistoryCodec::fork));
+    }
+
+    private static List<BrokerForkRecord> encoded(Map<BrokerId, Fork> forks) {
+        return forks.entrySet().stream()
+                .map(each -> BrokerForkRecord.newBuilder()
+                        .setBrokerId(each.getKey().value())
+                        .setFork(encoded(each.getValue()))
+                        .build())
+                .toList();
+    }
+
+    private static Map<BrokerId, Fork> forks(List<BrokerForkRecord> records) throws MalformedRecordException {
+        var forks = new TreeMap<BrokerId, Fork>();
+        for (var record : records) {
+            forks.put(Fields.brokerId(record.getBrokerId()), fork(record.getFork()));
+        }
+        return forks;
+    }
+
+    private static ForkRecord encoded(Fork fork) {
+        var record = ForkRecord.newBuilder().setOffset(fork.offset()).setMetadataIndex(fork.metadataIndex());
+        fork.trustedEnds()
+                .forEach((epoch, end) ->
+                        record.addTrustedBuilder().setLeaderEpoch(epoch).setEndOffset(end));
+        return record.build();
+    }
+
+    private static Fork fork(ForkRecord record) throws MalformedRecordException {
+        if (record.getOffset() < 0) {
+            throw new MalformedRecordException("a fork at offset " + record.getOffset());
+        }
+        var ends = new TreeMap<Integer, Long>();
+        record.getTrustedList().forEach(each -> ends.put(each.getLeaderEpoch(), each.getEndOffset()));
+        return new Fork(record.getOffset(), record.getMetadataIndex(), ends);
     }
 
     static PartitionReviewRecord encoded(PartitionReview review) {
@@ -87,7 +153,7 @@ public final class HistoryCodec {
     static AlterHistoryRecord encoded(HistoryRequest request) {
         var record = AlterHistoryRecord.newBuilder();
         switch (request) {
-            case HistoryRequest.BeginEra() -> record.setBeginEra(true);
+            case HistoryRequest.BeginEra(var cold) -> record.setBeginEra(true).setCold(cold);
             case HistoryRequest.Open(var seen, var nowMillis) -> {
                 var open = record.getOpenBuilder().setNowMillis(nowMillis);
                 seen.map(HistoryPosition::text).ifPresent(open::setSeen);
@@ -112,7 +178,8 @@ public final class HistoryCodec {
                         .setPartitionEpoch(verdict.partitionEpoch())
                         .setStep(STEPS.stored(verdict.step()))
                         .setBrokerId(verdict.broker().value())
-                        .addAllDiscarded(Fields.numbers(verdict.discarded())));
+                        .addAllDiscarded(Fields.numbers(verdict.discarded()))
+                        .addAllForks(encoded(verdict.forks())));
             }
             case HistoryRequest.Proceed() -> record.setProceed(true);
             case HistoryRequest.Choose(var id, var broker) ->
@@ -124,7 +191,7 @@ public final class HistoryCodec {
 
     static HistoryRequest decoded(AlterHistoryRecord record) throws MalformedRecordException {
         return switch (record.getRequestCase()) {
-            case BEGIN_ERA -> new HistoryRequest.BeginEra();
+            case BEGIN_ERA -> new HistoryRequest.BeginEra(record.getCold());
             case OPEN -> decoded(record.getOpen());
             case REPORT -> decoded(record.getReport());
             case SETTLE -> decoded(record.getSettle());
@@ -172,7 +239,8 @@ public final class HistoryCodec {
                     one.getPartitionEpoch(),
                     STEPS.constant(one.getStep()),
                     Fields.brokerId(one.getBrokerId()),
-                    Fields.brokers(one.getDiscardedList())));
+                    Fields.brokers(one.getDiscardedList()),
+                    forks(one.getForksList())));
         }
         return new HistoryRequest.Settle(verdicts);
     }

@@ -7,6 +7,7 @@ import io.weirlog.metadata.image.BrokerImage;
 import io.weirlog.metadata.image.ControllerImage;
 import io.weirlog.metadata.image.Cordon;
 import io.weirlog.metadata.image.PartitionImage;
+import io.weirlog.metadata.image.PartitionLineage;
 import io.weirlog.metadata.image.PartitionReview;
 import io.weirlog.metadata.image.Reassignment;
 import io.weirlog.metadata.image.TopicArchive;
@@ -120,6 +121,9 @@ final class ImageCodec {
         if (!partition.review().equals(PartitionReview.NONE)) {
             record.setReview(HistoryCodec.encoded(partition.review()));
         }
+        if (!partition.lineage().equals(PartitionLineage.NONE)) {
+            record.setLineage(HistoryCodec.encoded(partition.lineage()));
+        }
         partition.cleanSince().ifPresent(epoch -> record.setCleanSinceEpoch(epoch.value()));
         partition
                 .reassignment()
@@ -148,7 +152,8 @@ final class ImageCodec {
                             ? Optional.of(new LeaderEpoch(record.getCleanSinceEpoch()))
                             : Optional.empty(),
                     Fields.brokers(record.getLostPowerList()),
-                    record.hasReview() ? HistoryCodec.decoded(record.getReview()) : PartitionReview.NONE);
+                    record.hasReview() ? HistoryCodec.decoded(record.getReview()) : PartitionReview.NONE,
+                    record.hasLineage() ? HistoryCodec.decoded(record.getLineage()) : PartitionLineage.NONE);
         } catch (InvariantViolation e) {
             throw new MalformedRecordException("an inconsistent partition", e);
         }

@@ -2,6 +2,7 @@ package io.weirlog.metadata.command;
 
 import io.weirlog.common.BrokerEpoch;
 import io.weirlog.common.BrokerId;
+import io.weirlog.common.Fork;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.metadata.image.HistoryPosition;
 import java.util.Collections;
@@ -15,7 +16,13 @@ public sealed interface HistoryRequest {
     int ITEMS_MAX = 1_000;
 
     /// The first command of an active controller. The era takes its id from the request id, which must be random.
-    record BeginEra() implements HistoryRequest {}
+    ///
+    /// @param cold whether the controller had no running predecessor, so that its metadata may be a copy
+    record BeginEra(boolean cold) implements HistoryRequest {
+        public BeginEra() {
+            this(false);
+        }
+    }
 
     /// Opens a recovery, unless the history contains the position.
     ///
@@ -62,9 +69,21 @@ public sealed interface HistoryRequest {
 
     /// @param broker whose log the verdict is about
     /// @param discarded the replicas whose logs cannot follow the leader's
-    record Verdict(TopicPartition id, long partitionEpoch, Step step, BrokerId broker, List<BrokerId> discarded) {
+    /// @param forks the fork that results if the partition continues with a broker's log, from feature level 5 on
+    record Verdict(
+            TopicPartition id,
+            long partitionEpoch,
+            Step step,
+            BrokerId broker,
+            List<BrokerId> discarded,
+            Map<BrokerId, Fork> forks) {
         public Verdict {
             discarded = List.copyOf(discarded);
+            forks = Collections.unmodifiableMap(new TreeMap<>(forks));
+        }
+
+        public Verdict(TopicPartition id, long partitionEpoch, Step step, BrokerId broker, List<BrokerId> discarded) {
+            this(id, partitionEpoch, step, broker, discarded, Map.of());
         }
     }
 

@@ -1,10 +1,13 @@
 package io.weirlog.metadata.controller;
 
+import io.weirlog.common.ArchiveHead;
 import io.weirlog.common.BrokerId;
+import io.weirlog.common.Fork;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.command.HistoryRequest.Step;
 import io.weirlog.metadata.command.HistoryRequest.Verdict;
+import io.weirlog.metadata.core.Feature;
 import io.weirlog.metadata.core.TopicConfigs;
 import io.weirlog.metadata.image.BrokerLists;
 import io.weirlog.metadata.image.PartitionImage;
@@ -15,13 +18,15 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /// Decides from the logs of one partition how its recovery goes on (ADR 40).
 ///
-/// Two histories may have given the same leader epoch to different records. So the review also compares the last batch
-/// that two logs should share by their epochs.
+/// Below feature level 5, two histories may have given the same leader epoch to different records. So the review also
+/// compares the last batch that two logs should share by their epochs. From that level on, equal epochs are a proof
+/// where that batch is gone, and a verdict names the forks (ADR 66).
 public final class LogReview {
     /// @param checksums the checksums of the batches that end at the [probed][#probes] offsets, except deleted or
     ///     compacted ones
@@ -55,6 +60,7 @@ public final class LogReview {
     private final PartitionImage partition;
     private final PartitionReview review;
     private final Map<BrokerId, Log> logs;
+    private final boolean hasUniqueEpochs;
 
     /// @param logs the logs of the replicas that have answered in the partition's current leader epoch
     public LogReview(MetadataImage image, TopicPartition id, Map<BrokerId, Log> logs) {
@@ -63,6 +69,7 @@ public final class LogReview {
         this.partition = image.partition(id).orElseThrow();
         this.review = partition.review();
         this.logs = logs;
+        this.hasUniqueEpochs = Feature.UNIQUE_EPOCHS.isIn(image.featureLevel());
     }
 
     /// Whether the logs of the partition could lead to a verdict now.
@@ -155,7 +162,7 @@ public final class LogReview {
     /// The most complete log of one history. Among equal ones, the log that has deleted the least wins.
     private Optional<Log> best(boolean isForeign) {
         var ends = answers()
-                .filter(log -> review.foreign().contains(log.broker()) == isForeign)
+                .filter(log -> isForeign(log) == isForeign)
                 .map(Log::end)
                 .sorted(Comparator.comparing((LogEnd end) -> !review.holders().contains(end.broker()))
                         .thenComparingLong(LogEnd::startOffset))
@@ -174,36 +181,47 @@ public final class LogReview {
         if (foreign.startOffset() < end || own.end().startOffset() >= end) {
             return false;
         }
+        boolean hasEqualEpochs = own.end().commonEnd(foreign) == end;
+        // Readers go back to the fork, so a choice is needed only for records that are left in the archive.
+        if (hasUniqueEpochs && (hasEqualEpochs || !isTiered())) {
+            return false;
+        }
         var epochs = own.end().epochs();
         // A full list may leave out older epochs, so the start of its oldest one is unknown.
         boolean isOverwritten = !foreign.epochs().isEmpty()
                 && IntStream.range(0, Math.min(epochs.size(), LogEnd.EPOCHS_MAX - 1))
                         .anyMatch(i -> epochs.get(i).epoch() > foreign.lastEpoch() && own.startOf(i) < end);
         // Equal epochs are a proof only after `force-single`, which lets them jump before any client writes.
-        boolean isProven =
-                image.history().recovery().cause().forced() && own.end().commonEnd(foreign) == end;
+        boolean isProven = image.history().recovery().cause().forced() && hasEqualEpochs;
         return isOverwritten || (!isProven && isArchivedByLostHistory(end));
     }
 
     /// Whether a log that begins at `start` has left records in the archive that the current head does not name.
     private boolean isArchivedByLostHistory(long start) {
-        var topic = image.topic(id.topicId()).orElseThrow();
-        long archivedEnd = topic.archiveHead(id.partition())
-                .map(head -> head.end().value())
-                .orElse(0L);
-        return start > archivedEnd && TopicConfigs.effective(topic.configs()).isTiered();
+        return isTiered() && start > head().map(head -> head.end().value()).orElse(0L);
+    }
+
+    private boolean isTiered() {
+        return TopicConfigs.effective(image.topic(id.topicId()).orElseThrow().configs())
+                .isTiered();
+    }
+
+    private Optional<ArchiveHead> head() {
+        return image.topic(id.topicId()).orElseThrow().archiveHead(id.partition());
     }
 
     private static boolean holds(Log one, Log other) {
         return one.equals(other) || (one.written().covers(other.written()) && !differ(one, other));
     }
 
-    /// Whether `winner` may replace `own`. Equal epochs do not suffice, because clients may just have written to `own`.
-    private static boolean mayDisplace(Log winner, Log own) {
+    /// Whether `winner` may replace `own`. Repeated epochs do not suffice, because clients may just have written to it.
+    private boolean mayDisplace(Log winner, Log own) {
         boolean isEmpty = own.end().startOffset() == own.end().endOffset();
+        boolean isProven = hasUniqueEpochs
+                && winner.end().commonEnd(own.end()) == own.end().endOffset();
         return winner.equals(own)
                 || (holds(winner, own)
-                        && (isEmpty || haveEqualBatch(winner, own).isPresent()));
+                        && (isEmpty || isProven || haveEqualBatch(winner, own).isPresent()));
     }
 
     /// Whether an earlier recovery went on without the log's last records. An ordinary election drops only
@@ -251,6 +269,52 @@ public final class LogReview {
     }
 
     private Optional<Verdict> verdictOf(Step step, BrokerId broker, List<BrokerId> discarded) {
-        return Optional.of(new Verdict(id, partition.partitionEpoch(), step, broker, discarded));
+        var forks = new TreeMap<BrokerId, Fork>();
+        answers().filter(_ -> hasUniqueEpochs).forEach(log -> {
+            var fork = switch (step) {
+                case CONFLICT -> Optional.of(forkOfChoice(log));
+                case LEAD -> log.broker().equals(broker) ? forkOfLeader(log) : Optional.<Fork>empty();
+                case ADMIT -> partition.leader().filter(log.broker()::equals).flatMap(_ -> forkOfLeader(log));
+                case STOP, SET_ASIDE -> Optional.<Fork>empty();
+            };
+            fork.ifPresent(found -> forks.put(log.broker(), found));
+        });
+        return Optional.of(new Verdict(id, partition.partitionEpoch(), step, broker, discarded, forks));
+    }
+
+    /// The current log's epochs vouch for no reader, which may have arrived with a position from the lost log.
+    private Fork forkOfChoice(Log kept) {
+        long offset = firstFork(kept, answers()).orElse(kept.end().endOffset());
+        boolean isTrusted = isForeign(kept) && answers().noneMatch(other -> differ(kept, other));
+        return isTrusted ? forksOf(kept).lenient(offset, false) : LogForks.strict(offset);
+    }
+
+    /// A log can continue another one whose deleted records differed. A skipped broker may have had more records.
+    private Optional<Fork> forkOfLeader(Log kept) {
+        boolean mayLackRecords =
+                review.isStopped() && !image.history().recovery().excused().isEmpty();
+        return firstFork(kept, answers().filter(other -> isForeign(other) != isForeign(kept)))
+                .map(offset -> forksOf(kept).lenient(offset, !review.isStopped()))
+                .or(() -> Optional.of(LogForks.strict(kept.end().endOffset())).filter(_ -> mayLackRecords));
+    }
+
+    private Optional<Long> firstFork(Log kept, Stream<Log> others) {
+        return others.filter(other -> !other.equals(kept))
+                .flatMap(other -> forksOf(kept).from(other.end(), differ(kept, other)).stream())
+                .min(Comparator.naturalOrder());
+    }
+
+    private LogForks forksOf(Log kept) {
+        long start = kept.end().startOffset();
+        return new LogForks(
+                kept.end(),
+                isTiered()
+                        ? Math.min(
+                                start, head().map(head -> head.start().value()).orElse(start))
+                        : start);
+    }
+
+    private boolean isForeign(Log log) {
+        return review.foreign().contains(log.broker());
     }
 }

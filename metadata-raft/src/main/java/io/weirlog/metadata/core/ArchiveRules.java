@@ -107,8 +107,6 @@ final class ArchiveRules {
                     || !replaces(change, topic.orElseThrow().archiveHead(id.partition()))) {
                 return invalid("a partition's archive has changed meanwhile: repeat the command");
             }
-            int epoch = Math.max(
-                    partition.get().leaderEpoch().value(), change.leaderEpoch().value());
             // Keep the current start offset: records may have been deleted meanwhile, without a new head version.
             var head = topic.orElseThrow()
                     .archiveHead(id.partition())
@@ -116,8 +114,8 @@ final class ArchiveRules {
                     .map(own -> change.head().from(own.start()))
                     .orElse(change.head());
             events.add(new MetadataEvent.ArchiveHeadChanged(id, head.withVersion(state.index())));
-            events.add(new ReviewChange(state, topic.orElseThrow(), partition.get())
-                    .jumped(new LeaderEpoch(epoch).next(), 0, false));
+            events.add(
+                    new ReviewChange(state, topic.orElseThrow(), partition.get()).renewedAfter(change.leaderEpoch()));
         }
         return HistoryRules.done(state, events);
     }

@@ -49,7 +49,8 @@ final class ElectionRules {
                 events.add(verdict.event().get());
             }
         }
-        return new Decision(events, new MetadataReply.LeadersElected(results, state.index()));
+        return new Decision(
+                HistoryRules.withForkNotice(state, events), new MetadataReply.LeadersElected(results, state.index()));
     }
 
     private static boolean isOutdated(MetadataState state, ElectLeaders command, TopicPartition id) {

@@ -155,6 +155,10 @@ public enum Feature {
     EXPLAINED_CUTS(
             5,
             "A follower of a compacted topic keeps no copy of records that its leader has, and health reports more losses."),
+    /// Leader epochs leap after a cold start of the controllers, and partitions record their forks (M5, M7).
+    UNIQUE_EPOCHS(
+            5,
+            "Metadata that went back use no leader epoch twice, and a recovery moves groups and queues back to the fork."),
     /// Brokers coordinate the schema registry, and own the topic `__schemas`.
     SCHEMAS(4, "Brokers with schemas.port serve a schema registry."),
     /// A committed offset also stores where the group began to read its leader epoch.

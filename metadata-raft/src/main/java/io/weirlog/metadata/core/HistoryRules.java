@@ -14,17 +14,19 @@ import io.weirlog.metadata.image.BrokerLists;
 import io.weirlog.metadata.image.HistoryPosition;
 import io.weirlog.metadata.image.MetadataLineage;
 import io.weirlog.metadata.image.PartitionImage;
+import io.weirlog.metadata.image.PartitionLineage;
 import io.weirlog.metadata.image.PartitionReview;
 import io.weirlog.metadata.image.Recovery;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.stream.Stream;
 
 /// Begins eras, and opens and ends recoveries (ADR 40).
 ///
 /// A recovery must not repeat an id or an epoch (M5), although no surviving node may know the last ones. So the
 /// counters jump to values that are derived from the time, and rise faster than a cluster uses them. If the clock is
-/// behind, they jump by a fixed margin instead.
+/// behind, they jump by a fixed margin instead. From feature level 5 on, leader epochs also leap at random (ADR 66).
 final class HistoryRules {
     /// Indexes stay below 2^53, so that JavaScript reads them exactly.
     private static final long IDS_PER_MILLI = 1_000;
@@ -33,6 +35,9 @@ final class HistoryRules {
     /// Leader epochs have only 31 bits, so a recovery derives them from the seconds between 2020 and 2080.
     private static final long CLOCK_MILLIS_MIN = 1_577_836_800_000L;
     private static final long CLOCK_MILLIS_MAX = 3_471_292_800_000L;
+    /// A clock that is far ahead leaves half of the epochs for leaps.
+    private static final int LEAP_CLOCK_SECONDS_MAX = 1 << 30;
+
     private static final int PRODUCER_ID_RANGES = 1 << 16;
     private static final long PRODUCER_IDS_PER_RANGE = 1L << 26;
 
@@ -42,10 +47,10 @@ final class HistoryRules {
     static Decision alter(MetadataState state, MetadataCommand.AlterHistory command, long formerIndex) {
         var era = era(command.requestId(), formerIndex);
         return switch (command.request()) {
-            case HistoryRequest.BeginEra() ->
-                done(
-                        state,
-                        List.of(new MetadataEvent.HistoryChanged(state.history().with(era, 0))));
+            case HistoryRequest.BeginEra(var cold) -> {
+                var history = state.history().with(era, 0);
+                yield done(state, List.of(new MetadataEvent.HistoryChanged(cold ? leaping(state, history) : history)));
+            }
             case HistoryRequest.Open open -> open(state, open, era);
             case HistoryRequest.Report report -> LogAdoption.of(state, report);
             case HistoryRequest.Settle(var verdicts) -> settle(state, verdicts);
@@ -53,7 +58,7 @@ final class HistoryRules {
             case HistoryRequest.Choose(var id, var broker) ->
                 ReviewChange.of(state, id)
                         .flatMap(change -> change.chosen(broker))
-                        .map(event -> done(state, List.of(event)))
+                        .map(event -> done(state, withForkNotice(state, List.of(event))))
                         .orElseGet(() -> invalid("no recovery has stopped the partition, or broker " + broker
                                 + " has no replica of it in service"));
             case HistoryRequest.End() -> end(state);
@@ -102,8 +107,7 @@ final class HistoryRules {
         for (var topic : state.topics().byNames()) {
             if (TopicConfigs.effective(topic.configs()).isTiered()) {
                 topic.partitions()
-                        .forEach(partition -> events.add(new ReviewChange(state, topic, partition)
-                                .jumped(partition.leaderEpoch().next(), 0, false)));
+                        .forEach(partition -> events.add(new ReviewChange(state, topic, partition).renewed()));
             }
         }
         return done(state, events);
@@ -116,13 +120,13 @@ final class HistoryRules {
         long index = idAfter(Math.max(state.index(), cause.seenIndex()), cause);
         var events = new ArrayList<MetadataEvent>();
         events.add(new MetadataEvent.HistoryChanged(
-                state.history().with(era, index - state.index()).with(recovery)));
+                leaping(state, state.history().with(era, index - state.index()).with(recovery))));
+        var opened = state.evolve(events.getFirst());
         events.add(new MetadataEvent.ProducerIdsAllocated(producerIdAfter(state.nextProducerId(), cause, era)));
         events.addAll(IdRules.reservedUpTo(state, IdRules.schemaIdAfter(state.nextSchemaId(), cause.atMillis())));
         for (var topic : state.topics().byNames()) {
             for (var partition : topic.partitions()) {
-                events.add(new ReviewChange(state, topic, partition)
-                        .jumped(epochAfter(partition.leaderEpoch().value(), cause), index, cause.forced()));
+                events.add(new ReviewChange(opened, topic, partition).jumped(index, cause.forced()));
             }
         }
         return new Decision(events, new MetadataReply.Done(index));
@@ -140,8 +144,16 @@ final class HistoryRules {
         return byClock > known ? byClock : known + ID_MARGIN;
     }
 
-    static LeaderEpoch epochAfter(int known, Recovery.Cause cause) {
-        int byClock = seconds(cause.atMillis());
+    private static MetadataLineage leaping(MetadataState state, MetadataLineage history) {
+        return state.has(Feature.UNIQUE_EPOCHS) ? history.leaping() : history;
+    }
+
+    /// Returns the last recovery's leader epoch for a partition that has used `known`.
+    static LeaderEpoch epochAfter(MetadataState state, int known, PartitionLineage lineage) {
+        int byClock = seconds(state.history().recovery().cause().atMillis());
+        if (state.history().leap() != 0) {
+            return lineage.epochBeyond(Math.max(known, Math.min(byClock, LEAP_CLOCK_SECONDS_MAX)), state.history());
+        }
         // Elections can come faster than one a second, so a clock that is only just ahead does not suffice.
         return new LeaderEpoch(Math.max(byClock, Math.addExact(known, Recovery.EPOCH_MARGIN)));
     }
@@ -165,7 +177,19 @@ final class HistoryRules {
                     .flatMap(change -> change.settled(verdict))
                     .ifPresent(event -> events.putIfAbsent(verdict.id(), event));
         }
-        return done(state, List.copyOf(events.values()));
+        return done(state, withForkNotice(state, List.copyOf(events.values())));
+    }
+
+    /// Announces new forks as a change of the history. Coordinators do not look at each change of a partition.
+    static List<MetadataEvent> withForkNotice(MetadataState state, List<MetadataEvent> events) {
+        boolean hasForked = events.stream()
+                .anyMatch(event -> event instanceof MetadataEvent.PartitionChanged changed
+                        && changed.partition().lineage().forks().stream()
+                                .anyMatch(fork -> fork.metadataIndex() == state.index()));
+        return hasForked
+                ? Stream.concat(events.stream(), Stream.of(new MetadataEvent.HistoryChanged(state.history())))
+                        .toList()
+                : events;
     }
 
     /// Stops waiting for fenced brokers. An unfenced broker reports within a second, or is fenced within a session.

@@ -5,6 +5,7 @@ import io.weirlog.metadata.command.HistoryRequest;
 import io.weirlog.metadata.command.MetadataEvent;
 import io.weirlog.metadata.image.BrokerLists;
 import io.weirlog.metadata.image.PartitionImage;
+import io.weirlog.metadata.image.PartitionLineage;
 import io.weirlog.metadata.image.PartitionReview;
 import io.weirlog.metadata.image.Recovery;
 import io.weirlog.metadata.image.TopicImage;
@@ -134,13 +135,14 @@ final class LogAdoption {
                 List.of(report.broker()),
                 List.of(),
                 Optional.empty(),
-                HistoryRules.epochAfter(0, state.history().recovery().cause()),
+                HistoryRules.epochAfter(state, 0, PartitionLineage.NONE),
                 state.index(),
                 List.of(),
                 Optional.empty(),
                 Optional.empty(),
                 List.of(),
-                PartitionReview.NONE.at(PartitionReview.Stage.COLLECTING, List.of()));
+                PartitionReview.NONE.at(PartitionReview.Stage.COLLECTING, List.of()),
+                PartitionLineage.NONE.afterRecovery(state.history()));
     }
 
     private void add(MetadataEvent event) {

@@ -5,12 +5,15 @@ import io.weirlog.common.LeaderEpoch;
 import io.weirlog.metadata.command.RejectReason;
 import io.weirlog.metadata.image.BrokerImage;
 import io.weirlog.metadata.image.PartitionImage;
+import io.weirlog.metadata.image.PartitionLineage;
+import io.weirlog.metadata.image.PartitionReview;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /// A range of partitions to create. Explicit replica assignments are validated; otherwise replicas are placed here.
 ///
@@ -136,20 +139,46 @@ record NewPartitions(
                 ? ReplicaPlacement.place(count, replicationFactor, candidates(state, siblings))
                 : replicas;
         var partitions = new ArrayList<PartitionImage>(count);
+        boolean mayBeInOtherHistory =
+                siblings.stream().anyMatch(one -> one.lineage().predatesLeapOf(state.history()));
         for (var chosen : placed) {
-            partitions.add(create(state, first + partitions.size(), chosen));
+            partitions.add(create(state, first + partitions.size(), chosen, mayBeInOtherHistory));
         }
         return partitions;
     }
 
     /// Creates a partition whose live replicas all start in sync, because the log is empty.
-    private PartitionImage create(MetadataState state, int partition, List<BrokerId> replicas) {
+    ///
+    /// @param mayBeInOtherHistory whether a lost history may have added the same partition (M5)
+    private PartitionImage create(
+            MetadataState state, int partition, List<BrokerId> replicas, boolean mayBeInOtherHistory) {
         var live = replicas.stream().filter(state::isLive).toList();
-        // Start at a high epoch after a recovery: readers may know this partition's epochs from the lost history (M5).
-        var epoch = first > 0 && state.history().hasHadRecovery()
-                ? HistoryRules.epochAfter(0, state.history().recovery().cause())
-                : new LeaderEpoch(0);
-        return new PartitionImage(partition, replicas, live, LeaderChooser.choose(state, live), epoch, 0);
+        var history = state.history();
+        var zero = new LeaderEpoch(0);
+        var epoch = zero;
+        var lineage = PartitionLineage.beginningIn(history);
+        if (first > 0 && history.hasHadRecovery()) {
+            epoch = HistoryRules.epochAfter(state, 0, PartitionLineage.NONE);
+            lineage = PartitionLineage.NONE.afterRecovery(history);
+        } else if (mayBeInOtherHistory) {
+            epoch = PartitionLineage.NONE.epochFor(zero, history);
+            lineage = PartitionLineage.NONE.afterElection(history);
+        }
+        // Brokers recognise a partition without a past by this epoch, if it does not begin at 0 itself.
+        var cleanSince = Optional.of(zero).filter(_ -> mayBeInOtherHistory && !history.hasHadRecovery());
+        return new PartitionImage(
+                partition,
+                replicas,
+                live,
+                LeaderChooser.choose(state, live),
+                epoch,
+                0,
+                List.of(),
+                Optional.empty(),
+                cleanSince,
+                List.of(),
+                PartitionReview.NONE,
+                lineage);
     }
 
     private List<ReplicaPlacement.Candidate> candidates(MetadataState state, Collection<PartitionImage> siblings) {

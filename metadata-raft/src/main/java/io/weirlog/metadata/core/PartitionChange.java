@@ -137,13 +137,16 @@ final class PartitionChange {
                 reached.replicas(),
                 after.inSync(),
                 after.leader(),
-                elected ? before.leaderEpoch().next() : before.leaderEpoch(),
+                elected
+                        ? before.lineage().epochFor(before.leaderEpoch().next(), state.history())
+                        : before.leaderEpoch(),
                 Math.incrementExact(before.partitionEpoch()),
                 after.eligible(),
                 reached.reassignment(),
                 cleanSince(before, clean, elected),
                 lostPower,
-                before.review().within(reached.replicas()));
+                before.review().within(reached.replicas()),
+                elected ? before.lineage().afterElection(state.history()) : before.lineage());
         var election = elected
                 ? Optional.of(new Election(letGo ? ElectionReason.REASSIGNED : reason, clean))
                 : Optional.<Election>empty();

@@ -9,6 +9,7 @@ import io.weirlog.metadata.command.NewTopic;
 import io.weirlog.metadata.command.RestoreStep;
 import io.weirlog.metadata.image.DeletedArchive;
 import io.weirlog.metadata.image.PartitionImage;
+import io.weirlog.metadata.image.PartitionLineage;
 import io.weirlog.metadata.image.TopicArchive;
 import io.weirlog.metadata.image.TopicImage;
 import java.util.ArrayList;
@@ -21,7 +22,7 @@ import java.util.stream.Stream;
 /// folder, so that one head decides which uploads may still be committed (A4).
 final class RestoreRules {
     /// The highest first epoch, which leaves room for later elections.
-    static final int FIRST_EPOCH_MAX = Integer.MAX_VALUE - (1 << 24);
+    static final int FIRST_EPOCH_MAX = PartitionLineage.LEAPS_END;
 
     private RestoreRules() {}
 
@@ -140,7 +141,13 @@ final class RestoreRules {
         }
         var partitions = topic.partitions().stream()
                 .map(one -> new PartitionImage(
-                        one.partition(), one.replicas(), one.inSyncReplicas(), one.leader(), request.firstEpoch(), 0))
+                                one.partition(),
+                                one.replicas(),
+                                one.inSyncReplicas(),
+                                one.leader(),
+                                request.firstEpoch(),
+                                0)
+                        .with(one.lineage()))
                 .toList();
         var heads = new TreeMap<>(request.heads());
         heads.replaceAll((_, head) -> head.withoutBacklog().withVersion(state.index()));

@@ -1,6 +1,7 @@
 package io.weirlog.metadata.core;
 
 import io.weirlog.common.BrokerId;
+import io.weirlog.common.Fork;
 import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.metadata.command.Election;
@@ -9,12 +10,14 @@ import io.weirlog.metadata.command.HistoryRequest;
 import io.weirlog.metadata.command.MetadataEvent.PartitionChanged;
 import io.weirlog.metadata.image.BrokerLists;
 import io.weirlog.metadata.image.PartitionImage;
+import io.weirlog.metadata.image.PartitionLineage;
 import io.weirlog.metadata.image.PartitionReview;
 import io.weirlog.metadata.image.PartitionReview.Stage;
 import io.weirlog.metadata.image.Reassignment;
 import io.weirlog.metadata.image.TopicImage;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 
@@ -28,6 +31,7 @@ final class ReviewChange {
     private Optional<Reassignment> reassignment;
     private LeaderEpoch epoch;
     private PartitionReview review;
+    private PartitionLineage lineage;
 
     ReviewChange(MetadataState state, TopicImage topic, PartitionImage before) {
         this.state = state;
@@ -38,6 +42,7 @@ final class ReviewChange {
         reassignment = before.reassignment();
         epoch = before.leaderEpoch();
         review = before.review();
+        lineage = before.lineage();
     }
 
     static Optional<ReviewChange> of(MetadataState state, TopicPartition id) {
@@ -47,9 +52,30 @@ final class ReviewChange {
                         topic.partition(id.partition()).map(partition -> new ReviewChange(state, topic, partition)));
     }
 
-    /// Moves the partition to a later leader epoch, such as when a recovery opens. `forced` also stops the partition.
-    PartitionChanged jumped(LeaderEpoch next, long partitionEpochMin, boolean forced) {
-        epoch = next;
+    /// Begins the next leader epoch.
+    PartitionChanged renewed() {
+        epoch = epoch.next();
+        return event(before.partitionEpoch() + 1);
+    }
+
+    /// Begins a leader epoch after one that another history has used.
+    PartitionChanged renewedAfter(LeaderEpoch foreign) {
+        if (foreign.isAfter(epoch) && state.has(Feature.UNIQUE_EPOCHS)) {
+            jumpPast(foreign.value());
+        } else if (foreign.isAfter(epoch)) {
+            epoch = foreign;
+        }
+        return renewed();
+    }
+
+    private void jumpPast(int known) {
+        epoch = HistoryRules.epochAfter(state, known, lineage);
+        lineage = lineage.afterRecovery(state.history());
+    }
+
+    /// Moves the partition past the epochs of the lost history when a recovery opens. `forced` also stops it.
+    PartitionChanged jumped(long partitionEpochMin, boolean forced) {
+        jumpPast(epoch.value());
         if (forced) {
             var stage = review.foreign().isEmpty() ? Stage.COLLECTING : Stage.STOPPED;
             review = new PartitionReview(
@@ -95,8 +121,7 @@ final class ReviewChange {
                 stop();
             }
             if (lastEpoch >= epoch.value()) {
-                epoch = HistoryRules.epochAfter(
-                        lastEpoch, state.history().recovery().cause());
+                jumpPast(lastEpoch);
             }
         }
         if (review.isStopped() && (lastEpoch > 0 || !review.logless().contains(broker))) {
@@ -144,9 +169,11 @@ final class ReviewChange {
         var broker = verdict.broker();
         switch (verdict.step()) {
             case LEAD -> {
+                fork(broker, verdict.forks());
                 return resumed(broker, verdict.discarded());
             }
             case ADMIT -> {
+                before.leader().ifPresent(leader -> fork(leader, verdict.forks()));
                 var foreign = BrokerLists.minus(review.foreign(), broker);
                 var discarded = BrokerLists.union(review.discarded(), verdict.discarded());
                 review = review.with(foreign, discarded);
@@ -156,6 +183,7 @@ final class ReviewChange {
             case CONFLICT -> {
                 stop();
                 review = review.at(Stage.CONFLICT, List.of());
+                lineage = lineage.withChoices(state.has(Feature.UNIQUE_EPOCHS) ? verdict.forks() : Map.of());
             }
             case SET_ASIDE -> review = review.with(review.foreign(), BrokerLists.minus(review.discarded(), broker));
         }
@@ -164,12 +192,13 @@ final class ReviewChange {
 
     /// Applies an unclean election, unless the logs come from two histories, whose epochs cannot be compared.
     Optional<PartitionChanged> elected(BrokerId leader) {
-        long histories = review.holders().stream()
-                .filter(state::isLive)
-                .map(review.foreign()::contains)
-                .distinct()
-                .count();
-        return histories > 1 ? Optional.empty() : chosen(leader);
+        return areOfTwoHistories(BrokerLists.those(review.holders(), state::isLive))
+                ? Optional.empty()
+                : chosen(leader);
+    }
+
+    private boolean areOfTwoHistories(List<BrokerId> brokers) {
+        return brokers.stream().map(review.foreign()::contains).distinct().count() > 1;
     }
 
     /// An operator has chosen a log. Equal epochs of two histories may hold different records, so the other logs cannot
@@ -177,7 +206,28 @@ final class ReviewChange {
     Optional<PartitionChanged> chosen(BrokerId leader) {
         boolean isOneHistory =
                 review.stage() != Stage.CONFLICT && review.foreign().isEmpty();
+        // A log that was never compared with the other history's may differ from its first record on.
+        boolean isUncompared = !lineage.choices().containsKey(leader)
+                && (review.stage() == Stage.CONFLICT || areOfTwoHistories(review.holders()));
+        fork(leader, isUncompared ? Map.of(leader, new Fork(0, 0, Map.of())) : lineage.choices());
         return resumed(leader, isOneHistory ? List.of() : BrokerLists.minus(replicas, leader));
+    }
+
+    /// Records the fork of the log that the partition continues with (M7). An earlier fork suffices if that log stays,
+    /// and the lost history ended before it: readers have gone back once, and have read only this log since.
+    private void fork(BrokerId kept, Map<BrokerId, Fork> forks) {
+        var fork = forks.get(kept);
+        if (fork == null || !state.has(Feature.UNIQUE_EPOCHS)) {
+            return;
+        }
+        long lostIndex = state.history().recovery().cause().seenIndex();
+        boolean isKnown = !review.foreign().contains(kept)
+                && lostIndex > 0
+                && lineage.forks().stream()
+                        .anyMatch(earlier -> earlier.offset() <= fork.offset() && earlier.metadataIndex() > lostIndex);
+        if (!isKnown) {
+            lineage = lineage.with(fork.recordedAt(state.index()));
+        }
     }
 
     private Optional<PartitionChanged> resumed(BrokerId leader, List<BrokerId> discarded) {
@@ -193,6 +243,7 @@ final class ReviewChange {
                 .toList();
         replicas = BrokerLists.those(replicas, replica -> !replaced.contains(replica));
         review = PartitionReview.serving(List.of(), BrokerLists.union(review.discarded(), discarded));
+        lineage = lineage.withChoices(Map.of());
         return PartitionChange.uncleanElection(state, topic, Optional.of(leader))
                 .of(image(before.partitionEpoch()));
     }
@@ -206,6 +257,10 @@ final class ReviewChange {
     }
 
     private PartitionChanged event(long partitionEpoch) {
+        if (epoch.isAfter(before.leaderEpoch())) {
+            epoch = lineage.epochFor(epoch, state.history());
+            lineage = lineage.afterElection(state.history());
+        }
         var election = new Election(review.isStopped() ? ElectionReason.LEADER_GONE : ElectionReason.NEW_LIFE, true);
         return new PartitionChanged(
                 topic.id(),
@@ -228,6 +283,7 @@ final class ReviewChange {
                 reassignment,
                 before.cleanSince(),
                 BrokerLists.those(before.lostPower(), isTrusted),
-                review);
+                review,
+                lineage);
     }
 }

@@ -10,8 +10,10 @@ import java.util.stream.Stream;
 /// @param eras the latest eras, oldest first; empty below feature level 4
 /// @param skipped the indexes that recoveries have skipped. A metadata index is the Raft log's index plus this number
 /// @param recovery the open recovery, or else the last one
-public record MetadataLineage(long origin, List<Era> eras, long skipped, Recovery recovery) {
-    public static final MetadataLineage NONE = new MetadataLineage(0, List.of(), 0, Recovery.NONE);
+/// @param leap the id of the last era that began without a running predecessor, or with a recovery. It is the seed of
+///     the [Leaps] that follow; 0 if there was none since feature level 5
+public record MetadataLineage(long origin, List<Era> eras, long skipped, Recovery recovery, long leap) {
+    public static final MetadataLineage NONE = new MetadataLineage(0, List.of(), 0, Recovery.NONE, 0);
     public static final int ERAS_MAX = 1_000;
 
     /// @param afterIndex the last index of the era before
@@ -68,6 +70,11 @@ public record MetadataLineage(long origin, List<Era> eras, long skipped, Recover
         return skipped > other.skipped && (origin == other.origin || other.eras.isEmpty());
     }
 
+    /// Whether the current era is the one that made the counters leap.
+    public boolean isInColdEra() {
+        return leap != 0 && eras.getLast().id() == leap;
+    }
+
     public boolean hasHadRecovery() {
         return skipped > 0;
     }
@@ -75,10 +82,16 @@ public record MetadataLineage(long origin, List<Era> eras, long skipped, Recover
     public MetadataLineage with(Era next, long skippedIndexes) {
         var kept = Stream.concat(eras.stream(), Stream.of(next)).skip(eras.size() < ERAS_MAX ? 0 : 1);
         return new MetadataLineage(
-                eras.isEmpty() ? next.id() : origin, kept.toList(), skipped + skippedIndexes, recovery);
+                eras.isEmpty() ? next.id() : origin, kept.toList(), skipped + skippedIndexes, recovery, leap);
     }
 
     public MetadataLineage with(Recovery changed) {
-        return new MetadataLineage(origin, eras, skipped, changed);
+        return new MetadataLineage(origin, eras, skipped, changed, leap);
+    }
+
+    /// Makes the counters leap, by the random id of the current era.
+    public MetadataLineage leaping() {
+        return new MetadataLineage(
+                origin, eras, skipped, recovery, eras.getLast().id());
     }
 }

@@ -35,7 +35,8 @@ public record PartitionImage(
         Optional<Reassignment> reassignment,
         Optional<LeaderEpoch> cleanSince,
         List<BrokerId> lostPower,
-        PartitionReview review) {
+        PartitionReview review,
+        PartitionLineage lineage) {
     public PartitionImage {
         replicas = List.copyOf(replicas);
         inSyncReplicas = List.copyOf(inSyncReplicas);
@@ -88,7 +89,52 @@ public record PartitionImage(
                 Optional.empty(),
                 Optional.empty(),
                 List.of(),
-                PartitionReview.NONE);
+                PartitionReview.NONE,
+                PartitionLineage.NONE);
+    }
+
+    /// A partition that has had neither a leap nor a fork.
+    public PartitionImage(
+            int partition,
+            List<BrokerId> replicas,
+            List<BrokerId> inSyncReplicas,
+            Optional<BrokerId> leader,
+            LeaderEpoch leaderEpoch,
+            long partitionEpoch,
+            List<BrokerId> eligibleLeaderReplicas,
+            Optional<Reassignment> reassignment,
+            Optional<LeaderEpoch> cleanSince,
+            List<BrokerId> lostPower,
+            PartitionReview review) {
+        this(
+                partition,
+                replicas,
+                inSyncReplicas,
+                leader,
+                leaderEpoch,
+                partitionEpoch,
+                eligibleLeaderReplicas,
+                reassignment,
+                cleanSince,
+                lostPower,
+                review,
+                PartitionLineage.NONE);
+    }
+
+    public PartitionImage with(PartitionLineage changed) {
+        return new PartitionImage(
+                partition,
+                replicas,
+                inSyncReplicas,
+                leader,
+                leaderEpoch,
+                partitionEpoch,
+                eligibleLeaderReplicas,
+                reassignment,
+                cleanSince,
+                lostPower,
+                review,
+                changed);
     }
 
     /// Whether the broker should have an open log of the partition.

@@ -3,6 +3,7 @@ package io.weirlog.metadata.core;
 import io.weirlog.common.ArchiveHead;
 import io.weirlog.common.BrokerEpoch;
 import io.weirlog.common.BrokerId;
+import io.weirlog.common.Fork;
 import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.Offset;
 import io.weirlog.common.TopicId;
@@ -134,8 +135,9 @@ public final class RandomOperations {
                 .map(PartitionImage::partitionEpoch)
                 .orElse(0L);
         var log = new HistoryRequest.FoundLog(id, "found", random.nextInt(20_000), 0, Map.of());
+        boolean isUnique = state.has(Feature.UNIQUE_EPOCHS);
         return switch (random.nextInt(12)) {
-            case 0 -> new HistoryRequest.BeginEra();
+            case 0 -> new HistoryRequest.BeginEra(isUnique && log.lastEpoch() % 2 == 0);
             case 1, 2 ->
                 new HistoryRequest.Open(
                         Optional.of(new HistoryPosition(1, 2, 3)).filter(_ -> random.nextInt(4) > 0), random.nextInt());
@@ -144,7 +146,12 @@ public final class RandomOperations {
             case 5 -> new HistoryRequest.Choose(id, broker.id());
             case 6, 7 ->
                 new HistoryRequest.Settle(List.of(new HistoryRequest.Verdict(
-                        id, partitionEpoch, any(List.of(HistoryRequest.Step.values())), broker.id(), List.of())));
+                        id,
+                        partitionEpoch,
+                        any(List.of(HistoryRequest.Step.values())),
+                        broker.id(),
+                        List.of(),
+                        isUnique ? Map.of(broker.id(), new Fork(log.lastEpoch(), 0, Map.of(3, 70L))) : Map.of())));
             default ->
                 new HistoryRequest.Report(
                         broker.id(), broker.epoch(), random.nextBoolean(), List.of(log), random.nextBoolean());

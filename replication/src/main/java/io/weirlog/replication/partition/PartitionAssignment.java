@@ -143,9 +143,11 @@ public record PartitionAssignment(
         return metadata.replicas().stream().anyMatch(other -> !other.equals(replica) && isComplete(other));
     }
 
-    /// Returns whether the partition's metadata are unchanged since its creation: both epochs are still 0.
+    /// Returns whether the partition's metadata are unchanged since its creation, and it began without records. A
+    /// partition that is added after a cold start has a high leader epoch, but is clean since epoch 0.
     public boolean isNew() {
-        return metadata.partitionEpoch() == 0 && metadata.leaderEpoch().value() == 0;
+        return metadata.partitionEpoch() == 0
+                && elections.cleanSince().orElse(metadata.leaderEpoch()).value() == 0;
     }
 
     /// Returns the partition's display and directory name, such as `orders-3`.

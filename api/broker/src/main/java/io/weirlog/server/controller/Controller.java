@@ -117,6 +117,7 @@ public final class Controller implements Submitter, AutoCloseable {
 
         void heard(Beat beat) {
             execute(() -> {
+                elector.heard(beat.broker());
                 step(new Event.Heard(
                         id,
                         nowMillis(),

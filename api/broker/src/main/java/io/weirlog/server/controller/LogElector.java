@@ -9,6 +9,7 @@ import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.command.RequestId;
 import io.weirlog.metadata.controller.ActiveClock;
 import io.weirlog.metadata.controller.BrokerLiveness;
+import io.weirlog.metadata.controller.ColdStart;
 import io.weirlog.metadata.controller.LogElections;
 import io.weirlog.metadata.controller.LogEnd;
 import io.weirlog.metadata.core.Feature;
@@ -41,6 +42,7 @@ public final class LogElector {
     }
 
     private final LogElections elections;
+    private final ColdStart coldStart;
     private final Supplier<MetadataImage> metadata;
     private final Logs logs;
     private final Function<MetadataCommand, CompletableFuture<Submission>> quorum;
@@ -58,6 +60,7 @@ public final class LogElector {
             Function<MetadataCommand, CompletableFuture<Submission>> quorum,
             LongSupplier nowMillis) {
         this.elections = new LogElections(sessionMillis);
+        this.coldStart = new ColdStart(sessionMillis);
         this.metadata = metadata;
         this.logs = logs;
         this.quorum = quorum;
@@ -69,10 +72,18 @@ public final class LogElector {
         elections.registers(metadata.get(), command);
     }
 
-    /// Whether a step that [BrokerLiveness] proposes has to wait for a comparison of logs.
+    /// See [ColdStart#heard].
+    public synchronized void heard(BrokerId broker) {
+        coldStart.heard(metadata.get(), broker, nowMillis.getAsLong());
+    }
+
+    /// Whether a step that [BrokerLiveness] proposes has to wait for a comparison of logs, or for other brokers.
     public synchronized boolean defers(BrokerLiveness.Effect.Propose effect) {
+        var image = metadata.get();
+        long now = nowMillis.getAsLong();
+        // The comparison comes first, because the question starts its wait. So the two waits overlap.
         return effect.step() == BrokerLiveness.Step.UNFENCE
-                && elections.holds(metadata.get(), effect.broker(), nowMillis.getAsLong());
+                && (elections.holds(image, effect.broker(), now) || coldStart.holds(image, now));
     }
 
     /// Begins a round if one is due. Only the active controller calls this.

@@ -6,8 +6,12 @@ import io.weirlog.cli.support.CommandFailed;
 import io.weirlog.cli.support.Confirmation;
 import io.weirlog.cli.support.Converters;
 import io.weirlog.cli.support.Json;
+import io.weirlog.cli.support.Quantities;
 import io.weirlog.client.PartitionRef;
+import io.weirlog.client.Recoveries;
+import io.weirlog.client.RecoveryDescription;
 import java.time.Duration;
+import java.util.Locale;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import picocli.CommandLine.Command;
@@ -23,6 +27,7 @@ import picocli.CommandLine.Parameters;
             RecoveryCommand.Status.class,
             RecoveryCommand.Continue.class,
             RecoveryCommand.Choose.class,
+            RecoveryCommand.ChooseHistory.class,
             RecoveryCommand.End.class
         })
 public final class RecoveryCommand {
@@ -103,6 +108,43 @@ public final class RecoveryCommand {
                                 ? name + " resumes with the log of broker " + broker + "; the others are kept as strays"
                                 : "broker " + broker + " already leads " + name,
                         () -> Json.object("changed", new JsonPrimitive(changed)));
+            }
+            return ExitCode.OK;
+        }
+    }
+
+    @Command(
+            name = "choose-history",
+            description = {
+                "Resume all partitions in conflict with the logs of one history.",
+                "The other brokers keep their logs as *.stray directories."
+            })
+    static final class ChooseHistory extends ClientCommand {
+        @Parameters(paramLabel = "HISTORY", description = "The history whose logs stay: current or lost.")
+        private Recoveries.History kept = Recoveries.History.CURRENT;
+
+        @Override
+        public Integer call() throws CommandFailed {
+            try (var client = bootstrap.client()) {
+                var resumed = client.recoveries().choose(kept);
+                var label = kept.name().toLowerCase(Locale.ROOT);
+                print(
+                        () -> resumed.isEmpty()
+                                ? "no partition has resumed"
+                                : "the logs of the " + label + " history stay in "
+                                        + Quantities.count(resumed.size(), "partition")
+                                        + "; the others are kept as strays",
+                        () -> Json.object("resumed_partitions", new JsonPrimitive(resumed.size())));
+                // The broker that answers may not have seen the choices yet.
+                var left = client.recoveries().describe().stopped().stream()
+                        .filter(one -> one.reason() == RecoveryDescription.Reason.CONFLICT)
+                        .map(RecoveryDescription.Stopped::partition)
+                        .filter(partition -> !resumed.contains(partition))
+                        .findFirst();
+                if (left.isPresent()) {
+                    throw new CommandFailed(left.get() + " has no single log of the " + label
+                            + " history on a running broker: see weirlog recovery status, and choose a broker");
+                }
             }
             return ExitCode.OK;
         }

@@ -56,7 +56,7 @@ record RecoveryText(RecoveryDescription recovery) {
         if (!stopped(Reason.CONFLICT).isEmpty()) {
             var first = stopped(Reason.CONFLICT).getFirst().partition();
             return new Step(
-                    "Choose a log for each conflict",
+                    "Decide all conflicts with recovery choose-history, or choose a log for each",
                     command("weirlog recovery choose", first.toString(), "--broker ID"));
         }
         if (!stopped(Reason.WAITING).isEmpty()) {

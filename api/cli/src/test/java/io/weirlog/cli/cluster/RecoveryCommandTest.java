@@ -7,12 +7,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.Timestamp;
 import io.weirlog.cli.Console;
 import io.weirlog.server.request.ServiceBuilder;
+import io.weirlog.v1.ChooseLogResponse;
 import io.weirlog.v1.DescribeRecoveryResponse;
 import io.weirlog.v1.EndRecoveryResponse;
 import io.weirlog.v1.RecoveryServiceGrpc;
 import io.weirlog.v1.StopReason;
 import java.io.IOException;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -21,6 +23,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(60)
 class RecoveryCommandTest {
     private final AtomicInteger ends = new AtomicInteger();
+    private final List<String> choices = new CopyOnWriteArrayList<>();
 
     @Test
     void aConfirmationEndsOnlyTheRecoveryThatWasShown() throws IOException {
@@ -57,6 +60,29 @@ class RecoveryCommandTest {
         assertEquals(List.of("--all", "0"), parametersOfNextStep(StopReason.STOP_REASON_NO_LOG));
     }
 
+    @Test
+    void oneHistoryIsChosenWhereverItHasALog() throws IOException {
+        var status = openedAt(1);
+        for (var topic : List.of("orders", "away")) {
+            var conflict =
+                    status.addStoppedPartitionsBuilder().setTopic(topic).setReason(StopReason.STOP_REASON_CONFLICT);
+            conflict.addLogsBuilder().setBrokerId(1).setMostComplete(true);
+            conflict.addLogsBuilder().setBrokerId(2).setLostHistory(true);
+            conflict.addLogsBuilder().setBrokerId(3).setLostHistory(true).setMostComplete(topic.equals("orders"));
+        }
+
+        var partly = run("recovery choose-history lost", status, status, status);
+        assertTrue(partly.code() == 1 && partly.err().contains("away-0"), partly::toString);
+        assertEquals(
+                0,
+                run("recovery choose-history current", status, status, status).code());
+
+        assertEquals(List.of("orders 3", "orders 1", "away 1"), choices);
+        for (var wrong : List.of("", " newest")) {
+            assertEquals(2, run("recovery choose-history" + wrong).code(), wrong);
+        }
+    }
+
     private List<String> parametersOfNextStep(StopReason reason) throws IOException {
         var status = openedAt(1);
         status.addStoppedPartitionsBuilder().setTopic("--all").setReason(reason);
@@ -78,6 +104,10 @@ class RecoveryCommandTest {
         var next = new AtomicInteger();
         var service = new ServiceBuilder(RecoveryServiceGrpc.getServiceDescriptor())
                 .unary(RecoveryServiceGrpc.getDescribeRecoveryMethod(), _ -> statuses[next.getAndIncrement()].build())
+                .unary(RecoveryServiceGrpc.getChooseLogMethod(), choice -> {
+                    choices.add(choice.getTopic() + " " + choice.getBrokerId());
+                    return ChooseLogResponse.newBuilder().setChanged(true).build();
+                })
                 .unary(RecoveryServiceGrpc.getEndRecoveryMethod(), _ -> {
                     ends.incrementAndGet();
                     return EndRecoveryResponse.newBuilder().setChanged(true).build();

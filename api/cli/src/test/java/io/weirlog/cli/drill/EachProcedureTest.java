@@ -35,7 +35,8 @@ class EachProcedureTest {
             "operations.md#health",
             "operations.md#logs",
             "operations.md#log-levels",
-            "operations.md#looking-into-a-node");
+            "operations.md#looking-into-a-node",
+            "recovery.md#readers-go-back-to-the-fork"); // OlderMetadataTest
 
     /// The cluster recovers once the cause is gone. The named tests of `deploy` show that with real processes.
     private static final Set<String> NO_PROCEDURE = Set.of(

@@ -23,6 +23,7 @@ class RecoveryDrillsTest extends DrillBase {
     private static final String STATUS = "recovery status";
     private static final String CONTINUE = "recovery continue";
     private static final String CHOOSE = "recovery choose";
+    private static final String CHOOSE_ALL = "recovery choose-history";
     private static final String END = "recovery end";
     private static final String FORCE = "metadata force-single";
     private static final Map<String, String> SHORT_RETENTION = Map.of("retention.ms", "1", "segment.bytes", "4096");
@@ -104,7 +105,7 @@ class RecoveryDrillsTest extends DrillBase {
             runs = {CONTINUE, "explain partition"})
     @Drill(
             of = "recovery.md#choose-a-log",
-            runs = {CHOOSE, "log export", "produce"})
+            runs = {CHOOSE, CHOOSE_ALL, "log export", "produce"})
     @Drill(of = "recovery.md#end-the-recovery", runs = END)
     void aSkippedBrokerReturnsWithOtherRecords() throws Exception {
         beginIdle(cluster(3, 1));
@@ -159,6 +160,7 @@ class RecoveryDrillsTest extends DrillBase {
         assertRefused(CHOOSE + " orders-0 --broker 3", "has no replica");
         assertContains(operator.run(CHOOSE), "resumes with the log of broker 1");
         operator.awaitOutput(CHOOSE, "already leads");
+        operator.awaitOutput(CHOOSE_ALL, "no partition has resumed");
     }
 
     /// The controller's copy is the oldest, and each later one has more records.

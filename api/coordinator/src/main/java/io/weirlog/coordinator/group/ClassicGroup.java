@@ -204,6 +204,12 @@ final class ClassicGroup {
         rebalance(reason, changes);
     }
 
+    /// Removes all members and ends their generation, so that those of the previous coordinator cannot return either.
+    void expel(String reason, Changes changes) {
+        remove(members.those(_ -> true), reason, changes);
+        endJoining(changes);
+    }
+
     /// Returns a refusal unless the sender is a member of the current generation, whose session is then renewed. After
     /// a coordinator change, it also registers a returning member.
     Optional<GroupReply.Refused> stranger(ClassicRequest.Ref ref, Moment now) {

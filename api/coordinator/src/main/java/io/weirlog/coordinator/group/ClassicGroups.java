@@ -109,6 +109,14 @@ final class ClassicGroups {
         }
     }
 
+    /// See [ClassicGroup#expel].
+    void expel(GroupId id, String reason, Changes changes) {
+        living(id).ifPresent(group -> {
+            group.expel(reason, changes);
+            settle(group, changes);
+        });
+    }
+
     /// Advances the group's state and updates its deadline.
     private void settle(ClassicGroup group, Changes changes) {
         group.settle(changes);

@@ -32,6 +32,12 @@ public record CommittedOffset(
                 nextOffset, leaderEpoch, offsetsReadInEpoch, note, otherCommitMillis, metadataIndex, request, previous);
     }
 
+    /// Returns another position, at which the leader epoch is unknown.
+    CommittedOffset movedTo(long otherOffset) {
+        return new CommittedOffset(
+                otherOffset, OptionalInt.empty(), 0, note, commitMillis, metadataIndex, request, previous);
+    }
+
     CommittedOffset atIndex(long otherIndex) {
         return new CommittedOffset(
                 nextOffset, leaderEpoch, offsetsReadInEpoch, note, commitMillis, otherIndex, request, previous);

@@ -33,6 +33,7 @@ public final class GroupMachine {
     private final OffsetDeletions deletions;
     private final OffsetExpiry expiry;
     private final AddedPartitions added;
+    private final ForkedOffsets forked;
     private final GroupDescriptions descriptions;
     private final RegroupQueue toRegroup = new RegroupQueue();
 
@@ -63,6 +64,7 @@ public final class GroupMachine {
         deletions = new OffsetDeletions(store, topics, classic, offsets, transactional);
         expiry = new OffsetExpiry(config, store, budget, topics, classic, transactional, rules);
         added = new AddedPartitions(topics, memory);
+        forked = new ForkedOffsets(topics, heartbeats, classic);
         descriptions = new GroupDescriptions(store, topics, heartbeats, classic, toRegroup);
     }
 
@@ -161,6 +163,7 @@ public final class GroupMachine {
         if (isReady()) {
             expiry.forgetGone(changes);
             added.topicsChanged(store.groups().keySet());
+            forked.topicsChanged(store.groups().keySet());
             store.groups().keySet().forEach(group -> toRegroup.add(group, nowMillis));
             regroupSome(changes);
         }
@@ -174,11 +177,15 @@ public final class GroupMachine {
             }
             store.group(next.get()).ifPresent(group -> {
                 expiry.forgetVanished(group, changes);
-                added.start(group, changes);
+                followTopics(group, changes);
                 rebalance.regroup(group, changes);
                 changes.endPart();
             });
         }
+    }
+
+    private void followTopics(Group group, Changes changes) {
+        forked.follow(group, changes, () -> added.start(group, changes));
     }
 
     private Optional<GroupReply> answer(RequestNumber requestNumber, GroupRequest request, Changes changes) {
@@ -191,7 +198,7 @@ public final class GroupMachine {
             return Optional.of(problem.get());
         }
         // A group may still wait for its turn after a change of topics.
-        GroupIdChecks.group(request).flatMap(store::group).ifPresent(group -> added.start(group, changes));
+        GroupIdChecks.group(request).flatMap(store::group).ifPresent(group -> followTopics(group, changes));
         return switch (request) { // No default: a new request must not compile until it is handled.
             case GroupRequest.From(var _, var inner) -> answer(requestNumber, inner, changes);
             case GroupRequest.Heartbeat heartbeat -> membership.heartbeat(requestNumber, heartbeat, changes);

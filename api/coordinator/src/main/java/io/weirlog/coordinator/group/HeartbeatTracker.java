@@ -1,6 +1,7 @@
 package io.weirlog.coordinator.group;
 
 import io.weirlog.coordinator.Moment;
+import io.weirlog.coordinator.Timetable;
 import io.weirlog.coordinator.assignment.MemberId;
 import java.util.ArrayList;
 import java.util.List;
@@ -150,7 +151,7 @@ final class HeartbeatTracker {
         }
     }
 
-    private void fence(GroupId id, List<MemberId> members, Changes changes) {
+    void fence(GroupId id, List<MemberId> members, Changes changes) {
         var epoch = 0;
         for (var member : members) {
             epoch = Math.max(epoch, store.existing(id).assignment(member).epoch());
@@ -212,5 +213,38 @@ final class HeartbeatTracker {
         store.group(key.group())
                 .flatMap(group -> group.member(key.member()))
                 .ifPresent(metadata -> sessions.schedule(key, metadata));
+    }
+
+    /// Holds the members' sessions and their deadlines.
+    private static final class Sessions {
+        private final NavigableMap<MemberKey, Session> sessions = new TreeMap<>();
+        private final Timetable<MemberKey> deadlines = new Timetable<>();
+
+        Optional<Session> get(MemberKey member) {
+            return Optional.ofNullable(sessions.get(member));
+        }
+
+        Session getOrBegin(MemberKey member, long nowMillis) {
+            return sessions.computeIfAbsent(member, _ -> new Session(nowMillis));
+        }
+
+        void end(MemberKey member) {
+            sessions.remove(member);
+            deadlines.remove(member);
+        }
+
+        /// Updates the member's deadline. Call it after every change to the session.
+        void schedule(MemberKey member, MemberMetadata metadata) {
+            get(member).ifPresent(session -> deadlines.set(member, session.dueAtMillis(metadata)));
+        }
+
+        OptionalLong nextMillis() {
+            return deadlines.nextMillis();
+        }
+
+        /// Returns the members that are due, earliest deadline first.
+        List<MemberKey> due(long nowMillis) {
+            return deadlines.due(nowMillis);
+        }
     }
 }

@@ -1,11 +1,13 @@
 package io.weirlog.coordinator.group;
 
+import io.weirlog.common.Fork;
 import io.weirlog.common.Invariant;
 import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.coordinator.TrashedTopics;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
@@ -26,7 +28,17 @@ public final class Topics {
     private final Map<TopicId, String> names;
 
     /// @param growths the first added partition of each growth that groups must read whole, by its metadata index
-    public record Topic(TopicId id, int partitions, boolean isInternal, Map<Long, Integer> growths) {
+    /// @param forks the forks of each partition that has some, oldest first
+    public record Topic(
+            TopicId id,
+            int partitions,
+            boolean isInternal,
+            Map<Long, Integer> growths,
+            Map<Integer, List<Fork>> forks) {
+        public Topic(TopicId id, int partitions, boolean isInternal, Map<Long, Integer> growths) {
+            this(id, partitions, isInternal, growths, Map.of());
+        }
+
         public Topic(TopicId id, int partitions, boolean isInternal) {
             this(id, partitions, isInternal, Map.of());
         }
@@ -38,6 +50,7 @@ public final class Topics {
         public Topic {
             Invariant.check(partitions > 0, "topic %s with %s partitions", id, partitions);
             growths = Map.copyOf(growths);
+            forks = Map.copyOf(forks);
         }
 
         /// Returns the first partition that was added after this metadata index, or else the number of partitions.
@@ -157,6 +170,14 @@ public final class Topics {
 
     public Optional<String> name(TopicId id) {
         return Optional.ofNullable(names.get(id));
+    }
+
+    /// Returns the partition's forks that were recorded after this metadata index, oldest first.
+    public List<Fork> forksAfter(TopicPartition partition, long index) {
+        return topic(partition.topicId()).stream()
+                .flatMap(topic -> topic.forks().getOrDefault(partition.partition(), List.of()).stream())
+                .filter(fork -> fork.metadataIndex() > index)
+                .toList();
     }
 
     /// Formats the partition for messages, with the topic's name, or its id if the topic is unknown.

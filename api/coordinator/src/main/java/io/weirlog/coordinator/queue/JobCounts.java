@@ -203,15 +203,19 @@ final class JobCounts {
     /// Uses an offer to correct the cause under which missing records count, and to drop marks beyond a truncation.
     void offered(Demand demand, Offer offer, Changes changes) {
         if (offer instanceof Offer.Truncated(var end, var _)) {
-            explainMissing(Kind.GONE_BY_TRUNCATION, changes);
-            var marks = marksBefore(end.value());
-            if (!marks.equals(source.cursor().marks())) {
-                source.store(source.cursor().with(source.cursor().totals(), marks), changes);
-            }
+            truncated(end, changes);
         } else if (offer instanceof Offer.Records records && !outdated.equals(Optional.of(demand))) {
             explainMissing(
                     records.logStart().value() > missingFrom ? Kind.GONE_BY_RETENTION : Kind.GONE_BY_COMPACTION,
                     changes);
+        }
+    }
+
+    void truncated(Offset end, Changes changes) {
+        explainMissing(Kind.GONE_BY_TRUNCATION, changes);
+        var marks = marksBefore(end.value());
+        if (!marks.equals(source.cursor().marks())) {
+            source.store(source.cursor().with(source.cursor().totals(), marks), changes);
         }
     }
 

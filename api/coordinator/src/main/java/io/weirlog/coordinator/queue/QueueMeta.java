@@ -9,7 +9,7 @@ import java.util.UUID;
 
 /// The stored state of a queue apart from its partitions.
 ///
-/// @param metadataIndex the metadata index at which the queue's cursors were last added or removed
+/// @param metadataIndex the metadata index at which the queue's cursors were last added, removed or moved to a fork
 /// @param serial the queue's last serial number when this was written; see [Cursor]
 /// @param formerTotals the totals of removed cursors
 /// @param letters dead letters that were copied and not kicked

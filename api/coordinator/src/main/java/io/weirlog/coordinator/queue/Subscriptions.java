@@ -26,7 +26,24 @@ final class Subscriptions {
 
     /// Follows a change of the cluster's topics. A new partition is read from its start, so no job is missed.
     static void follow(WorkQueue queue, Topics topics, Changes changes) {
+        followForks(queue, topics, changes);
         configure(queue, List.of(), topics, Map.of(), changes);
+    }
+
+    /// The queue's metadata index shows which forks it has followed. It is written last, so that the next coordinator
+    /// repeats an interrupted step.
+    private static void followForks(WorkQueue queue, Topics topics, Changes changes) {
+        long followedIndex = queue.meta().metadataIndex();
+        boolean hasForked = false;
+        for (var source : queue.sources()) {
+            for (var fork : topics.forksAfter(source.partition(), followedIndex)) {
+                queue.feed().forked(source, fork, changes);
+                hasForked = true;
+            }
+        }
+        if (hasForked) {
+            queue.store(queue.meta().afterCursorsChanged(topics.metadataIndex(), queue.serial(), Totals.ZERO), changes);
+        }
     }
 
     /// Converts a relative start time into an absolute one.

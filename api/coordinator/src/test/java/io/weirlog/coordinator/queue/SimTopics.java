@@ -1,5 +1,6 @@
 package io.weirlog.coordinator.queue;
 
+import io.weirlog.common.Fork;
 import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.coordinator.TrashedTopics;
@@ -51,6 +52,14 @@ final class SimTopics {
         partitions.put(id, new SimPartition(name, id));
         publish();
         return partition(id);
+    }
+
+    /// Records a fork of the topic's first partition.
+    void fork(String name, long offset, Map<Integer, Long> trustedEnds) {
+        var topic = Objects.requireNonNull(byName.get(name));
+        var forks = Map.of(0, List.of(new Fork(offset, history.size(), trustedEnds)));
+        byName.put(name, new Topics.Topic(topic.id(), topic.partitions(), false, Map.of(), forks));
+        publish();
     }
 
     void delete(String name) {

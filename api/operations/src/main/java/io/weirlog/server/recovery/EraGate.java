@@ -10,23 +10,39 @@ import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.command.MetadataReply;
 import io.weirlog.metadata.core.Feature;
 import io.weirlog.server.Uuids;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /// Begins a new era of the metadata history (ADR 40) before a newly active controller accepts any other command.
 /// Otherwise an older copy of the metadata could continue an era with indexes that nodes have already seen.
+///
+/// The era is *cold* unless this process has followed the metadata until just now. They may then be a copy, so leader
+/// epochs leap (ADR 66).
 public final class EraGate implements Submitter {
     private static final long ANSWER_SECONDS_MAX = 3;
+
+    /// After a longer time without an active controller, the other voters may have been replaced by copies.
+    private static final long FAILOVER_NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
 
     private final Supplier<QuorumRole> role;
     private final Submitter quorum;
     private final Supplier<MetadataImage> metadata;
+    private final Predicate<MetadataImage> knowsThisProcess;
+    private OptionalLong followedNanos = OptionalLong.empty();
     private long term;
     private CompletableFuture<Boolean> begun = CompletableFuture.completedFuture(false);
 
     /// @param quorum submits a command once, through this node's own quorum member
-    public EraGate(Supplier<QuorumRole> role, Submitter quorum, Supplier<MetadataImage> metadata) {
+    /// @param knowsThisProcess whether the metadata have the registration of this process, which no copy has
+    public EraGate(
+            Supplier<QuorumRole> role,
+            Submitter quorum,
+            Supplier<MetadataImage> metadata,
+            Predicate<MetadataImage> knowsThisProcess) {
+        this.knowsThisProcess = knowsThisProcess;
         this.role = role;
         this.quorum = quorum;
         this.metadata = metadata;
@@ -41,8 +57,13 @@ public final class EraGate implements Submitter {
     }
 
     /// Begins the era of this term unless that is done or under way, and completes with whether commands may pass.
+    /// Every controller calls this several times a second.
     public synchronized CompletableFuture<Boolean> open() {
-        if (!(role.get() instanceof QuorumRole.Active active)) {
+        var now = role.get();
+        if (now instanceof QuorumRole.Following || (now.equals(new QuorumRole.Active(term)) && begun.getNow(false))) {
+            followedNanos = OptionalLong.of(System.nanoTime());
+        }
+        if (!(now instanceof QuorumRole.Active active)) {
             return CompletableFuture.completedFuture(false);
         }
         if (active.term() != term || !begun.getNow(true)) {
@@ -56,7 +77,12 @@ public final class EraGate implements Submitter {
     }
 
     private CompletableFuture<Boolean> begin() {
-        var command = new MetadataCommand.AlterHistory(Uuids.newRequestId(), new HistoryRequest.BeginEra());
+        var image = metadata.get();
+        boolean isFailover = knowsThisProcess.test(image)
+                && followedNanos.isPresent()
+                && System.nanoTime() - followedNanos.getAsLong() < FAILOVER_NANOS_MAX;
+        var era = new HistoryRequest.BeginEra(!isFailover && Feature.UNIQUE_EPOCHS.isIn(image.featureLevel()));
+        var command = new MetadataCommand.AlterHistory(Uuids.newRequestId(), era);
         return quorum.submit(CommandCodec.encode(command))
                 .thenApply(outcome -> outcome instanceof Submission.Answered(MetadataReply.Done _))
                 .exceptionally(_ -> false)

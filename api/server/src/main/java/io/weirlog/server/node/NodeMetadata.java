@@ -6,6 +6,7 @@ import io.weirlog.common.BrokerId;
 import io.weirlog.metadata.LocalFeed;
 import io.weirlog.metadata.MetadataClient;
 import io.weirlog.metadata.MetadataFeed;
+import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.MetadataUnavailableException;
 import io.weirlog.metadata.QuorumRole;
 import io.weirlog.metadata.Submitter;
@@ -87,6 +88,7 @@ final class NodeMetadata implements BrokerMetadata, AutoCloseable {
     private final DiskWatchdog disks;
     private final Ballast ballast;
     private final ResourceStack resources = new ResourceStack();
+    private final UUID incarnation = UUID.randomUUID();
     private final Optional<MetadataQuorum> quorum;
     private final NodeConnections connections;
     private final Controllers controllers;
@@ -154,7 +156,7 @@ final class NodeMetadata implements BrokerMetadata, AutoCloseable {
         defaults = DefaultsProposer.start(config, feed, newest::reached, client).map(resources::opened);
         if (quorum.isPresent()) {
             var liveness = config.cluster().liveness();
-            var gate = new EraGate(quorum.get()::role, quorum.get()::submit, feed::image);
+            var gate = new EraGate(quorum.get()::role, quorum.get()::submit, feed::image, this::isRegisteredIn);
             var controller = resources.opened(new Controller(
                     // Stay inactive until the port is open, or sessions would expire before heartbeats can arrive.
                     () -> listening ? quorum.get().role() : new QuorumRole.Searching(),
@@ -306,7 +308,6 @@ final class NodeMetadata implements BrokerMetadata, AutoCloseable {
     ///
     /// @param endpoints the controller's addresses for other nodes
     void register(Map<String, Endpoint> endpoints) throws NodeStartException {
-        var incarnation = UUID.randomUUID();
         while (true) {
             var command = new MetadataCommand.RegisterController(
                     Uuids.newRequestId(), config.nodeId(), incarnation, endpoints, FeatureRange.SUPPORTED);
@@ -331,6 +332,10 @@ final class NodeMetadata implements BrokerMetadata, AutoCloseable {
                 LOG.warn("waiting to register as a controller: {}", unavailable.getMessage());
             }
         }
+    }
+
+    private boolean isRegisteredIn(MetadataImage image) {
+        return image.controllers().stream().anyMatch(each -> each.incarnation().equals(incarnation));
     }
 
     /// Returns the readiness of a controller-only node, which depends on its role in the quorum.

@@ -1,15 +1,19 @@
 package io.weirlog.server.coordinator;
 
+import io.weirlog.common.Fork;
 import io.weirlog.common.TopicId;
 import io.weirlog.coordinator.TrashedTopics;
 import io.weirlog.coordinator.group.Topics;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.core.Feature;
 import io.weirlog.metadata.core.SafeDefaults;
+import io.weirlog.metadata.image.PartitionImage;
 import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.server.InternalTopics;
 import io.weirlog.server.partition.RestoredTopics;
 import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 
 /// The cluster's topics in the form that machines take, built once for all machines of a kind. One thread updates them;
@@ -47,6 +51,14 @@ public final class FollowedTopics {
         newest = new Newest(image, newest.changes() + (topicsChanged ? 1 : 0));
     }
 
+    private static Map<Integer, List<Fork>> forks(TopicImage topic) {
+        return topic.partitions().stream()
+                .filter(partition -> !partition.lineage().forks().isEmpty())
+                .collect(Collectors.toMap(
+                        PartitionImage::partition,
+                        partition -> partition.lineage().forks()));
+    }
+
     private static Topics all(MetadataImage image) {
         var byName = new HashMap<String, Topics.Topic>();
         image.topics()
@@ -56,7 +68,8 @@ public final class FollowedTopics {
                                 topic.id(),
                                 topic.partitions().size(),
                                 InternalTopics.isInternal(topic.name(), image.featureLevel()),
-                                SafeDefaults.growths(topic))));
+                                SafeDefaults.growths(topic),
+                                forks(topic))));
         return new Topics(image.index(), byName, image.isRecovering())
                 .withTrash(trash(image))
                 .withKafkaGroups(Feature.KAFKA_GROUPS.isIn(image.featureLevel()))

@@ -3,8 +3,10 @@ package io.weirlog.server.grpc.admin;
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.metadata.MetadataImage;
+import io.weirlog.metadata.controller.LogEnd;
 import io.weirlog.metadata.controller.RecoveryStatus;
 import io.weirlog.metadata.core.TopicConfigs;
+import io.weirlog.metadata.image.BrokerLists;
 import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.server.ProtoTimes;
 import io.weirlog.server.explain.RecoveryFinding;
@@ -75,9 +77,14 @@ record RecoveryMessages(MetadataImage image, RecoveryStatus status, BrokerReport
                 .setReason(reason);
         if (reason == StopReason.STOP_REASON_CONFLICT) {
             var partition = image.partition(id).orElseThrow();
+            var foreign = partition.review().foreign();
             for (var replica : partition.replicas()) {
-                stopped.addLogs(log(id, replica)
-                        .setLostHistory(partition.review().foreign().contains(replica)));
+                boolean isLost = foreign.contains(replica);
+                var peers = BrokerLists.those(partition.replicas(), other -> foreign.contains(other) == isLost);
+                boolean isBest = LogEnd.ranked(answers.logs(id, peers)).stream()
+                        .limit(1)
+                        .anyMatch(best -> best.broker().equals(replica));
+                stopped.addLogs(log(id, replica).setLostHistory(isLost).setMostComplete(isBest));
             }
         }
         return stopped.build();

@@ -1,0 +1,100 @@
+package io.weirlog.coordinator.group;
+
+import static io.weirlog.coordinator.group.GroupBench.GROUP;
+import static io.weirlog.coordinator.group.GroupBench.ORDERS;
+import static io.weirlog.coordinator.group.GroupBench.orders;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.weirlog.common.Fork;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import org.junit.jupiter.api.Test;
+
+class ForkedOffsetsTest {
+    private static final Topics FORKED = forked(Map.of(), Map.of());
+
+    private final GroupBench bench = new GroupBench(GroupConfig.DEFAULT, 3);
+
+    /// The first two partitions fork at offset 10.
+    private static Topics forked(Map<Integer, Long> trusted, Map<Long, Integer> growths) {
+        var forks = List.of(new Fork(10, 50, trusted));
+        var topic = new Topics.Topic(ORDERS, 3 + growths.size(), false, growths, Map.of(0, forks, 1, forks));
+        return GroupBench.topics(50, Map.of("orders", topic));
+    }
+
+    private void commit(int partition, long offset, OptionalInt epoch) {
+        var commit = new GroupRequest.OffsetCommit(orders(partition), offset, epoch, "");
+        bench.ask(
+                GroupReply.PartitionResults.class,
+                new GroupRequest.CommitOffsets(GROUP, Optional.empty(), List.of(commit), Optional.empty()));
+    }
+
+    private void commitAll(long... offsets) {
+        for (int partition = 0; partition < offsets.length; partition++) {
+            commit(partition, offsets[partition], OptionalInt.empty());
+        }
+    }
+
+    @Test
+    void aGroupGoesBackOnce() {
+        commitAll(30, 7, 30);
+        bench.topicsBecome(FORKED);
+        assertEquals(Map.of(0, 10L, 1, 7L, 2, 30L), bench.committed());
+
+        commitAll(25);
+        bench.failOver();
+        assertEquals(Map.of(0, 25L, 1, 7L, 2, 30L), bench.committed());
+    }
+
+    @Test
+    void aGroupThatHasReadTheKeptLogStays() {
+        commit(0, 30, OptionalInt.of(4));
+        commit(1, 31, OptionalInt.of(4));
+        bench.topicsBecome(forked(Map.of(4, 30L), Map.of()));
+        assertEquals(Map.of(0, 30L, 1, 10L), bench.committed());
+    }
+
+    @Test
+    void theNextCoordinatorCompletesWhateverItsPredecessorHasLeft() {
+        for (int kept = 0, written = 1; kept <= written; kept++) {
+            var other = new ForkedOffsetsTest();
+            other.commitAll(30, 20);
+            var log = other.bench.log;
+            int before = log.size();
+            other.bench.topicsBecome(forked(Map.of(), Map.of(40L, 3)));
+            written = log.size() - before;
+            log.subList(before + kept, log.size()).clear();
+            other.bench.failOver();
+            assertEquals(Map.of(0, 10L, 1, 10L, 3, 0L), other.bench.committed());
+        }
+    }
+
+    @Test
+    void aMemberCannotCommitItsFormerPosition() {
+        commitAll(5);
+        int epoch = bench.settle(bench.join("a")).epoch();
+        bench.topicsBecome(FORKED);
+        bench.assertRefused(GroupError.UNKNOWN_MEMBER, GroupBench.commit("a", epoch, 0, 40));
+    }
+
+    @Test
+    void aClassicMemberCannotReturnWithItsFormerPosition() {
+        for (boolean changesCoordinator : List.of(false, true)) {
+            var classic = new ClassicBench(GroupConfig.DEFAULT);
+            var member = Optional.of(ClassicBench.ref("a", classic.stable("a")));
+            classic.commit(member, 0, 30);
+            if (changesCoordinator) {
+                classic.machine.failOver();
+            }
+            classic.machine.topicsBecome(FORKED);
+            assertEquals(
+                    GroupError.UNKNOWN_MEMBER, classic.commit(member, 0, 40).refused());
+            classic.machine.failOver();
+            assertEquals(
+                    GroupError.UNKNOWN_MEMBER, classic.commit(member, 0, 40).refused());
+            assertEquals(Map.of(0, 10L), classic.machine.committed());
+        }
+    }
+}

@@ -1,0 +1,55 @@
+package io.weirlog.simulation;
+
+import com.google.protobuf.util.Durations;
+import io.weirlog.metadata.core.TopicConfigs;
+import io.weirlog.v1.CreateQueueRequest;
+import io.weirlog.v1.ErrorReason;
+import io.weirlog.v1.JobOutcome;
+import io.weirlog.v1.QueueServiceGrpc;
+import io.weirlog.v1.TakeRequest;
+import java.util.Map;
+
+/// A queue under two histories. In half of the runs `retention.queue` deletes its finished jobs.
+final class SimForkedQueue extends SimForkedTopic {
+    private final TakeRequest.Builder take;
+    private boolean exists;
+
+    SimForkedQueue(ClusterSim cluster) {
+        super(cluster, Workload.QUEUES, "queued");
+        take = TakeRequest.newBuilder().setQueue(topic.name()).setMaxJobs(100).setMaxWait(Durations.fromMillis(200));
+    }
+
+    @Override
+    public void setUp() {
+        topics.addAll(SimQueues.createInternalTopics(cluster, 3, cluster.plan.inSyncMin()));
+        create(caller.random().nextBoolean() ? Map.of(TopicConfigs.RETENTION_QUEUE, topic.name()) : Map.of());
+    }
+
+    /// The history that the queue's coordinator continues may be one in which it was never created.
+    @Override
+    void read() {
+        caller.pause(200_000);
+        if (!exists) {
+            var create = CreateQueueRequest.newBuilder().setQueue(topic.name());
+            create.getSettingsBuilder()
+                    .setLease(Durations.fromMillis(SimQueues.LEASE_MILLIS))
+                    .setBackoff(Durations.fromMillis(50))
+                    .setMaxAttempts(1_000);
+            var _ = caller.call(QueueServiceGrpc.getCreateQueueMethod(), create.build());
+            exists = true;
+        }
+        caller.call(
+                        QueueServiceGrpc.getTakeMethod(),
+                        take.build(),
+                        problem -> exists = problem.getReason() != ErrorReason.ERROR_REASON_UNKNOWN_QUEUE)
+                .ifPresent(taken -> {
+                    take.clearSettlements();
+                    for (var job : taken.getJobsList()) {
+                        handle(job.getRecord());
+                        take.addSettlementsBuilder()
+                                .setReceipt(job.getReceipt())
+                                .setOutcome(JobOutcome.JOB_OUTCOME_DONE);
+                    }
+                });
+    }
+}
