@@ -5,7 +5,7 @@ import io.grpc.Deadline;
 import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.internal.v1.ChangeQueueRequest;
-import io.weirlog.internal.v1.Holding;
+import io.weirlog.internal.v1.HeldRange;
 import io.weirlog.internal.v1.QueueCoordinatorServiceGrpc;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.codec.MalformedRecordException;
@@ -16,6 +16,8 @@ import io.weirlog.server.group.GroupRecordCodec;
 import io.weirlog.server.group.OffsetHistory;
 import io.weirlog.server.group.OffsetsTopic;
 import io.weirlog.server.partition.RestoredTopics;
+import io.weirlog.server.trash.Holdings;
+import io.weirlog.server.trash.TrashedTopic;
 import io.weirlog.storage.v1.CheckpointPosition;
 import io.weirlog.storage.v1.CheckpointReader;
 import io.weirlog.storage.v1.QueueLossRecord;
@@ -40,6 +42,7 @@ final class TrashReaders implements ReaderRestore.Target {
     private final Supplier<MetadataImage> images;
     private final TopicImage source;
     private final boolean isDeleted;
+    private final Holdings holdings;
     private final TopicImage target;
     private final ByteString sourceId;
     /// The offsets of each partition of the target.
@@ -50,16 +53,12 @@ final class TrashReaders implements ReaderRestore.Target {
     private record Bounds(long start, long end) {}
 
     /// Blocks. The target must have all its records.
-    TrashReaders(
-            ClusterCalls calls,
-            Supplier<MetadataImage> images,
-            TopicImage source,
-            boolean isDeleted,
-            TopicImage target) {
+    TrashReaders(ClusterCalls calls, Supplier<MetadataImage> images, TrashedTopic trashed, TopicImage target) {
         this.calls = calls;
         this.images = images;
-        this.source = source;
-        this.isDeleted = isDeleted;
+        source = trashed.topic();
+        isDeleted = trashed.isDeleted();
+        holdings = trashed.holdings();
         this.target = target;
         sourceId = Uuids.bytes(source.id());
         bounds = ClusterCalls.concurrently(target.partitions(), partition -> {
@@ -69,9 +68,7 @@ final class TrashReaders implements ReaderRestore.Target {
     }
 
     /// Blocks, and fails unless all readers have their positions.
-    ///
-    /// @param holdings what all brokers have of the source
-    void run(List<Holding> holdings, Consumer<String> notes) {
+    void run(Consumer<String> notes) {
         var image = images.get();
         var all = calls.retry(
                 () -> new ReaderSurvey(calls.services(), Deadline.after(ClusterCalls.ATTEMPT_SECONDS, TimeUnit.SECONDS))
@@ -80,7 +77,7 @@ final class TrashReaders implements ReaderRestore.Target {
                 .flatMap(Optional::stream)
                 .map(this::restoreOf)
                 .toList();
-        var groups = groups(holdings, image).stream().map(this::restoreOf).toList();
+        var groups = groups(image).stream().map(this::restoreOf).toList();
         ClusterCalls.concurrently(
                 queues,
                 queue -> queue.attempt(() -> {
@@ -98,8 +95,12 @@ final class TrashReaders implements ReaderRestore.Target {
         return new ReaderRestore(calls, PackedReader.of(reader), _ -> Optional.of(this));
     }
 
-    private List<CheckpointReader> groups(List<Holding> holdings, MetadataImage image) {
-        var history = new OffsetHistory(source.id(), isDeleted, trims(holdings));
+    private List<CheckpointReader> groups(MetadataImage image) {
+        var trims = new HashMap<Integer, OffsetHistory.Trim>();
+        for (var partition : target.partitions()) {
+            trim(partition.partition()).ifPresent(trim -> trims.put(partition.partition(), trim));
+        }
+        var history = new OffsetHistory(source.id(), isDeleted, trims);
         OffsetsTopic.in(image)
                 .ifPresent(topic -> topic.partitions()
                         .forEach(partition -> new LeaderLog(
@@ -124,23 +125,29 @@ final class TrashReaders implements ReaderRestore.Target {
         }
     }
 
-    /// Returns the restored ranges that had left the logs while the source existed.
-    private Map<Integer, OffsetHistory.Trim> trims(List<Holding> holdings) {
-        var trims = new HashMap<Integer, OffsetHistory.Trim>();
-        for (var holding : holdings) {
-            long logStart = holding.hasLog() ? holding.getLog().getLogStartOffset() : Long.MAX_VALUE;
-            for (var range : holding.getRangesList()) {
-                long end = Math.min(range.getEndOffset(), logStart);
-                if (hasPartition(holding.getPartition())
-                        && end > Math.max(range.getStartOffset(), clamp(holding.getPartition(), 0))) {
-                    trims.merge(
-                            holding.getPartition(),
-                            new OffsetHistory.Trim(range.getEnteredMillis(), end, end),
-                            OffsetHistory.Trim::and);
-                }
-            }
+    /// Describes the restored records that had left the partition while the source existed.
+    private Optional<OffsetHistory.Trim> trim(int partition) {
+        var held = holdings.of(new TopicPartition(source.id(), partition)).values();
+        long start = bounds.get(partition).start();
+        long end = isDeleted
+                ? held.stream()
+                        .mapToLong(one -> one.getLog().getLogStartOffset())
+                        .max()
+                        .orElse(0)
+                : bounds.get(partition).end();
+        if (start >= end) {
+            return Optional.empty();
         }
-        return trims;
+        var ranges = held.stream()
+                .flatMap(one -> one.getRangesList().stream())
+                .filter(range -> range.getStartOffset() < end && range.getEndOffset() > start)
+                .toList();
+        // The time is unknown if an earlier attempt has copied the first records, and they were evicted since.
+        long millis = ranges.stream().anyMatch(range -> range.getStartOffset() <= start)
+                ? ranges.stream().mapToLong(HeldRange::getEnteredMillis).min().orElseThrow()
+                : 0;
+        long firstEnd = ranges.stream().mapToLong(HeldRange::getEndOffset).reduce(end, Math::min);
+        return Optional.of(new OffsetHistory.Trim(millis, firstEnd, end));
     }
 
     /// Returns the queue as a reader of the target, unless it has nothing to do there.

@@ -292,8 +292,7 @@ final class TrashRestore {
                 .gather(Gatherers.mapConcurrent(PARTITIONS_AT_ONCE, partition -> copy(target, partition)))
                 .forEach(_ -> advance(0));
         if (!request.getWithoutOffsets()) {
-            new TrashReaders(calls, parts::newestImage, source.topic(), source.isDeleted(), target)
-                    .run(source.held(), this::note);
+            new TrashReaders(calls, parts::image, source, target).run(this::note);
         }
         calls.checkCancelled();
         var erasure = new TrashRequest.Erasure(source.topic().id(), erasedBefore());

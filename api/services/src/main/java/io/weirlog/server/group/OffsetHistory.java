@@ -32,14 +32,7 @@ public final class OffsetHistory {
     /// @param millis the time of the first deletion
     /// @param firstEnd the end of the first range. A reader that was reset after the deletion is there or beyond
     /// @param lastEnd the end of the last range
-    public record Trim(long millis, long firstEnd, long lastEnd) {
-        public Trim and(Trim other) {
-            return new Trim(
-                    Math.min(millis, other.millis),
-                    Math.min(firstEnd, other.firstEnd),
-                    Math.max(lastEnd, other.lastEnd));
-        }
-    }
+    public record Trim(long millis, long firstEnd, long lastEnd) {}
 
     public record Position(long offset, String note) {}
 
