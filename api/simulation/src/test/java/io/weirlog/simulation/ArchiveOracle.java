@@ -10,6 +10,7 @@ import io.weirlog.log.archive.ArchiveKey;
 import io.weirlog.log.archive.ArchivedObject;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.core.MetadataState;
+import io.weirlog.metadata.core.SafeDefaults;
 import io.weirlog.metadata.core.TopicConfigs;
 import io.weirlog.metadata.image.DeletedArchive;
 import io.weirlog.metadata.image.TopicImage;
@@ -197,11 +198,12 @@ final class ArchiveOracle {
                 : Optional.empty();
     }
 
-    /// Markers have the time of the wall clock, and never expire within a run.
+    /// Markers have the time of the wall clock, and never expire within a run. Nor does the grace end.
     private boolean hasExpired(List<ArchivedObject> objects) {
         return objects.stream().skip(1).mapToLong(ArchivedObject::sizeBytes).sum()
                         >= plan.retentionBytes().orElse(Integer.MAX_VALUE)
                 || (plan.retentionMillis().isPresent()
+                        && !SafeDefaults.isOn(cluster.metadata.latest())
                         && !objects.isEmpty()
                         && objects.getFirst().latestTimestampMillis() < SimNode.FIRST_WALL_MILLIS);
     }

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
@@ -29,7 +30,7 @@ class BugBankTest {
             Integer.getInteger("weirlog.bugs.threads", Runtime.getRuntime().availableProcessors());
 
     /// Several bugs are often found by the same seed.
-    private final Set<Long> soundSeeds = ConcurrentHashMap.newKeySet();
+    private final Set<Map.Entry<Long, Boolean>> soundSeeds = ConcurrentHashMap.newKeySet();
 
     @Test
     void theSwarmFindsEveryKnownBug() {
@@ -60,8 +61,9 @@ class BugBankTest {
     private OptionalInt search(Bug bug, List<Long> seeds) {
         for (var tried = 1; tried <= seeds.size(); tried++) {
             long seed = seeds.get(tried - 1);
-            var failure = SimRun.patched(seed, Optional.of(bug)).failure();
-            if (failure.isEmpty() || !passesWithoutBug(seed)) {
+            var failure = SimRun.patched(seed, BugSeeds.isVaried(bug), Optional.of(bug))
+                    .failure();
+            if (failure.isEmpty() || !passesWithoutBug(seed, BugSeeds.isVaried(bug))) {
                 continue;
             }
             if (failure.get() instanceof AssertionError found) {
@@ -75,14 +77,14 @@ class BugBankTest {
         return OptionalInt.empty();
     }
 
-    private boolean passesWithoutBug(long seed) {
-        if (soundSeeds.contains(seed)) {
+    private boolean passesWithoutBug(long seed, boolean isVaried) {
+        if (soundSeeds.contains(Map.entry(seed, isVaried))) {
             return true;
         }
-        var failure = SimRun.patched(seed, Optional.empty()).failure();
+        var failure = SimRun.patched(seed, isVaried, Optional.empty()).failure();
         failure.ifPresentOrElse(
                 cause -> System.out.println("seed " + seed + " fails without a bug: " + cause),
-                () -> soundSeeds.add(seed));
+                () -> soundSeeds.add(Map.entry(seed, isVaried)));
         return failure.isEmpty();
     }
 }

@@ -114,6 +114,13 @@ final class BugPatches {
             case SLOW_ALIKE_LEAVE -> List.of(new Patch.Returns(LATE_REPLICAS, "isOutpaced", true));
             case LEASED_DURING_RESTORE -> List.of(new Patch.Returns(RESTORED_TOPICS, "isRestoring", false));
             case DELAYED_JOBS_NOT_RESTORED -> List.of(new Patch.Returns(RESTORED_TOPICS, "isRestorable", false));
+            case DELAYED_JOBS_LEFT_IN_BACKUP ->
+                List.of(new Patch.Returns("io.weirlog.server.restore.DelayRestore", "isNeeded", false));
+            case GRACE_IGNORED -> List.of(new Patch.Returns("io.weirlog.log.RetentionPolicy", "isInGrace", false));
+            case SAFE_MINIMUM_IGNORED ->
+                List.of(former("io.weirlog.metadata.core.EffectiveConfigs", "minInSync", "containsKey", "hasNoKey"));
+            case COMMON_RECORDS_KEPT_ASIDE ->
+                List.of(former("io.weirlog.replication.partition.RiskyCut", "of", "commonEnd", "nothingInCommon"));
             case COMPACTED_JOBS_UNCOUNTED -> List.of(former(JOB_COUNTS, "skip", "hasControls", "isNever"));
             case SOUGHT_JOBS_UNCOUNTED -> List.of(former(JOB_COUNTS, "sought", "hasControls", "isNever"));
             case PAUSE_IGNORED -> List.of(former("io.weirlog.coordinator.queue.Takes", "serve", "paused", "isNever"));

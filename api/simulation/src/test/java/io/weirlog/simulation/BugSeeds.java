@@ -22,7 +22,8 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /// Chooses the seeds that the search for a known bug runs. Drawing a plan costs almost nothing, so it draws many, keeps
-/// those with the conditions of the bug, and puts the cheapest first. The runs themselves are those of any sweep.
+/// those with the conditions of the bug, and puts the cheapest first. The runs themselves are those of any sweep,
+/// but have their [Variation]s only if the bug needs one.
 final class BugSeeds {
     private static final int PLANS = 400_000;
     private static final Comparator<Candidate> CHEAPEST_FIRST =
@@ -39,10 +40,11 @@ final class BugSeeds {
         var best = new EnumMap<Bug, TreeSet<Candidate>>(Bug.class);
         bugs.forEach(bug -> best.put(bug, new TreeSet<>(CHEAPEST_FIRST)));
         for (var seed = from; seed < from + PLANS; seed++) {
-            var plan = SimPlan.of(seed);
+            var plan = SimPlan.unvaried(seed);
             var candidate = new Candidate(seed, cost(plan));
             best.forEach((bug, kept) -> {
-                if ((kept.size() < seedsMax || candidate.cost() < kept.last().cost()) && mayShow(bug, plan)) {
+                if ((kept.size() < seedsMax || candidate.cost() < kept.last().cost())
+                        && mayShow(bug, isVaried(bug) ? plan.varied(candidate.seed()) : plan)) {
                     kept.add(candidate);
                     if (kept.size() > seedsMax) {
                         kept.removeLast();
@@ -54,6 +56,10 @@ final class BugSeeds {
         best.forEach(
                 (bug, kept) -> seeds.put(bug, kept.stream().map(Candidate::seed).toList()));
         return seeds;
+    }
+
+    static boolean isVaried(Bug bug) {
+        return bug == Bug.GRACE_IGNORED || bug == Bug.SAFE_MINIMUM_IGNORED;
     }
 
     /// Estimates the effort to find a bug in such runs. Ingredients take time or hide the bug, and frequent writes and
@@ -74,7 +80,7 @@ final class BugSeeds {
             case Operation.CLUSTER_RESTORE -> 3;
             case Fault.UNCLEAN_ELECTION, Fault.FORCE_SINGLE, Fault.OLDER_NODES -> 5;
             case Fault fault when Fault.LAST.contains(fault) || fault == Fault.HANGS -> 3;
-            case Operation _, Fault _ -> 1;
+            case Operation _, Fault _, Variation _ -> 1;
         };
     }
 
@@ -137,6 +143,12 @@ final class BugSeeds {
             case OLDER_DIRECTORY_TRUSTED -> plan.has(Fault.OLDER_DISK) && needsAll(plan);
             case LEASED_DURING_RESTORE, DELAYED_JOBS_NOT_RESTORED ->
                 plan.has(Workload.QUEUES) && QueuePlan.isArchived(plan);
+            case DELAYED_JOBS_LEFT_IN_BACKUP ->
+                plan.has(Workload.QUEUES) && QueuePlan.isArchived(plan) && !plan.has(Operation.RISING_LEVEL);
+            case GRACE_IGNORED -> plan.has(Variation.SAFE_DEFAULTS) && plan.has(Variation.WRONG_TIMES);
+            case SAFE_MINIMUM_IGNORED ->
+                plan.has(Variation.SAFE_DEFAULTS) && plan.replicas() > 2 && plan.has(Fault.SUCCESSION);
+            case COMMON_RECORDS_KEPT_ASIDE -> commitsInAbsence(plan) && plan.compacted() && plan.has(Fault.KILL);
             case COMPACTED_JOBS_UNCOUNTED -> plan.has(Workload.QUEUES) && plan.compacted();
             case SOUGHT_JOBS_UNCOUNTED, PAUSE_IGNORED -> plan.has(Workload.QUEUES);
             case SCHEMA_IDS_REPEAT -> restoresSchemas(plan) && plan.has(Fault.STORE_OUTAGE);

@@ -51,6 +51,7 @@ public final class ClusterSim {
     final SimDamage damage;
     final SimHangs hangs;
     final SimRot rot;
+    final SimDefaults defaults;
     final SimComparisons comparisons = new SimComparisons(this);
     final Optional<SimArchive> archive;
     /// Present if the archive is more than a backup of the topic.
@@ -66,8 +67,8 @@ public final class ClusterSim {
     private int firstLevel;
     private long lastOutageMicros;
 
-    ClusterSim(long seed, SimSwitches switches, Optional<PrintStream> story) {
-        this("", new SimWorld(seed, story), SimPlan.of(seed), switches, Optional.empty());
+    ClusterSim(long seed, SimPlan plan, SimSwitches switches, Optional<PrintStream> story) {
+        this("", new SimWorld(seed, story), plan, switches, Optional.empty());
     }
 
     /// @param shared the store of an earlier cluster
@@ -97,6 +98,7 @@ public final class ClusterSim {
         this.damage = new SimDamage(this);
         this.hangs = new SimHangs(this);
         this.rot = new SimRot(this);
+        this.defaults = new SimDefaults(this);
         this.archive = plan.archive().map(chosen -> new SimArchive(this, chosen, shared));
         this.tier = archive.filter(_ -> !plan.compacted()).map(present -> present.oracle);
         for (var i = 0; i < plan.partitions(); i++) {
@@ -216,6 +218,17 @@ public final class ClusterSim {
         anyWiped = true;
     }
 
+    boolean hasWiped() {
+        return anyWiped;
+    }
+
+    /// Whether no broker acts on older metadata. A broker that starts catches up before it opens its logs.
+    boolean haveAllApplied(long index) {
+        return nodes.stream()
+                .flatMap(node -> node.life().stream())
+                .allMatch(life -> life.isServing() && life.broker().publisher().appliedIndex() >= index);
+    }
+
     void noteOutage() {
         lastOutageMicros = world.nowMicros();
     }
@@ -253,7 +266,10 @@ public final class ClusterSim {
         activities.addAll(List.of(new SoundnessCheck(this), new SimAmbushes(this), new SimMoveCrashes(this), leftOut));
         Stream.of(Operation.values()).filter(plan::has).forEach(each -> activities.add(each.activity.apply(this)));
         Stream.of(Workload.values()).filter(plan::has).forEach(each -> activities.add(each.activity.apply(this)));
-        activities.add(new SimCommittedReaders(this));
+        activities.addAll(List.of(new SimCommittedReaders(this), defaults));
+        if (plan.hasAny(Variation.RETENTION)) {
+            activities.add(new SimRetention(this));
+        }
         if (plan.rollsBack()) {
             activities.addAll(List.of(rollback, new SimExpiringTopic(this)));
         }

@@ -26,15 +26,20 @@ record Exclusion(String name, Set<? extends Ingredient> these, Set<? extends Ing
                     Set.of(Fault.UNCLEAN_ELECTION),
                     "a topic that allows unclean elections lets a short log lead without an election (R12)"),
             new Exclusion(
-                    "compacted rival",
-                    Set.of(Workload.COMPACTION),
-                    Set.of(Fault.UNCLEAN_ELECTION),
-                    "the oracle cannot learn the history of an unclean leader from a log with gaps"),
-            new Exclusion(
                     "compacted start",
                     Set.of(Workload.COMPACTION),
                     Set.of(Operation.RECORD_DELETIONS),
                     "brokers refuse to delete records of a compacted topic"),
+            new Exclusion(
+                    "one kind of defaults",
+                    Variation.DEFAULTS,
+                    Variation.DEFAULTS,
+                    "a cluster has the built-in defaults or the safe ones"),
+            new Exclusion(
+                    "safe founding",
+                    Set.of(Variation.SAFE_DEFAULTS),
+                    Set.of(Operation.RISING_LEVEL),
+                    "the safe defaults need the highest feature level"),
             new Exclusion(
                     "one rollback",
                     Set.of(Fault.FORCE_SINGLE),

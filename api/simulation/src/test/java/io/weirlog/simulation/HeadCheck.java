@@ -177,8 +177,9 @@ record HeadCheck(ClusterSim cluster, SimStore store, TopicPartition id, ArchiveT
                 .orElse(0);
         check(
                 keptBytesMax >= plan.retentionBytes().orElse(Integer.MAX_VALUE)
-                        || cluster.world.nowMillis() - latestMillis
-                                > plan.retentionMillis().orElse(Integer.MAX_VALUE),
+                        || (!cluster.defaults.protects(0)
+                                && cluster.world.nowMillis() - latestMillis
+                                        > plan.retentionMillis().orElse(Integer.MAX_VALUE)),
                 "lost: the archive of %s gives up the records from %s to %s",
                 id,
                 truth.start(),
@@ -187,6 +188,9 @@ record HeadCheck(ClusterSim cluster, SimStore store, TopicPartition id, ArchiveT
 
     /// A restore of a backup gives each key the value that it had at the backup's end.
     private void checkKeys() {
+        if (cluster.oracle.truth(id).hadUncleanElection()) {
+            return; // The leader itself may lack keys: see SimCompaction.
+        }
         var end = head.end().value();
         var expected = values(cluster.oracle.truth(id).committed.stream().limit(end));
         var restored = values(truth.records.subMap(head.start().value(), end).values().stream());

@@ -3,14 +3,15 @@ package io.weirlog.simulation;
 import java.util.ArrayList;
 import java.util.List;
 
-/// A workload, an operation or a fault. A seed draws each one independently, except as [Exclusion] says.
-sealed interface Ingredient permits Workload, Operation, Fault {
+/// A workload, an operation, a fault or a variation. A seed draws each one independently, except as [Exclusion] says.
+sealed interface Ingredient permits Workload, Operation, Fault, Variation {
     String name();
 
     static List<Ingredient> all() {
         var all = new ArrayList<Ingredient>(List.of(Workload.values()));
         all.addAll(List.of(Operation.values()));
         all.addAll(List.of(Fault.values()));
+        all.addAll(List.of(Variation.values()));
         return all;
     }
 }

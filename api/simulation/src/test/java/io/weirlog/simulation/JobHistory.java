@@ -21,6 +21,9 @@ final class JobHistory {
     final NavigableMap<Place, Life> lives = new TreeMap<>();
 
     boolean acknowledged;
+
+    /// The metadata index at the acknowledgement of a delayed job.
+    long delayedIndex = Long.MAX_VALUE;
     /// From this time on the job is known to be in its topic.
     long arrivedMillis = Long.MAX_VALUE;
 

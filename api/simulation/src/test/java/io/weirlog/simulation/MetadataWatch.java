@@ -44,6 +44,7 @@ final class MetadataWatch {
     private void check(MetadataState state, List<MetadataEvent> events) {
         cluster.oracle.recovery.committed(state);
         cluster.archive.ifPresent(archive -> archive.oracle.committed(state));
+        cluster.schemas.ifPresent(schemas -> schemas.committed(state, events));
         for (var event : events) {
             if (event instanceof MetadataEvent.PartitionsCreated(var topic, var _, var added)
                     && topic.equals(ClusterSim.TOPIC)) {

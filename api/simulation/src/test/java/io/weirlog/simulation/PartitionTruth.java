@@ -22,6 +22,10 @@ final class PartitionTruth {
     int uncleanEpoch = -1;
     int uncleanElections;
     boolean uncleanTakenOver = true;
+
+    /// The end of the last unclean leader's log at its election.
+    long takenOverEnd;
+
     long deletedUpTo;
     /// The highest watermark with which a leader lost its log or its life. It may have risen in that very event.
     /// The oracle then reads the records from the first replica that shows them as committed.

@@ -66,7 +66,9 @@ final class QueueOracle {
 
     void acknowledged(JobHistory job, boolean isDelayed) {
         job.acknowledged = true;
-        if (!isDelayed) {
+        if (isDelayed) {
+            job.delayedIndex = cluster.metadata.latest().index();
+        } else {
             job.arrivedMillis = Math.min(job.arrivedMillis, world.nowMillis());
         }
     }

@@ -6,6 +6,7 @@ import static io.weirlog.simulation.SimQueues.OUTCOMES;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.util.Durations;
+import io.weirlog.server.restore.CheckpointPort;
 import io.weirlog.simulation.JobHistory.Place;
 import io.weirlog.v1.AdminServiceGrpc;
 import io.weirlog.v1.AlterQueueRequest;
@@ -24,7 +25,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 
-/// The sequel of a run with a queue. The restored queue must deliver each restored job and letter that was unfinished.
+/// The sequel of a run with a queue. The restored queue must deliver each restored job and letter that was unfinished,
+/// and each delayed job of the checkpoint once.
 /// Then one of its topics is deleted and restored while a worker waits: no finished job runs again, and no delayed job
 /// or letter is lost.
 final class QueueSequel {
@@ -50,10 +52,13 @@ final class QueueSequel {
         scene.restoreInto(site);
         site.settle();
         var owed = owed(isQueueRestored());
+        var delayed = owedDelayed();
         startWorker();
         site.disturb();
         kick();
         drain("deliver " + owed, () -> delivered.keySet().containsAll(owed));
+        drain("deliver the delayed " + delayed, () -> delivered.values().containsAll(delayed));
+        delayed.forEach(this::checkDeliveredOnce);
         owed.forEach(place -> site.cluster.world.count("queue: delivered from the restored " + place.topic()));
         restoreTopic(scene.random().nextInt(3) > 0 ? NAME : OUTCOMES);
     }
@@ -101,6 +106,38 @@ final class QueueSequel {
             });
         }
         return owed;
+    }
+
+    /// A10: returns the jobs that were delayed before the checkpoint, and whose delivery its uploads lack.
+    private List<String> owedDelayed() {
+        var origin = site.topic(NAME).archive().origin().orElseThrow();
+        var checkpoints = new CheckpointPort(site.store.ever, origin.backup());
+        if (!checkpoints.hasAllDelays(origin.checkpoint())) {
+            return List.of();
+        }
+        var image = checkpoints.of(origin.checkpoint());
+        var topic = image.topic(origin.source()).orElseThrow();
+        return lost.oracle.jobs().stream()
+                .filter(job -> job.delayedIndex < image.index() && !job.lives.isEmpty())
+                .filter(job -> !lost.oracle.operator.mayBeCompacted(
+                        job.lives.firstEntry().getValue()))
+                .filter(job -> !job.lives.firstKey().isLetter())
+                .filter(job -> job.lives.keySet().stream()
+                        .allMatch(place -> place.isLetter()
+                                || place.offset()
+                                        >= topic.archiveHead(place.partition())
+                                                .map(head -> head.end().value())
+                                                .orElse(0L)))
+                .map(job -> job.name)
+                .toList();
+    }
+
+    private void checkDeliveredOnce(String job) {
+        var places = delivered.keySet().stream()
+                .filter(place -> !place.isLetter() && job.equals(delivered.get(place)))
+                .toList();
+        check(places.size() == 1, "A10: the delayed %s is restored to %s", job, places);
+        site.cluster.world.count("queue: delayed job restored");
     }
 
     private void restoreTopic(String topic) {

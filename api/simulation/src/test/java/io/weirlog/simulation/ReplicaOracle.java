@@ -13,6 +13,7 @@ import io.weirlog.replication.HostPort;
 import io.weirlog.replication.partition.PartitionHost;
 import io.weirlog.replication.partition.PartitionView;
 import io.weirlog.simulation.LogContent.Entry;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -234,6 +235,57 @@ final class ReplicaOracle {
                 .flatMap(topic -> topic.partition(copy.id().partition()).stream());
     }
 
+    /// R13: a copy is needless if all its records are committed, and no election has given any up.
+    ///
+    /// The product keeps such a copy where a replica cannot know that: while it may be elected itself, in a
+    /// recovery, if its leader has forgotten its last epoch, and if the store does not confirm the records.
+    void keptAside(SimLife life, PartitionLog log, Offset from) {
+        cluster.world.count("records kept aside");
+        var name = String.valueOf(log.directory().getFileName());
+        var id = new TopicPartition(ClusterSim.TOPIC, Integer.parseInt(name.substring(name.lastIndexOf('-') + 1)));
+        var copy = new Copy(life, id);
+        var truth = truth(id);
+        if (cluster.isTiered(id)
+                || cluster.metadata.lost().isPresent()
+                || truth.hadUncleanElection()
+                || !leaderKnowsEpoch(id, log.latestEpoch())
+                || assignments(copy, _ -> true).anyMatch(image -> mayLead(life.id(), image))
+                // Below level 4 the metadata do not tell a follower whether an election was clean.
+                || (cluster.plan.unclean() && cluster.plan.has(Operation.RISING_LEVEL))) {
+            return;
+        }
+        var uncommitted = new ArrayList<Long>();
+        forEach(copy, log, from.value(), Long.MAX_VALUE, (offset, entry) -> {
+            if (offset >= truth.committed.size()
+                    || !truth.committed.get((int) offset).equals(entry)) {
+                uncommitted.add(offset);
+            }
+        });
+        check(
+                !uncommitted.isEmpty() || log.logEndOffset().value() > truth.committed.size(),
+                "R13: %s keeps a needless copy of the committed records from %s to %s",
+                copy,
+                from,
+                log.logEndOffset());
+    }
+
+    private boolean leaderKnowsEpoch(TopicPartition id, Optional<LeaderEpoch> epoch) {
+        return epoch.isPresent()
+                && cluster.latestPartition(id)
+                        .leader()
+                        .flatMap(leader -> cluster.node(leader.value()).life())
+                        .flatMap(life -> life.view(id))
+                        .flatMap(PartitionView::openLog)
+                        .filter(log ->
+                                log.endOffsetForEpoch(epoch.get()).epoch().equals(epoch.get()))
+                        .isPresent();
+    }
+
+    private static boolean mayLead(BrokerId broker, PartitionImage image) {
+        return image.inSyncReplicas().contains(broker)
+                || image.eligibleLeaderReplicas().contains(broker);
+    }
+
     /// Ends a [fork][PartitionTruth#fork]: the history of this leader is the committed one from now on.
     void resume(Copy copy, PartitionView.Leading view) {
         var truth = truth(copy.id());
@@ -245,6 +297,7 @@ final class ReplicaOracle {
     /// An unclean election has given up what its leader does not have.
     private void takeOver(Copy copy, PartitionLog log, PartitionTruth truth) {
         truth.uncleanTakenOver = true;
+        truth.takenOverEnd = log.logEndOffset().value();
         if (cluster.tier.isPresent()
                 && log.sizeBytes() == 0
                 && log.logStartOffset().value() > 0) {
@@ -270,14 +323,20 @@ final class ReplicaOracle {
         });
     }
 
-    private static long commonPrefix(Copy copy, PartitionLog log, PartitionTruth truth) {
+    /// A gap of a compacted log had committed records. They are those of the truth if the next record is, or if there
+    /// has been no other history.
+    private long commonPrefix(Copy copy, PartitionLog log, PartitionTruth truth) {
+        var hasGaps = cluster.plan.compacted();
         var agreed = new long[] {log.logStartOffset().value()};
+        var diverged = new long[] {log.logEndOffset().value()};
         forEach(copy, log, agreed[0], truth.committed.size(), (offset, entry) -> {
-            if (offset == agreed[0] && truth.committed.get((int) offset).agreesWith(entry)) {
-                agreed[0]++;
+            if (!truth.committed.get((int) offset).agreesWith(entry)) {
+                diverged[0] = Math.min(diverged[0], offset);
+            } else if (offset == agreed[0] || (hasGaps && offset < diverged[0])) {
+                agreed[0] = offset + 1;
             }
         });
-        return Math.min(agreed[0], truth.committed.size());
+        return Math.min(hasGaps && truth.uncleanElections <= 1 ? diverged[0] : agreed[0], truth.committed.size());
     }
 
     static void forEach(Copy copy, PartitionLog log, long from, long upTo, LogContent.Visitor visitor) {
@@ -334,12 +393,21 @@ final class ReplicaOracle {
                 truth.committed.add(Entry.UNKNOWN);
             }
             forEach(copy, log, truth.committed.size(), end, (offset, entry) -> {
+                fillGap(truth, offset);
                 check(offset == truth.committed.size(), "R1: a gap at %s", truth.committed.size());
                 truth.committed.add(entry);
             });
+            fillGap(truth, end);
             check(truth.committed.size() == end, "R7: %s announces %s without records", copy, end);
             seenOf(copy).compared = end;
             checkInSync(copy.id());
+        }
+    }
+
+    /// An unclean leader may have compacted records of its own history before its election.
+    private void fillGap(PartitionTruth truth, long upTo) {
+        while (cluster.plan.compacted() && truth.committed.size() < Math.min(upTo, truth.takenOverEnd)) {
+            truth.committed.add(Entry.UNKNOWN);
         }
     }
 

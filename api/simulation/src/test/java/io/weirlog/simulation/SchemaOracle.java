@@ -4,10 +4,12 @@ import static io.weirlog.simulation.ClusterOracle.check;
 
 import io.weirlog.v1.GetSchemaResponse;
 import io.weirlog.v1.SchemaVersion;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
@@ -22,10 +24,13 @@ final class SchemaOracle {
     /// The ids of versions that no client deletes.
     private final NavigableMap<Integer, Acknowledged> kept = new TreeMap<>();
 
-    private boolean mayHaveLost;
+    private final List<Loss> losses = new ArrayList<>();
+
+    /// The registry may have lost the registrations that were under way between these times.
+    private record Loss(long fromMillis, long toMillis) {}
 
     /// @param committedEnd that of the main topic's first partition
-    private record Acknowledged(long millis, long committedEnd) {}
+    private record Acknowledged(long requestedMillis, long millis, long committedEnd) {}
 
     private record Seen(String guid, String text, long millis) {}
 
@@ -38,9 +43,21 @@ final class SchemaOracle {
         seen.values().removeIf(one -> one.millis() >= millis);
     }
 
-    /// From now on schemas may be lost, and get a second id. No id may get a second schema even then.
-    void mayLose() {
-        mayHaveLost = true;
+    /// The registrations since this time may be lost, until [#endLosses]. A lost schema may get a second id, but no id
+    /// a second schema.
+    void mayLoseSince(long millis) {
+        losses.add(new Loss(millis, Long.MAX_VALUE));
+    }
+
+    /// Registrations that begin from now on are safe again.
+    void endLosses() {
+        losses.replaceAll(loss -> new Loss(loss.fromMillis(), Math.min(loss.toMillis(), world.nowMillis())));
+    }
+
+    private boolean isAtRisk(int id) {
+        var known = Objects.requireNonNull(kept.get(id));
+        return losses.stream()
+                .anyMatch(loss -> known.millis() >= loss.fromMillis() && known.requestedMillis() <= loss.toMillis());
     }
 
     void saw(SchemaVersion version) {
@@ -60,7 +77,7 @@ final class SchemaOracle {
                 text,
                 before);
         int first = ids.computeIfAbsent(guid, _ -> id);
-        check(first == id || mayHaveLost, "S1: %s has the ids %s and %s", text, first, id);
+        check(first == id || !losses.isEmpty(), "S1: %s has the ids %s and %s", text, first, id);
     }
 
     /// Checks one state of the whole registry.
@@ -85,8 +102,8 @@ final class SchemaOracle {
         }
     }
 
-    void keep(int id, long millis, long committedEnd) {
-        kept.putIfAbsent(id, new Acknowledged(millis, committedEnd));
+    void keep(int id, long requestedMillis, long committedEnd) {
+        kept.putIfAbsent(id, new Acknowledged(requestedMillis, world.nowMillis(), committedEnd));
     }
 
     List<Integer> keptIds() {
@@ -107,12 +124,16 @@ final class SchemaOracle {
     }
 
     void missed(int id) {
-        check(mayHaveLost, "S2: the acknowledged id %s is unknown", id);
+        check(isAtRisk(id), "S2: the acknowledged id %s is unknown", id);
     }
 
     void requireAll(List<Integer> owed, List<SchemaVersion> versions, String rule) {
         var missing = new TreeSet<>(owed);
         versions.forEach(version -> missing.remove(version.getId()));
-        check(missing.isEmpty() || mayHaveLost, "%s: the ids %s are lost", rule, missing);
+        if (!losses.isEmpty()) {
+            owed.forEach(id -> world.count(isAtRisk(id) ? "schemas: id at risk" : "schemas: id owed despite a loss"));
+        }
+        missing.removeIf(this::isAtRisk);
+        check(missing.isEmpty(), "%s: the ids %s are lost", rule, missing);
     }
 }

@@ -32,15 +32,25 @@ record SimCompaction(ClusterSim cluster) implements Activity {
 
     /// C1, C3: the latest record of each key is there, and what a tombstone deleted does not come back.
     ///
+    /// An unclean election gives that up for the keys that nobody writes afterwards, because a replica may have
+    /// compacted their records in favour of lost ones. It may also lose the outcome of a transaction.
+    ///
     /// @param counts whether a record replaces others of its key
     private void checkKeys(ReplicaOracle.Copy copy, PartitionLog log, PartitionTruth truth, Predicate<Entry> counts) {
         var expected = new TreeMap<Integer, Entry>();
         var start = log.logStartOffset().value();
         for (var offset = (int) start; offset < truth.committed.size(); offset++) {
             var entry = truth.committed.get(offset);
+            var isKnown = offset >= truth.takenOverEnd;
             if (counts.test(entry)) {
-                expected.put(entry.key(), entry);
+                expected.compute(entry.key(), (_, _) -> isKnown ? entry : null);
             }
+        }
+        if (truth.hadUncleanElection()) {
+            truth.committed.stream()
+                    .filter(entry ->
+                            cluster.transactions.transactionOf(entry.value()).isPresent())
+                    .forEach(entry -> expected.remove(entry.key()));
         }
         var found = new TreeMap<Integer, Entry>();
         var kept = new ArrayList<Long>();

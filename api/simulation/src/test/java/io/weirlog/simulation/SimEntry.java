@@ -13,16 +13,21 @@ public final class SimEntry {
 
     private SimEntry() {}
 
+    /// @param isVaried whether the run has the seed's [Variation]s
     /// @param bug the name of a known bug to put back, which needs patched classes
     /// @param story gets all events
     /// @return how often each case was reached or an ingredient took effect, and the hash of the run under [#TRACE]
     /// @throws AssertionError if an oracle or an invariant of the product is violated
-    public static Map<String, Long> run(long seed, Optional<String> bug, Optional<PrintStream> story) {
+    public static Map<String, Long> run(
+            long seed, boolean isVaried, Optional<String> bug, Optional<PrintStream> story) {
         var known = bug.map(Bug::valueOf);
         BugInForce.set(known.orElse(null));
         story.ifPresent(_ -> LoggedErrors.logEverything());
-        var cluster =
-                new ClusterSim(seed, known.<SimSwitches>map(BuggySwitches::new).orElseGet(SimSwitches::new), story);
+        var cluster = new ClusterSim(
+                seed,
+                isVaried ? SimPlan.of(seed) : SimPlan.unvaried(seed),
+                known.<SimSwitches>map(BuggySwitches::new).orElseGet(SimSwitches::new),
+                story);
         try {
             cluster.run();
         } catch (ClusterOracle.Violation | InvariantViolation e) {

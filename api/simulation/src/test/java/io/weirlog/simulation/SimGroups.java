@@ -3,6 +3,7 @@ package io.weirlog.simulation;
 import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.metadata.MetadataImage;
+import io.weirlog.metadata.core.SafeDefaults;
 import io.weirlog.server.InternalTopics;
 import io.weirlog.server.group.CoordinatorPort;
 import java.util.ArrayList;
@@ -45,6 +46,14 @@ final class SimGroups implements Activity {
         groups.forEach(group -> world.after(random.nextInt(100_000), group::next));
     }
 
+    /// With the safe defaults, a group that has committed an offset reads an added partition from its start.
+    @Override
+    public void startOn(TopicPartition id) {
+        if (SafeDefaults.isOn(cluster.metadata.latest()) && !cluster.plan.rollsBack()) {
+            groups.stream().filter(group -> group.acknowledged > 0).forEach(group -> group.added.add(id));
+        }
+    }
+
     @Override
     public void stop() {
         stopped = true;
@@ -65,6 +74,7 @@ final class SimGroups implements Activity {
 
     private final class Group {
         final String name;
+        final List<TopicPartition> added = new ArrayList<>();
         private long tried;
         private long acknowledged;
         /// Whether the last question was answered, after all faults had stopped.
@@ -127,6 +137,22 @@ final class SimGroups implements Activity {
             var _ = life.coordinators().fetch(coordinated, name, read()).thenAccept(committed -> {
                 if (life.isAlive()) {
                     told(life, known, committed);
+                }
+            });
+            if (stopped) {
+                added.forEach(id -> fetchAdded(life, coordinated, id));
+            }
+        }
+
+        private void fetchAdded(SimLife life, TopicPartition coordinated, TopicPartition id) {
+            var _ = life.coordinators().fetch(coordinated, name, id).thenAccept(committed -> {
+                if (life.isAlive() && committed instanceof CoordinatorPort.Committed.At(var offset)) {
+                    world.count("offset of an added partition told");
+                    ClusterOracle.check(
+                            offset.isPresent(),
+                            "safe defaults: %s has no offset in the added p%s",
+                            name,
+                            id.partition());
                 }
             });
         }

@@ -136,7 +136,8 @@ final class SimHangs implements Activity {
     /// A replica that `min.insync.replicas` needs may join again, as a follower.
     private boolean isNeeded(BrokerId replica, PartitionImage partition) {
         var topic = cluster.metadata.latest().topics().byId(ClusterSim.TOPIC).orElseThrow();
-        int minimum = TopicConfigs.effective(topic.configs()).intValue(TopicConfigs.MIN_INSYNC_REPLICAS);
+        int minimum = TopicConfigs.effective(topic.configs())
+                .minInSync(partition.settledReplicas().size());
         long others = partition.inSyncReplicas().stream()
                 .filter(other -> !other.equals(replica))
                 .count();

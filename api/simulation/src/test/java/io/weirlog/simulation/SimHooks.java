@@ -2,12 +2,16 @@ package io.weirlog.simulation;
 
 import io.grpc.ManagedChannel;
 import io.weirlog.common.Backoff;
+import io.weirlog.common.Offset;
+import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.coordinator.queue.message.QueueLimits;
+import io.weirlog.log.PartitionLog;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.image.Endpoint;
 import io.weirlog.record.TransactionMarker;
 import io.weirlog.replication.append.MarkerAppendResult;
+import io.weirlog.replication.directory.KeptTails;
 import io.weirlog.scheduler.Scheduler;
 import io.weirlog.server.archive.ArchiveSweeper;
 import io.weirlog.server.peer.NodeConnections;
@@ -27,7 +31,7 @@ import java.util.concurrent.ScheduledFuture;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
-/// Replaces the calls by which a broker would reach the real network or file system, and taps its markers and sweeps.
+/// Replaces the calls by which a broker would reach the real network or file system, and taps markers, sweeps and cuts.
 /// It also scales limits that no config sets.
 public final class SimHooks {
     private SimHooks() {}
@@ -79,6 +83,16 @@ public final class SimHooks {
         cluster.world.count("archive: sweep");
         cluster.archive.orElseThrow().oracle.needed.keepFrom(floor.index());
         return sweeper.sweep(floor, spared);
+    }
+
+    @Replaces(KeptTails.class)
+    public static void keep(KeptTails tails, TopicId topic, PartitionLog log, Offset from, KeptTails.Risk risk)
+            throws IOException {
+        tails.keep(topic, log, from, risk);
+        var life = (SimLife) SimHost.running();
+        if (life.cluster.isFirst() && topic.equals(ClusterSim.TOPIC)) {
+            life.cluster.oracle.replicas.keptAside(life, log, from);
+        }
     }
 
     @Replaces(LocalMarkers.Log.class)

@@ -6,6 +6,7 @@ import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.core.TopicConfigs;
 import io.weirlog.metadata.image.PartitionImage;
+import io.weirlog.server.InternalTopics;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -22,9 +23,15 @@ record SimInternalTopic(ClusterSim cluster, String name, TopicId id) {
         var configs = new HashMap<>(Map.of(
                 TopicConfigs.CLEANUP_POLICY, "compact",
                 TopicConfigs.SEGMENT_BYTES, "4096",
-                TopicConfigs.SEGMENT_INDEX_BYTES, "400",
-                TopicConfigs.DURABILITY, cluster.plan.durability().configValue(),
-                TopicConfigs.MIN_INSYNC_REPLICAS, "2"));
+                TopicConfigs.SEGMENT_INDEX_BYTES, "400"));
+        configs.putAll(
+                InternalTopics.isReserved(name)
+                        ? Map.of(
+                                TopicConfigs.DURABILITY,
+                                cluster.plan.durability().configValue(),
+                                TopicConfigs.MIN_INSYNC_REPLICAS,
+                                "2")
+                        : cluster.plan.storageConfigs(2));
         configs.putAll(overrides);
         cluster.metadata.setUp(new MetadataCommand.CreateTopic(
                 cluster.metadata.newRequest(), name, id, partitions, replicas, configs));

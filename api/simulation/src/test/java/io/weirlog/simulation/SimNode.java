@@ -55,6 +55,7 @@ final class SimNode {
     private int metadataPosition;
     private long slowUntilMicros;
     private long wallOffsetMillis;
+    private boolean hasSteppedClock;
     private boolean diskIsFull;
 
     SimNode(ClusterSim cluster, int number) {
@@ -70,6 +71,7 @@ final class SimNode {
     private FaultyStorage emptyDisk() {
         try {
             var empty = FaultyStorage.ofOneThread(random.nextLong());
+            useClock(empty);
             for (var folder : folders) {
                 empty.createDirectories(folder);
             }
@@ -77,6 +79,13 @@ final class SimNode {
             return empty;
         } catch (IOException e) {
             throw new UncheckedIOException(e);
+        }
+    }
+
+    /// Only the grace and real timestamps need the times of files. Other runs cover a disk that has none.
+    private void useClock(FaultyStorage storage) {
+        if (cluster.plan.becomesSafe() || cluster.plan.hasAny(Variation.RETENTION)) {
+            storage.useClock(this::wallMillis);
         }
     }
 
@@ -137,6 +146,11 @@ final class SimNode {
 
     void stepClock(long millis) {
         wallOffsetMillis += millis;
+        hasSteppedClock |= millis != 0;
+    }
+
+    boolean hasSteppedClock() {
+        return hasSteppedClock;
     }
 
     void slowDiskFor(long micros) {
@@ -221,8 +235,9 @@ final class SimNode {
     void start() {
         paused = false;
         // What it has of the metadata log begins at some snapshot.
+        var isSuperseded = cluster.rollback.supersedes(this, metadataPosition);
         metadataPosition = random.nextInt(metadataPosition + 1);
-        if (cluster.metadata.isLost(metadataPosition)) {
+        if (isSuperseded || cluster.metadata.isLost(metadataPosition)) {
             metadataPosition = 0;
         }
         lives++;
@@ -308,6 +323,7 @@ final class SimNode {
 
     void beginWith(Copy copy) {
         disk = copy.disk().recoverAs(LossMode.ALL_KEPT, 0);
+        useClock(disk);
         directories = copy.directories();
         lives = copy.lives();
         boots = copy.boots();

@@ -1,11 +1,14 @@
 package io.weirlog.simulation;
 
 import io.weirlog.common.Durability;
+import io.weirlog.metadata.core.TopicConfigs;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
@@ -45,6 +48,7 @@ record SimPlan(
     /// The chances for each density of faults. They are computed once, because [BugSeeds] draws many plans.
     private static final List<List<Chance>> CHANCES = IntStream.range(8, 36)
             .mapToObj(faultPercent -> Ingredient.all().stream()
+                    .filter(each -> !(each instanceof Variation))
                     .map(each -> new Chance(each, percent(each, faultPercent), Exclusion.excludedBy(each)))
                     .toList())
             .toList();
@@ -52,6 +56,11 @@ record SimPlan(
     private record Chance(Ingredient ingredient, int percent, List<Ingredient> excluded) {}
 
     static SimPlan of(long seed) {
+        return unvaried(seed).varied(seed);
+    }
+
+    /// Returns the plan of a seed without its [Variation]s.
+    static SimPlan unvaried(long seed) {
         // The first numbers of neighbouring seeds are related.
         var random = new Random(new SplittableRandom(seed).nextLong());
         var ingredients = draw(random);
@@ -82,6 +91,31 @@ record SimPlan(
                 ingredients.contains(Workload.ARCHIVE)
                         ? Optional.of(ArchivePlan.of(random, ingredients))
                         : Optional.empty());
+    }
+
+    /// Adds the variations of a seed to its unvaried plan.
+    SimPlan varied(long seed) {
+        var all = Variation.addTo(ingredients, seed);
+        var hasDefaults = !Collections.disjoint(all, Variation.DEFAULTS);
+        var defaultMin = all.contains(Variation.SAFE_DEFAULTS) && replicas >= 3 ? 2 : 1;
+        return new SimPlan(
+                all,
+                nodes,
+                partitions,
+                replicas,
+                hasDefaults ? defaultMin : inSyncMin,
+                all.contains(Variation.BUILT_IN_DEFAULTS) ? Durability.FSYNC : durability,
+                isLong,
+                faultEveryMicros,
+                calmMicros,
+                sessionMillis,
+                lagMillis,
+                syncMicros,
+                appendEveryMicros,
+                inFlightMax,
+                throttlesMoves,
+                ambush,
+                archive);
     }
 
     /// The order is random, so that either side of an exclusion can win. A draw without a writer is repeated.
@@ -120,14 +154,17 @@ record SimPlan(
             case Fault.FORCE_SINGLE, Fault.OLDER_NODES -> 8;
             case Fault fault when Fault.LAST.contains(fault) -> 8;
             case Fault _ -> faultPercent;
+            case Variation _ -> throw new IllegalArgumentException(ingredient + " is drawn elsewhere");
         };
     }
 
     /// Returns the plan of a later cluster of this run. It has no clients, and only faults that lose no record.
     SimPlan later(int brokers, long keepMillis) {
         var faults = new LinkedHashSet<>(ingredients);
-        faults.removeIf(
-                each -> each != Workload.SCHEMAS && !Fault.HARMLESS.contains(each) && !Fault.OF_STORE.contains(each));
+        faults.removeIf(each -> each != Workload.SCHEMAS
+                && !Fault.HARMLESS.contains(each)
+                && !Fault.OF_STORE.contains(each)
+                && !Variation.DEFAULTS.contains(each));
         return new SimPlan(
                 faults,
                 brokers,
@@ -159,6 +196,29 @@ record SimPlan(
     /// Returns those of the faults that this run has.
     List<Fault> among(Set<Fault> faults) {
         return faults.stream().filter(this::has).toList();
+    }
+
+    boolean hasAny(Set<? extends Ingredient> some) {
+        return some.stream().anyMatch(this::has);
+    }
+
+    /// Whether the cluster has the safe defaults at some time.
+    boolean becomesSafe() {
+        return has(Variation.SAFE_DEFAULTS) || has(Variation.SAFE_SWITCH);
+    }
+
+    /// Returns the configs that say how a user's topic stores its records, unless the run leaves them to the defaults.
+    ///
+    /// @param minimum the `min.insync.replicas` of a run without defaults
+    Map<String, String> storageConfigs(int minimum) {
+        var configs = new HashMap<String, String>();
+        if (!hasAny(Variation.DEFAULTS)) {
+            configs.put(TopicConfigs.MIN_INSYNC_REPLICAS, Integer.toString(minimum));
+        }
+        if (!has(Variation.BUILT_IN_DEFAULTS)) {
+            configs.put(TopicConfigs.DURABILITY, durability.configValue());
+        }
+        return configs;
     }
 
     /// Whether the store may deny that it has an object, or return it damaged.

@@ -28,10 +28,12 @@ final class SimProducers {
     /// So many keys are in use at a time, and each for so many records: what becomes of it last is to stay.
     private static final int KEYS = 30;
     private static final int RECORDS_OF_KEY = 8;
+    private static final List<Compression> CODECS = List.of(Compression.values());
 
     private final ClusterSim cluster;
     private final SimWorld world;
     private final Random random;
+    private final Random codecs;
     private final List<Producer> producers = new ArrayList<>();
     private final Map<Integer, Map<Long, Long>> idempotentValues = new HashMap<>();
     private long values = 1;
@@ -81,6 +83,7 @@ final class SimProducers {
         this.cluster = cluster;
         this.world = cluster.world;
         this.random = world.random("producers");
+        this.codecs = world.random("codecs");
     }
 
     Activity writers(boolean idempotent) {
@@ -107,6 +110,18 @@ final class SimProducers {
                         .findFirst();
             }
         };
+    }
+
+    RecordBatchBuilder newBuilder() {
+        return new RecordBatchBuilder(anyCodec(), 128);
+    }
+
+    Compression anyCodec() {
+        if (!cluster.plan.has(Variation.COMPRESSION)) {
+            return Compression.NONE;
+        }
+        world.tookEffect(Variation.COMPRESSION);
+        return CODECS.get(codecs.nextInt(CODECS.size()));
     }
 
     /// Puts one to three records into a batch, whose numbers follow each other.
@@ -136,7 +151,7 @@ final class SimProducers {
 
     /// Appends a batch whose answer nobody waits for.
     void appendUnwatched(SimLife life, TopicPartition id, Random chance) {
-        var builder = new RecordBatchBuilder(Compression.NONE, 128);
+        var builder = newBuilder();
         var records = fill(builder, chance);
         var bytes = new Batch(0, 0, records, builder.buildUnsealed()).stamped(Optional.empty());
         var deadlineNanos = (world.nowMicros() + 500_000) * 1000;
@@ -249,7 +264,7 @@ final class SimProducers {
         }
 
         private Batch newBatch() {
-            var builder = new RecordBatchBuilder(Compression.NONE, 128);
+            var builder = newBuilder();
             var first = values;
             var records = fill(builder, random);
             if (idempotent) {
@@ -318,6 +333,7 @@ final class SimProducers {
                     }
                     if (acks == Acks.ALL) {
                         cluster.oracle.writers.acknowledged(life, partition, batch, Optional.of(appended.baseOffset()));
+                        cluster.defaults.acknowledged(life, batch, appended.acknowledgedBy());
                     }
                     yield Outcome.APPENDED;
                 }

@@ -63,7 +63,7 @@ final class SimQueues implements Activity {
         this.oracle = new QueueOracle(cluster, plan);
         this.operator = new SimQueueOperator(calls, oracle);
         this.second = Optional.of(new SimMainTopicQueue(calls))
-                .filter(_ -> cluster.plan.unclean() || (cluster.plan.has(Workload.ARCHIVE) && !plan.compacted()));
+                .filter(_ -> !plan.compacted() && (cluster.plan.unclean() || cluster.plan.has(Workload.ARCHIVE)));
     }
 
     @Override

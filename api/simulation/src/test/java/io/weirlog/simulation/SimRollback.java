@@ -1,9 +1,11 @@
 package io.weirlog.simulation;
 
+import io.weirlog.common.BrokerId;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.log.fault.FaultyStorage;
 import io.weirlog.log.fault.LossMode;
 import io.weirlog.metadata.MetadataImage;
+import io.weirlog.metadata.VoterHistory;
 import io.weirlog.metadata.command.HistoryRequest;
 import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.core.Feature;
@@ -27,11 +29,15 @@ import java.util.stream.Stream;
 /// returns late, or goes back too. [SimRecoveryOperator] then leads the recovery.
 ///
 /// These runs use `durability=fsync`, and copies of one moment from feature level 4 on. Without `force-single`, at
-/// least one disk remembers later metadata. Records that were uncommitted in a copy may be cut. Returning voters are
-/// left out.
+/// least one disk remembers later metadata. Records that were uncommitted in a copy may be cut.
+///
+/// The first three nodes are also voters. Each compares its history when it returns, but Raft itself is left out.
 final class SimRollback implements Activity {
     private static final long LOOK_MICROS = 100_000;
     private static final long RECOVERY_MICROS_MAX = 60_000_000;
+
+    private static final List<BrokerId> VOTERS = List.of(new BrokerId(1), new BrokerId(2), new BrokerId(3));
+    private static final long FIRST_TERM = 7;
 
     private final ClusterSim cluster;
     private final SimWorld world;
@@ -41,6 +47,9 @@ final class SimRollback implements Activity {
     private List<TopicPartition> unwitnessed = List.of();
     private boolean hasUniqueEpochs;
     private boolean isOver;
+
+    /// The Raft term of the active controller.
+    private long term = FIRST_TERM;
 
     /// A snapshot of the metadata and of some brokers' disks, all at one moment.
     ///
@@ -102,6 +111,9 @@ final class SimRollback implements Activity {
         if (forks) {
             cluster.oracle.recovery.fork(copy);
         }
+        if (isForced) {
+            term = VoterHistory.termAfterLeap(term, cluster.clients.wallMillis());
+        }
         HistoryRequest first = isForced
                 ? new HistoryRequest.Open(Optional.empty(), cluster.clients.wallMillis())
                 : new HistoryRequest.BeginEra(true);
@@ -153,6 +165,32 @@ final class SimRollback implements Activity {
                 node.start();
             }
         });
+    }
+
+    /// M5: a returning voter gives up its metadata exactly if the cluster has left their history, or has been forced to
+    /// go on without it.
+    ///
+    /// @param position the end of the node's metadata
+    boolean supersedes(SimNode node, int position) {
+        var own = metadata.at(position);
+        if (metadata.lost().isEmpty()
+                || !VOTERS.contains(node.id())
+                || own.history().eras().isEmpty()) {
+            return false;
+        }
+        var latest = metadata.latest();
+        var ownTerm = metadata.wentBack(position, metadata.length() - 1) ? FIRST_TERM : term;
+        var verdict = new VoterHistory(node.id(), ownTerm, VOTERS, own.history(), own.index(), false)
+                .against(new VoterHistory(new BrokerId(100), term, VOTERS, latest.history(), latest.index(), true));
+        var isLeft = metadata.isLost(position) || ownTerm != term;
+        ClusterOracle.check(
+                verdict == (isLeft ? VoterHistory.Verdict.SUPERSEDED : VoterHistory.Verdict.SAME),
+                "M5: the voter %s returns with metadata %s, and finds itself %s",
+                node,
+                own.index(),
+                verdict);
+        world.count("returning voter: " + verdict);
+        return isLeft;
     }
 
     private void later(long micros, Runnable action) {

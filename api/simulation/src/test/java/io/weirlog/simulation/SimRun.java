@@ -22,24 +22,25 @@ record SimRun(Map<String, Long> counts, Optional<Throwable> failure) {
     }
 
     static SimRun of(long seed) {
-        return run(SOUND, seed, Optional.empty(), Optional.empty());
+        return run(SOUND, seed, true, Optional.empty(), Optional.empty());
     }
 
     static SimRun told(long seed, PrintStream story) {
-        return run(SOUND, seed, Optional.empty(), Optional.of(story));
+        return run(SOUND, seed, true, Optional.empty(), Optional.of(story));
     }
 
     /// Uses the patched classes even without a bug, so that a search loads and compiles the product only once.
-    static SimRun patched(long seed, Optional<Bug> bug) {
-        return run(BUGGY, seed, bug, Optional.empty());
+    static SimRun patched(long seed, boolean isVaried, Optional<Bug> bug) {
+        return run(BUGGY, seed, isVaried, bug, Optional.empty());
     }
 
     @SuppressWarnings("unchecked")
-    private static SimRun run(ClassLoader classes, long seed, Optional<Bug> bug, Optional<PrintStream> story) {
+    private static SimRun run(
+            ClassLoader classes, long seed, boolean isVaried, Optional<Bug> bug, Optional<PrintStream> story) {
         try {
             var counts = Class.forName(SimEntry.class.getName(), true, classes)
-                    .getMethod("run", long.class, Optional.class, Optional.class)
-                    .invoke(null, seed, bug.map(Bug::name), story);
+                    .getMethod("run", long.class, boolean.class, Optional.class, Optional.class)
+                    .invoke(null, seed, isVaried, bug.map(Bug::name), story);
             return new SimRun((Map<String, Long>) counts, Optional.empty());
         } catch (InvocationTargetException e) {
             return failed(e.getTargetException());

@@ -1,12 +1,15 @@
 package io.weirlog.simulation;
 
+import io.weirlog.common.BrokerId;
 import io.weirlog.common.Durability;
 import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.command.ElectionKind;
 import io.weirlog.metadata.command.MetadataCommand;
+import io.weirlog.metadata.command.MetadataEvent;
 import io.weirlog.metadata.core.Feature;
+import io.weirlog.metadata.core.MetadataState;
 import io.weirlog.metadata.core.TopicConfigs;
 import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.server.InternalTopics;
@@ -20,6 +23,8 @@ import io.weirlog.v1.SchemaDefinition;
 import io.weirlog.v1.SchemaReference;
 import io.weirlog.v1.SchemaServiceGrpc;
 import io.weirlog.v1.SchemaVersion;
+import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -44,6 +49,13 @@ final class SimSchemas implements Activity {
     private final ClusterSim cluster;
     private final SimCaller caller;
     private final Random random;
+
+    /// For each replica of the registry, the last time at which it had all acknowledged schemas.
+    private final Map<BrokerId, Long> completeUntilMillis = new HashMap<>();
+
+    /// The metadata index of the last loss. A broker that has not applied it may still follow the former leader.
+    private long lossIndex;
+
     private int symbols = 1;
     private int laterSubjects;
     private boolean stopped;
@@ -81,19 +93,52 @@ final class SimSchemas implements Activity {
         electIfLeaderless();
     }
 
+    /// Tells the oracle which schemas an unclean election puts at risk: those that its leader may lack.
+    void committed(MetadataState state, List<MetadataEvent> events) {
+        topic().ifPresent(topic -> {
+            var partition = topic.partitions().getFirst();
+            var isUnclean = events.stream()
+                    .anyMatch(event -> event instanceof MetadataEvent.PartitionChanged change
+                            && change.topicId().equals(topic.id())
+                            && change.election()
+                                    .filter(election -> !election.clean())
+                                    .isPresent());
+            // Brokers that create the topic during an outage give it too few replicas to survive a wiped disk.
+            if (isUnclean || (partition.settledReplicas().size() < 3 && cluster.hasWiped())) {
+                lossIndex = state.index();
+                oracle.mayLoseSince(partition
+                        .leader()
+                        .filter(_ -> disksKeepRecords())
+                        .map(completeUntilMillis::get)
+                        .map(millis -> Math.min(millis, cluster.world.nowMillis()))
+                        .orElse(0L));
+            }
+            completeUntilMillis.keySet().retainAll(partition.replicas());
+            completeUntilMillis.replaceAll((_, millis) -> Math.min(millis, cluster.world.nowMillis()));
+            Stream.concat(partition.inSyncReplicas().stream(), partition.eligibleLeaderReplicas().stream())
+                    .forEach(replica -> completeUntilMillis.put(replica, Long.MAX_VALUE));
+        });
+    }
+
+    private boolean disksKeepRecords() {
+        var plan = cluster.plan;
+        return !cluster.hasWiped()
+                && cluster.metadata.lost().isEmpty()
+                && !plan.hasAny(Fault.LOSSES)
+                && !plan.hasAny(EnumSet.of(Fault.DAMAGED_TAIL, Fault.BATCH_BITS));
+    }
+
     /// Most uploads wait for the registry, so an operator resumes it even if that loses schemas.
     private void electIfLeaderless() {
         topic().ifPresent(topic -> {
             var partition = topic.partitions().getFirst();
-            if (partition.settledReplicas().size() < 3 && !cluster.plan.rollsBack()) {
-                // Brokers that create the topic during an outage give it too few replicas to survive a wiped disk.
-                oracle.mayLose();
+            if (partition.leader().isPresent() && cluster.haveAllApplied(lossIndex)) {
+                oracle.endLosses();
             }
             boolean isImpatient = cluster.plan.unclean()
                     && !cluster.isCalm()
                     && !partition.review().isPending();
             if (partition.leader().isEmpty() && (isImpatient || cluster.isLeftWithoutReplicas(partition))) {
-                oracle.mayLose();
                 cluster.world.count("schemas: unclean election");
                 cluster.metadata.propose(
                         new MetadataCommand.ElectLeaders(
@@ -142,13 +187,14 @@ final class SimSchemas implements Activity {
 
     private Optional<SchemaVersion> register(SimCaller client, String subject, SchemaDefinition schema) {
         var request = RegisterSchemaRequest.newBuilder().setSubject(subject).setSchema(schema);
+        var requestedMillis = cluster.world.nowMillis();
         return client.call(SchemaServiceGrpc.getRegisterSchemaMethod(), request.build())
                 .map(response -> {
                     var version = response.getVersion();
                     oracle.saw(version);
                     if (subject.startsWith(KEPT) && client.cluster().isFirst()) {
                         var first = cluster.partitionIds().getFirst();
-                        oracle.keep(version.getId(), cluster.world.nowMillis(), cluster.oracle.committedEnd(first));
+                        oracle.keep(version.getId(), requestedMillis, cluster.oracle.committedEnd(first));
                         cluster.world.tookEffect(Workload.SCHEMAS);
                         get(client, version.getId());
                     }

@@ -14,8 +14,8 @@ import io.weirlog.v1.InitProducerResponse;
 import io.weirlog.v1.Problem;
 import io.weirlog.v1.ProducerServiceGrpc;
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
@@ -69,15 +69,9 @@ final class SimServiceClients implements Activity {
             offsets.create();
         }
         var plan = cluster.plan;
-        var configs = Map.of(
-                TopicConfigs.SEGMENT_INDEX_BYTES,
-                "400",
-                TopicConfigs.RETENTION_MS,
-                "-1",
-                TopicConfigs.DURABILITY,
-                plan.durability().configValue(),
-                TopicConfigs.MIN_INSYNC_REPLICAS,
-                Integer.toString(plan.inSyncMin()));
+        var configs = new HashMap<>(plan.storageConfigs(plan.inSyncMin()));
+        configs.put(TopicConfigs.SEGMENT_INDEX_BYTES, "400");
+        configs.put(TopicConfigs.RETENTION_MS, "-1");
         cluster.metadata.setUp(new MetadataCommand.CreateTopic(
                 cluster.metadata.newRequest(), TOPIC_NAME, TOPIC, partitions.size(), plan.replicas(), configs));
     }

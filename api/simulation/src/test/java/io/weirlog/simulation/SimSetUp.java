@@ -33,6 +33,7 @@ final class SimSetUp {
             metadata.setUp(new MetadataCommand.AlterArchive(
                     metadata.newRequest(), new ArchiveRequest.Claim(SimArchive.PREFIX)));
         }
+        cluster.defaults.found();
         createTopics();
     }
 
@@ -75,9 +76,7 @@ final class SimSetUp {
     }
 
     private void createTopics() {
-        var configs = new HashMap<String, String>();
-        configs.put(TopicConfigs.MIN_INSYNC_REPLICAS, Integer.toString(plan.inSyncMin()));
-        configs.put(TopicConfigs.DURABILITY, plan.durability().configValue());
+        var configs = new HashMap<>(plan.storageConfigs(plan.inSyncMin()));
         configs.put(TopicConfigs.UNCLEAN_LEADER_ELECTION_ENABLE, Boolean.toString(plan.unclean()));
         configs.put(TopicConfigs.SEGMENT_BYTES, "4096");
         // A full index of the smaller size closes a segment after about a kilobyte, so short runs have several.

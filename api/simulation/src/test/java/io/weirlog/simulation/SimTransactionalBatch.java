@@ -2,8 +2,6 @@ package io.weirlog.simulation;
 
 import io.weirlog.common.TopicPartition;
 import io.weirlog.coordinator.transaction.TransactionError;
-import io.weirlog.record.Compression;
-import io.weirlog.record.RecordBatchBuilder;
 import io.weirlog.replication.append.Acks;
 import io.weirlog.replication.append.AppendCommand;
 import io.weirlog.replication.append.AppendRefusal;
@@ -32,7 +30,7 @@ final class SimTransactionalBatch extends SimStep<Boolean> {
         this.cluster = process.cluster;
         this.transaction = transaction;
         this.partition = partition;
-        var builder = new RecordBatchBuilder(Compression.NONE, 128);
+        var builder = cluster.producers.newBuilder();
         var first = cluster.producers.nextValue();
         var records = cluster.producers.fill(builder, process.random);
         var producer = transaction.producer;

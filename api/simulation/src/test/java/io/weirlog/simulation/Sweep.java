@@ -6,9 +6,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.PrimitiveIterator;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.LongFunction;
 import java.util.stream.LongStream;
@@ -37,24 +37,16 @@ final class Sweep {
     /// @param time after which no seed begins
     /// @param failures after which no seed begins
     /// @param hang how long one seed may compute or be blocked; waiting for a processor does not count
-    /// @param with seeds that do not draw this ingredient are skipped, and holes are then expected
+    /// @param with seeds that do not draw all these ingredients are skipped, and holes are then expected
     record Limits(
-            long from,
-            long seeds,
-            Duration time,
-            long failures,
-            int threads,
-            Duration hang,
-            Optional<Ingredient> with) {}
+            long from, long seeds, Duration time, long failures, int threads, Duration hang, Set<Ingredient> with) {}
 
     Sweep(Limits limits, LongFunction<SimRun> simulator, PrintStream out) {
         this.limits = limits;
         this.simulator = simulator;
         this.out = out;
         this.seeds = LongStream.iterate(limits.from(), seed -> seed + 1)
-                .filter(seed -> limits.with()
-                        .map(wanted -> SimPlan.of(seed).has(wanted))
-                        .orElse(true))
+                .filter(seed -> SimPlan.of(seed).ingredients().containsAll(limits.with()))
                 .iterator();
     }
 
@@ -107,7 +99,7 @@ final class Sweep {
         Ingredient.all().forEach(ingredient -> counts.remove(ingredient.name()));
         counts.forEach((what, times) -> out.printf("%10d %s%n", times, what));
         pairs.print(out);
-        var holes = ended < SEEDS_WITHOUT_HOLES || limits.with().isPresent() ? List.of() : pairs.holes();
+        var holes = ended < SEEDS_WITHOUT_HOLES || !limits.with().isEmpty() ? List.of() : pairs.holes();
         holes.forEach(hole -> out.println("never met: " + hole));
         out.printf(
                 "%d failed, from seed %d, in %d s%n",

@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongFunction;
 import java.util.stream.Collectors;
@@ -23,7 +24,7 @@ class SweepTest {
     private final ByteArrayOutputStream printed = new ByteArrayOutputStream();
     private final PrintStream out = new PrintStream(printed, true, StandardCharsets.UTF_8);
     private Duration hang = Duration.ofMinutes(1);
-    private Optional<Ingredient> with = Optional.empty();
+    private Set<Ingredient> with = Set.of();
 
     private boolean sweep(long seeds, LongFunction<SimRun> simulator) throws InterruptedException {
         return new Sweep(new Sweep.Limits(5, seeds, Duration.ofHours(1), 10, 1, hang, with), simulator, out).run();
@@ -43,7 +44,7 @@ class SweepTest {
 
     @Test
     void aSweepCanKeepToOneIngredient() throws InterruptedException {
-        with = Optional.of(Workload.QUEUES);
+        with = Set.of(Workload.QUEUES);
         assertTrue(
                 sweep(9, seed -> SimPlan.of(seed).has(Workload.QUEUES) ? PASSED : SimRun.failed(new AssertionError())));
         assertPrinted("0 failed", "9 seeds");
@@ -69,6 +70,7 @@ class SweepTest {
         assertEquals(2, Sweeps.run(out, "--sedes", "1"));
         assertEquals(2, Sweeps.run(out, "--seeds", "many"));
         assertEquals(2, Sweeps.run(out, "--with", "SALT"));
+        assertEquals(2, Sweeps.run(out, "--with", "COMPACTION,RECORD_DELETIONS"));
         assertEquals(2, Sweeps.run(out, "--seeds"));
     }
 

@@ -3,9 +3,10 @@ package io.weirlog.simulation;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.Set;
 
 /// The command line of the simulator, behind `./check sim`.
 final class Sweeps {
@@ -25,15 +26,20 @@ final class Sweeps {
     /// Returns the exit status: 1 if the sweep has failed, and 2 for a wrong command line.
     static int run(PrintStream out, String... arguments) throws InterruptedException {
         var options = new HashMap<String, Long>();
-        var with = Optional.<Ingredient>empty();
+        var with = new HashSet<Ingredient>();
         for (var i = 0; i < arguments.length; i += 2) {
             var value = i + 1 < arguments.length ? arguments[i + 1] : "";
             if (arguments[i].equals("--with")) {
-                with = Ingredient.all().stream()
-                        .filter(each -> each.name().equals(value))
-                        .findAny();
-                if (with.isEmpty()) {
-                    out.println("--with takes one of " + Ingredient.all());
+                var names = List.of(value.split(",", -1));
+                var wanted = Ingredient.all().stream()
+                        .filter(each -> names.contains(each.name()))
+                        .toList();
+                with.addAll(wanted);
+                if (wanted.size() < names.size()
+                        || with.stream()
+                                .anyMatch(one -> with.stream()
+                                        .anyMatch(other -> !one.equals(other) && Exclusion.separates(one, other)))) {
+                    out.println("--with takes ingredients that do not exclude each other, among " + Ingredient.all());
                     return 2;
                 }
                 continue;
@@ -50,7 +56,7 @@ final class Sweeps {
         return passed ? 0 : 1;
     }
 
-    private static boolean sweep(Map<String, Long> options, Optional<Ingredient> with, PrintStream out)
+    private static boolean sweep(Map<String, Long> options, Set<Ingredient> with, PrintStream out)
             throws InterruptedException {
         var limits = new Sweep.Limits(
                 options.getOrDefault("--from", 1L),

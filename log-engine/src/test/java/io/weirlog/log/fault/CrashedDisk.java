@@ -82,7 +82,8 @@ final class CrashedDisk {
     private void copy(Node.Directory from, Node.Directory to, Arena arena) {
         left(from).forEach((name, node) -> {
             var copied = switch (node) {
-                case Node.File file -> new Node.File(arena, file.afterCrash(mode, lastChange, random));
+                case Node.File file ->
+                    new Node.File(arena, file.afterCrash(mode, lastChange, random)).modifiedAt(file.modifiedMillis());
                 case Node.Directory directory -> {
                     var inner = new Node.Directory();
                     copy(directory, inner, arena);

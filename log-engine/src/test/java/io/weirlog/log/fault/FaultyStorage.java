@@ -14,6 +14,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.LongSupplier;
 
 /// A disk in memory that knows what is durable apart from what was written.
 ///
@@ -33,6 +35,7 @@ public final class FaultyStorage implements Storage {
     private final boolean oneThread;
     private final MappedIndexes mappedIndexes;
     private long nextChange;
+    private Optional<LongSupplier> clock = Optional.empty();
 
     public FaultyStorage(long seed) {
         this(seed, false);
@@ -59,9 +62,19 @@ public final class FaultyStorage implements Storage {
         return faults;
     }
 
+    /// Gives files modification times from now on. Crashes keep these times, and the clock.
+    public synchronized void useClock(LongSupplier wallMillis) {
+        clock = Optional.of(wallMillis);
+    }
+
+    private void touch(Node.File file) {
+        clock.ifPresent(wallMillis -> file.modifiedAt(wallMillis.getAsLong()));
+    }
+
     /// The disk after a crash at this moment; this one stays as it is. Equal seeds give equal disks.
     public synchronized FaultyStorage recoverAs(LossMode mode, long seed) {
         var result = new FaultyStorage(seed, oneThread);
+        result.clock = clock;
         new CrashedDisk(root, pendingNames, mode, seed, nextChange).copyTo(result.root, result.memory);
         return result;
     }
@@ -100,6 +113,7 @@ public final class FaultyStorage implements Storage {
         if (!directory.entries().containsKey(name)) {
             faults.beforeCreate(file);
             var created = new Node.File(memory, new byte[0]);
+            touch(created);
             directory.entries().put(name, created);
             pendingNames.add(new Change.Link(nextChange++, directory, name, created));
         }
@@ -116,6 +130,13 @@ public final class FaultyStorage implements Storage {
     public synchronized long sizeBytes(Path file) throws IOException {
         faults.checkAlive();
         return file(file).sizeBytes();
+    }
+
+    @Override
+    public synchronized OptionalLong lastModifiedMillis(Path file) throws IOException {
+        return clock.isEmpty()
+                ? OptionalLong.empty()
+                : OptionalLong.of(file(file).modifiedMillis());
     }
 
     @Override
@@ -340,6 +361,7 @@ public final class FaultyStorage implements Storage {
                 var fitting = (int) Math.max(0, count - growth + faults.takeRoom(growth));
                 var at = fitting == 0 ? Math.min(position, file.sizeBytes()) : position;
                 file.write(nextChange++, at, source.slice(source.position(), fitting));
+                touch(file);
                 source.position(source.position() + fitting);
                 if (failing) {
                     throw Faults.inputOutputError();
@@ -367,6 +389,7 @@ public final class FaultyStorage implements Storage {
                 faults.before(Operation.TRUNCATE);
                 if (sizeBytes < file.sizeBytes()) {
                     file.resize(nextChange++, sizeBytes);
+                    touch(file);
                 }
             }
         }

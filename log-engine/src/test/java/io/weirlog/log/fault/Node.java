@@ -55,6 +55,7 @@ sealed interface Node {
         private byte[] durable;
         private boolean everMapped;
         private boolean hasGivenUp;
+        private long modifiedMillis;
         /// The content at the last failed sync: what is still the same will never be written (fsyncgate).
         private byte[] givenUp = new byte[0];
 
@@ -68,6 +69,15 @@ sealed interface Node {
 
         long sizeBytes() {
             return sizeBytes;
+        }
+
+        long modifiedMillis() {
+            return modifiedMillis;
+        }
+
+        File modifiedAt(long millis) {
+            modifiedMillis = millis;
+            return this;
         }
 
         void read(long position, ByteBuffer target) {

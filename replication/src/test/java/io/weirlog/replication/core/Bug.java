@@ -219,6 +219,14 @@ public enum Bug {
     COMPACTED_JOBS_UNCOUNTED,
     /// Q3: no figure shows the jobs that a seek drops.
     SOUGHT_JOBS_UNCOUNTED,
+    /// A10: a restore into a new cluster drops the delayed jobs.
+    DELAYED_JOBS_LEFT_IN_BACKUP,
+    /// Records with old timestamps expire at once, although the cluster has the safe defaults.
+    GRACE_IGNORED,
+    /// One of three replicas acknowledges alone, although the cluster has the safe defaults.
+    SAFE_MINIMUM_IGNORED,
+    /// R13: a compacted log that starts over keeps a copy of records that its leader has.
+    COMMON_RECORDS_KEPT_ASIDE,
     /// A paused queue leases jobs.
     PAUSE_IGNORED,
     /// Q7: a job that fits its topic stays dying, because the headers of its letter exceed the same limit.

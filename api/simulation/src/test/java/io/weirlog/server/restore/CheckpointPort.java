@@ -28,12 +28,25 @@ public record CheckpointPort(ObjectStore store, String backup) {
         return newest(keys().stream().filter(key -> key.id().equals(id)).toList());
     }
 
+    /// Whether a checkpoint has a complete scan of the delayed records (A10).
+    public boolean hasAllDelays(CheckpointId id) {
+        var delays = read(keys().stream().filter(key -> key.id().equals(id)).toList())
+                .body()
+                .getDelays();
+        return delays.getStepsCount() > 0 && delays.getProblem().isEmpty();
+    }
+
     private MetadataImage newest(List<CheckpointKey> matching) {
         try {
-            return new BackupFolder(store, backup)
-                    .newest(matching, _ -> {})
-                    .orElseThrow()
-                    .image();
+            return read(matching).image();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private Checkpoint read(List<CheckpointKey> matching) {
+        try {
+            return new BackupFolder(store, backup).newest(matching, _ -> {}).orElseThrow();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -1,0 +1,50 @@
+package io.weirlog.simulation;
+
+import java.util.EnumSet;
+import java.util.LinkedHashSet;
+import java.util.Set;
+import java.util.SplittableRandom;
+
+/// The settings and records that users have, beside those that the other ingredients need.
+///
+/// A seed draws them last, from a random stream of their own. So a new variation changes no other choice of a seed,
+/// and the search for a known bug can leave them out.
+enum Variation implements Ingredient {
+    /// Topics set neither `min.insync.replicas` nor `durability`: see [SimDefaults].
+    BUILT_IN_DEFAULTS(20),
+    /// The cluster is founded with `cluster.defaults=safe`.
+    SAFE_DEFAULTS(25),
+    /// An operator sets `cluster.defaults=safe` during the run.
+    SAFE_SWITCH(25),
+    /// Writers choose a codec for each batch.
+    COMPRESSION(30),
+    /// See [SimRetention].
+    TIME_RETENTION(15),
+    SIZE_RETENTION(15),
+    /// Records are a month old, or have seconds for milliseconds.
+    WRONG_TIMES(15);
+
+    static final Set<Variation> DEFAULTS = EnumSet.range(BUILT_IN_DEFAULTS, SAFE_SWITCH);
+    static final Set<Variation> RETENTION = EnumSet.range(TIME_RETENTION, WRONG_TIMES);
+
+    private static final long STREAM = 0x5DEECE66DL;
+
+    private final int percent;
+
+    Variation(int percent) {
+        this.percent = percent;
+    }
+
+    /// Returns the other ingredients of a seed, and its variations.
+    static Set<Ingredient> addTo(Set<Ingredient> others, long seed) {
+        var random = new SplittableRandom(seed * STREAM).split();
+        var drawn = new LinkedHashSet<>(others);
+        for (var each : values()) {
+            if (random.nextInt(100) < each.percent
+                    && drawn.stream().noneMatch(other -> Exclusion.separates(each, other))) {
+                drawn.add(each);
+            }
+        }
+        return drawn;
+    }
+}
