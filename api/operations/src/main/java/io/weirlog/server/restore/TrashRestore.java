@@ -35,6 +35,7 @@ import io.weirlog.v1.RestoreTrashRequest;
 import io.weirlog.v1.RestoredPartition;
 import io.weirlog.v1.RestoredTopic;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -383,7 +384,7 @@ final class TrashRestore {
                 from = end;
                 continue;
             }
-            var bytes = response.get().getBatches().asReadOnlyByteBuffer();
+            var bytes = ByteBuffer.wrap(response.get().getBatches().toByteArray());
             for (int at = bytes.position(); at < bytes.limit(); ) {
                 var batch = RecordBatch.at(bytes, at);
                 send(batch, from, piece.end(), batches);

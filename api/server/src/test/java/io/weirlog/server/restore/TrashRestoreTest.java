@@ -1,0 +1,364 @@
+package io.weirlog.server.restore;
+
+import static io.weirlog.server.restore.RestoreScene.TIMEOUT;
+import static io.weirlog.server.restore.RestoreScene.assertProblem;
+import static io.weirlog.server.restore.RestoreScene.assertRefused;
+import static io.weirlog.server.restore.RestoreScene.records;
+import static io.weirlog.testing.Await.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.weirlog.client.CapacityKey;
+import io.weirlog.client.CapacitySubject;
+import io.weirlog.client.NewTopic;
+import io.weirlog.client.PartitionRef;
+import io.weirlog.client.ProducerOptions;
+import io.weirlog.client.ProducerRecord;
+import io.weirlog.client.RestoreReport;
+import io.weirlog.client.StartAt;
+import io.weirlog.client.TrashRestore;
+import io.weirlog.client.WeirlogClient;
+import io.weirlog.client.WeirlogException;
+import io.weirlog.common.LeaderEpoch;
+import io.weirlog.log.EmptyBatch;
+import io.weirlog.record.Compression;
+import io.weirlog.record.RecordBatch;
+import io.weirlog.server.fixture.Shared;
+import io.weirlog.server.fixture.TestCluster;
+import io.weirlog.server.fixture.TestNode;
+import io.weirlog.v1.ConfigEntry;
+import io.weirlog.v1.RestoreState;
+import io.weirlog.v1.TrashEntry;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/// Restores from the trash of three nodes without an archive.
+@Tag("slow")
+@Timeout(120)
+class TrashRestoreTest {
+    @RegisterExtension
+    static final Shared<TestCluster> CLUSTER =
+            Shared.cluster("trash", folder -> new TestCluster(folder, 3, 3).startAll());
+
+    private final TestNode node = CLUSTER.get().node(1);
+    private final WeirlogClient client = node.client();
+
+    @Test
+    void onlyCommittedTransactionsComeBack() throws Exception {
+        create("pay", 1, Map.of());
+        try (var producer = client.transactions("writer")) {
+            producer.run(transaction -> transaction.send(ProducerRecord.of("pay", "k", "committed")));
+            assertThrows(
+                    IOException.class,
+                    () -> producer.run(transaction -> {
+                        transaction.send(ProducerRecord.of("pay", "k", "aborted"));
+                        await(() -> highWatermark("pay") == 3);
+                        throw new IOException("abort");
+                    }));
+            await(() -> highWatermark("pay") == 4);
+            var expected = new TreeSet<String>();
+            assertThrows(
+                    IOException.class,
+                    () -> producer.run(transaction -> {
+                        write("pay", 1, 5);
+                        expected.addAll(records(client, "pay"));
+                        transaction.send(ProducerRecord.of("pay", "k", "open"));
+                        await(() -> highWatermark("pay") == 6);
+                        client.admin().deleteTopic("pay");
+                        throw new IOException("abort");
+                    }));
+            restored(TrashRestore.of("pay"));
+            assertEquals(2, expected.size());
+            assertEquals(expected, records(client, "pay"));
+            assertEquals(6, highWatermark("pay"));
+        }
+        assertEquals(List.of(), entries("pay"));
+    }
+
+    @Test
+    void recordsPassTheChecksThatWritersWouldFail() {
+        create("strict", 2, Map.of("cleanup.policy", "compact", "message.timestamp.type", "LogAppendTime"));
+        write("strict", 20, 5);
+        var expected = records(client, "strict");
+        var strict = Map.of(
+                "value.schema.required", "true", "message.timestamp.before.max.ms", "0", "max.message.bytes", "10");
+        client.admin().alterTopic("strict", strict, Set.of());
+        var configs = configs("strict");
+        client.admin().deleteTopic("strict");
+
+        assertEquals(
+                RestoreState.RESTORE_STATE_PLANNED, state(client.trash().plan(TrashRestore.of("strict"), TIMEOUT)));
+        assertEquals(20, entries("strict").getFirst().getRecords());
+        restored(TrashRestore.of("strict"));
+
+        assertEquals(expected, records(client, "strict"));
+        assertEquals(configs, configs("strict"));
+    }
+
+    @Test
+    void deletionsInsideABatchComeBackExactly() {
+        create("cut", 1, Map.of());
+        write("cut", 30, 30);
+        var all = records(client, "cut");
+        var partition = new PartitionRef("cut", 0);
+        client.admin().eraseRecords(Map.of(partition, 4L));
+        assertRefused("has nothing of topic 'cut'", () -> restored(TrashRestore.of("cut")));
+        client.admin().deleteRecords(Map.of(partition, 11L));
+        restored(TrashRestore.of("cut"));
+        client.admin().deleteRecords(Map.of(partition, 25L));
+        restored(TrashRestore.of("cut"));
+
+        assertEquals(between(all, 4, 11), records(client, "cut.restored"));
+        assertEquals(between(all, 11, 25), records(client, "cut.restored-2"));
+        assertEquals(between(all, 25, 30), records(client, "cut"));
+        assertEquals(List.of(), entries("cut"));
+        assertEquals(List.of(), entries("cut.restored-2"));
+    }
+
+    @Test
+    void largeOffsetsAndGapsStay() {
+        create("large", 1, Map.of("importing", "true", "cleanup.policy", "compact"));
+        var partition = new PartitionRef("large", 0);
+        long position = 0;
+        try (var copy = client.importTo(partition, 0)) {
+            for (int i = 0; i < 3; i++) {
+                copy.append(EmptyBatch.of(position, position + EmptyBatch.OFFSETS_MAX, new LeaderEpoch(0)));
+                position += EmptyBatch.OFFSETS_MAX;
+                var batch = TestNode.batch(Compression.GZIP, "a" + i, "b" + i);
+                RecordBatch.stampBaseOffset(batch, batch.position(), position);
+                copy.append(batch);
+                position += 2;
+            }
+            copy.flush();
+        }
+        long start = 2L * EmptyBatch.OFFSETS_MAX + 3;
+        client.admin().deleteRecords(Map.of(partition, start));
+        var expected = records(client, "large");
+        client.admin().deleteTopic("large");
+
+        restored(TrashRestore.of("large"));
+
+        assertEquals(3, expected.size());
+        assertEquals(expected, records(client, "large"));
+        assertEquals(position, highWatermark("large"));
+        assertEquals("true", configs("large").get("importing"), "the unfinished import can be continued");
+    }
+
+    @Test
+    void aNameThatWasUsedSeveralTimesHasAnEntryForEachUse() {
+        var contents = new ArrayList<Set<String>>();
+        for (int i = 1; i <= 3; i++) {
+            create("again", 1, Map.of());
+            write("again", i, 1);
+            contents.add(records(client, "again"));
+            client.admin().deleteTopic("again");
+        }
+        var entries = entries("again");
+        assertEquals(
+                List.of(3L, 2L, 1L),
+                entries.stream().map(TrashEntry::getRecords).toList());
+
+        restored(TrashRestore.of("again"));
+        assertProblem("exists already", restore(TrashRestore.of("again").as("again")));
+        restored(TrashRestore.of(entries.getLast().getId()));
+
+        assertEquals(contents.getLast(), records(client, "again"));
+        assertEquals(contents.getFirst(), records(client, "again.restored"));
+        var emptied = client.trash().empty("again");
+        assertEquals(
+                List.of(entries.get(1).getId()),
+                emptied.getEntriesList().stream().map(TrashEntry::getId).toList());
+        await(() -> client.trash().empty("again").getConfirmedBrokersCount() == 3);
+        client.admin().eraseTopic("again");
+        assertEquals(List.of(), entries("again"));
+    }
+
+    @Test
+    void quotasRefuseARestoreAndItsRepetitionContinues() {
+        create("team.a", 2, Map.of());
+        write("team.a", 200, 1);
+        var expected = records(client, "team.a");
+        client.admin().deleteTopic("team.a");
+        quota(Map.of(CapacityKey.PARTITIONS, 1L), Set.of());
+        assertProblem("quota", restore(TrashRestore.of("team.a")));
+        assertEquals("", entries("team.a").getFirst().getRestoringAs());
+
+        create("team.full", 1, Map.of());
+        write("team.full", 1, 1);
+        quota(Map.of(CapacityKey.STORED_BYTES, 1L), Set.of(CapacityKey.PARTITIONS));
+        await(() -> client.admin()
+                        .access()
+                        .listCapacityQuotas()
+                        .getFirst()
+                        .used()
+                        .getOrDefault(CapacityKey.STORED_BYTES, 0L)
+                > 1);
+        await(() -> IntStream.rangeClosed(1, 3).allMatch(id -> refusesWrites("team.probe" + id, id)));
+        assertThrows(
+                IllegalStateException.class,
+                () -> client.trash().restore(TrashRestore.of("team.a"), TIMEOUT, _ -> {
+                    throw new IllegalStateException("interrupted");
+                }));
+        await(() -> entries("team.a").getFirst().getRestoringAs().equals("team.a"));
+        assertProblem("unfinished restore", restore(TrashRestore.of("team.a").as("other")));
+
+        quota(Map.of(), Set.of(CapacityKey.STORED_BYTES));
+        var second = CompletableFuture.supplyAsync(
+                () -> attempt(CLUSTER.get().node(2).client(), "team.a"));
+        var states = List.of(attempt(client, "team.a"), second.join());
+        assertTrue(states.contains(true), states::toString);
+        assertEquals(expected, records(client, "team.a"));
+        assertEquals(List.of(), entries("team.a"));
+    }
+
+    @Test
+    void theLastLeaderMayBeAway() {
+        node.createOn("led", 3, 1, 2);
+        node.createOn("single", 3);
+        write("led", 10, 1);
+        write("single", 3, 1);
+        var expected = records(client, "led");
+        client.admin().deleteTopic("led");
+        client.admin().deleteTopic("single");
+        CLUSTER.get().stop(3);
+        try {
+            assertEquals(List.of(3), entries("led").getFirst().getAbsentBrokersList());
+            restored(TrashRestore.of("led"));
+            assertEquals(expected, records(client, "led"));
+            assertEquals(List.of(), entries("led"));
+
+            assertFalse(entries("single").getFirst().getComplete());
+            assertProblem("only on brokers [3]", restore(TrashRestore.of("single")));
+            restored(TrashRestore.of("single").acceptingLoss());
+        } finally {
+            CLUSTER.get().start(3);
+        }
+        await(() -> entries("single").getFirst().getComplete());
+        restored(TrashRestore.of("single"));
+        assertEquals(3, records(client, "single.restored").size());
+    }
+
+    @Test
+    void theSourceGetsItsFormerConfigsBackAndTheCopyKeepsOldRecords() {
+        create("typo", 1, Map.of());
+        var configs = configs("typo");
+        try (var producer = client.producer()) {
+            producer.send(ProducerRecord.of("typo", "k", "in seconds").at(1_700_000_000L))
+                    .join();
+        }
+        client.admin().alterTopic("typo", Map.of("retention.ms", "30"), Set.of());
+        client.admin().deleteRecords(Map.of(new PartitionRef("typo", 0), 1L));
+        assertEquals(
+                Map.of("retention.ms", "604800000"), entries("typo").getFirst().getFormerConfigsMap());
+
+        restored(TrashRestore.of("typo"));
+
+        assertEquals(configs, configs("typo"));
+        assertEquals("-1", configs("typo.restored").get("retention.ms"));
+        assertEquals(
+                Set.of("0@0 OptionalLong[1700000000]Optional[k]Optional[in seconds]"),
+                records(client, "typo.restored"));
+    }
+
+    private boolean refusesWrites(String topic, int broker) {
+        var at = CLUSTER.get().node(broker);
+        if (client.admin().listTopics().stream().noneMatch(one -> one.name().equals(topic))) {
+            at.createOn(topic, broker);
+        }
+        try {
+            at.append(topic, 0, "probe");
+            return false;
+        } catch (StatusRuntimeException e) {
+            assertEquals(Status.Code.RESOURCE_EXHAUSTED, e.getStatus().getCode());
+            return true;
+        }
+    }
+
+    /// A restore that begins after another has finished finds no entry.
+    private static boolean attempt(WeirlogClient client, String topic) {
+        try {
+            var report = client.trash().restore(TrashRestore.of(topic), TIMEOUT, _ -> {});
+            return state(report) == RestoreState.RESTORE_STATE_RESTORED;
+        } catch (WeirlogException e) {
+            assertTrue(String.valueOf(e.getMessage()).contains("has nothing"), e::toString);
+            return false;
+        }
+    }
+
+    private void quota(Map<CapacityKey, Long> set, Set<CapacityKey> delete) {
+        client.admin().access().alterCapacityQuota(new CapacitySubject.Topics("team."), set, delete, Optional.empty());
+    }
+
+    private void create(String topic, int partitions, Map<String, String> configs) {
+        client.admin().createTopic(new NewTopic(topic, partitions, 3, configs));
+    }
+
+    private void write(String topic, int count, int perBatch) {
+        try (var producer = client.producer(
+                ProducerOptions.builder().linger(Duration.ofSeconds(5)).build())) {
+            for (int i = 1; i <= count; i++) {
+                var _ = producer.send(ProducerRecord.of(topic, "key " + i, "value " + i));
+                if (i % perBatch == 0 || i == count) {
+                    producer.flush(TIMEOUT);
+                }
+            }
+        }
+    }
+
+    private static Set<String> between(Set<String> records, int from, int end) {
+        return records.stream()
+                .filter(record -> {
+                    int offset = Integer.parseInt(record.substring(2, record.indexOf(' ')));
+                    return offset >= from && offset < end;
+                })
+                .collect(Collectors.toSet());
+    }
+
+    private long highWatermark(String topic) {
+        return client.admin()
+                .listOffsets(topic, StartAt.latest())
+                .getFirst()
+                .offset()
+                .orElseThrow();
+    }
+
+    private Map<String, String> configs(String topic) {
+        return node.describe(topic).getConfigsList().stream()
+                .collect(Collectors.toMap(ConfigEntry::getKey, ConfigEntry::getValue));
+    }
+
+    private List<TrashEntry> entries(String topic) {
+        return client.trash().list(topic).getEntriesList();
+    }
+
+    private RestoreReport restore(TrashRestore restore) {
+        return client.trash().restore(restore, TIMEOUT, _ -> {});
+    }
+
+    private void restored(TrashRestore restore) {
+        var report = restore(restore);
+        assertEquals(List.of(), report.problems());
+        assertEquals(RestoreState.RESTORE_STATE_RESTORED, state(report));
+    }
+
+    private static RestoreState state(RestoreReport report) {
+        return report.topics().getFirst().getState();
+    }
+}
