@@ -127,7 +127,7 @@ class ConsoleOverHttpTest {
                     call.getAsString()
                             .matches("(Admin|Balance|Cluster|Consumer|Groups|Queue|Quorum|Recovery|Settings"
                                     + "|Transaction)Service/(Check|Describe|Fetch|List|Measure|Plan)[A-Za-z]+"
-                                    + "|SchemaService/(Check|Get|List|LookUp)[A-Za-z]+"),
+                                    + "|SchemaService/(Check|Get|List|LookUp)[A-Za-z]+|TrashService/ListTrash"),
                     call::getAsString);
         }
         ok(post(2, "/v1/ClusterService/CheckHealth", "{}"));
