@@ -28,6 +28,7 @@ import io.weirlog.cli.record.ProduceCommand;
 import io.weirlog.cli.schema.SchemaCommand;
 import io.weirlog.cli.topic.TopicCommand;
 import io.weirlog.cli.transaction.TransactionCommand;
+import io.weirlog.cli.trash.TrashCommand;
 import java.util.List;
 import java.util.function.Supplier;
 
@@ -47,6 +48,7 @@ final class Subcommands {
             new Entry("probe", ProbeCommand::new),
             new Entry("kubernetes", PodCommands::new),
             new Entry("topic", TopicCommand::new),
+            new Entry("trash", TrashCommand::new),
             new Entry("group", GroupCommand::new),
             new Entry("queue", QueueCommand::new),
             new Entry("schema", SchemaCommand::new),

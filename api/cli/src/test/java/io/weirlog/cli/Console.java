@@ -1,6 +1,7 @@
 package io.weirlog.cli;
 
 import io.grpc.BindableService;
+import io.grpc.ServerServiceDefinition;
 import io.weirlog.cli.support.Streams;
 import io.weirlog.server.fixture.Loopback;
 import java.io.ByteArrayInputStream;
@@ -37,7 +38,12 @@ public record Console(int code, String out, String err) {
 
     /// Runs a command against a broker that has only this service.
     public static Console runAgainst(BindableService broker, String line) throws IOException {
-        var server = Loopback.serve(broker.bindService());
+        return runAgainst(List.of(broker), line);
+    }
+
+    public static Console runAgainst(List<BindableService> broker, String line) throws IOException {
+        var server = Loopback.serve(
+                broker.stream().map(BindableService::bindService).toArray(ServerServiceDefinition[]::new));
         try {
             return run((line + " -b 127.0.0.1:" + server.getPort()).split(" ", -1));
         } finally {

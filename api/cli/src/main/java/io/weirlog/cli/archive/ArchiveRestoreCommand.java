@@ -1,24 +1,20 @@
 package io.weirlog.cli.archive;
 
-import io.weirlog.cli.support.ClientCommand;
+import com.google.gson.JsonObject;
 import io.weirlog.cli.support.CommandFailed;
-import io.weirlog.cli.support.Confirmation;
 import io.weirlog.cli.support.Converters;
-import io.weirlog.cli.support.ErrorLines;
-import io.weirlog.cli.support.LiveLine;
 import io.weirlog.client.Backups;
 import io.weirlog.client.RestoreOptions;
 import io.weirlog.client.RestoreReport;
 import io.weirlog.client.RestoreSettings;
-import io.weirlog.client.WeirlogException;
+import io.weirlog.v1.RestoreProgress;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.ExitCode;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -28,9 +24,7 @@ import picocli.CommandLine.Parameters;
             "Restore a deleted topic, a topic as it was earlier, or another cluster with its readers and users.",
             "Shows the plan, asks, and reports progress. Repeat the command to continue an interrupted restore."
         })
-final class ArchiveRestoreCommand extends ClientCommand {
-    private static final Duration REPORT_AGAIN = Duration.ofSeconds(5);
-
+final class ArchiveRestoreCommand extends RestoreCommand {
     @Parameters(
             arity = "0..1",
             paramLabel = "TOPIC",
@@ -77,17 +71,6 @@ final class ArchiveRestoreCommand extends ClientCommand {
     @Option(names = "--without-schemas", description = "With --from: leave the schema registry out.")
     private boolean withoutSchemas;
 
-    @Option(names = "--dry-run", description = "Only show the plan.")
-    private boolean dryRun;
-
-    @Option(names = "--timeout", paramLabel = "TIME", description = "Stop the restore after this time; default 24h.")
-    private Duration timeout = Duration.ofDays(1);
-
-    @Mixin
-    private final Confirmation confirmation = new Confirmation();
-
-    private long nextReportNanos = System.nanoTime();
-
     @Override
     public Integer call() throws CommandFailed {
         if (topic.isEmpty() && (backup.isEmpty() || newName.isPresent())) {
@@ -98,41 +81,30 @@ final class ArchiveRestoreCommand extends ClientCommand {
         var settings = new RestoreSettings(
                 at, Converters.plainConfigs(configs), acceptLoss, skipReading, newerHeads, withoutSchemas);
         try (var client = bootstrap.client()) {
-            var plan = client.backups().plan(options, settings, timeout);
-            if (dryRun || !RestoreOutput.hasWork(plan)) {
-                return finish(plan, RestoreOutput.plan(plan) + (dryRun ? "" : "\n\nnothing was changed"));
-            }
-            if (!output.json()) {
-                print(() -> RestoreOutput.plan(plan) + "\n", () -> RestoreOutput.json(plan));
-                streams().out().flush();
-            }
-            plan.problems().forEach(streams()::report);
-            confirmation.require(streams(), "Restore?", "restored");
-            var result = restore(client.backups(), options, settings);
-            return finish(result, RestoreOutput.result(result, plan));
+            return restoreFrom(new Backup(client.backups(), options, settings, timeout));
         }
     }
 
-    private RestoreReport restore(Backups backups, RestoreOptions options, RestoreSettings settings)
-            throws CommandFailed {
-        try (var line = new LiveLine(streams())) {
-            return backups.restore(options, settings, timeout, progress -> {
-                long nowNanos = System.nanoTime();
-                line.tell(nowNanos, () -> RestoreOutput.line(progress));
-                if (!streams().terminal() && !output.json() && nowNanos - nextReportNanos >= 0) {
-                    nextReportNanos = nowNanos + REPORT_AGAIN.toNanos();
-                    streams().err().println(RestoreOutput.line(progress));
-                }
-            });
-        } catch (WeirlogException e) {
-            throw new CommandFailed(ErrorLines.describe(e) + "; repeat the command to continue", e);
+    private record Backup(Backups backups, RestoreOptions options, RestoreSettings settings, Duration timeout)
+            implements Source {
+        @Override
+        public RestoreReport plan() {
+            return backups.plan(options, settings, timeout);
         }
-    }
 
-    private int finish(RestoreReport report, String text) {
-        print(() -> text, () -> RestoreOutput.json(report));
-        streams().out().flush();
-        report.problems().forEach(streams()::report);
-        return report.problems().isEmpty() ? ExitCode.OK : ExitCode.SOFTWARE;
+        @Override
+        public RestoreReport restore(Consumer<RestoreProgress> progress) {
+            return backups.restore(options, settings, timeout, progress);
+        }
+
+        @Override
+        public String text(RestoreReport plan) {
+            return RestoreOutput.plan(plan);
+        }
+
+        @Override
+        public JsonObject json(RestoreReport report) {
+            return RestoreOutput.json(report);
+        }
     }
 }

@@ -21,7 +21,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// Formats the plan, the progress and the result of a restore.
-final class RestoreOutput {
+public final class RestoreOutput {
     private RestoreOutput() {}
 
     static boolean hasWork(RestoreReport plan) {
@@ -32,6 +32,27 @@ final class RestoreOutput {
 
     static String plan(RestoreReport plan) {
         var overview = plan.overview();
+        return "backup " + overview.getBackup()
+                + time(overview).map(time -> ", checkpoint of " + time).orElse("") + "\n\n"
+                + topics(
+                        plan,
+                        "\nwith "
+                                + String.join(
+                                        ", ",
+                                        Quantities.count(overview.getGroups(), "group"),
+                                        Quantities.count(overview.getQueues(), "queue"),
+                                        Quantities.count(overview.getUsers(), "user"),
+                                        Quantities.count(overview.getRules(), "rule"))
+                                + schemas(overview) + delayed(plan)
+                                + (overview.getOtherEntries() == 0
+                                        ? ""
+                                        : "; roles, tokens, quotas and settings: " + overview.getOtherEntries()));
+    }
+
+    /// Returns the table of a plan's topics, with its missing records and notes.
+    ///
+    /// @param more the first lines below the table, each after a line break
+    public static String topics(RestoreReport plan, String more) {
         var table = new TextTable("TOPIC", "STATE", "PARTITIONS", "REPLICAS", "OFFSETS", "BYTES", "LATEST RECORD");
         for (var topic : plan.topics()) {
             var partitions = topic.getPartitionsList();
@@ -52,20 +73,8 @@ final class RestoreOutput {
                         latest(partitions).orElse("-"));
             }
         }
-        return "backup " + overview.getBackup()
-                + time(overview).map(time -> ", checkpoint of " + time).orElse("") + "\n\n" + table + "\n\nwith "
-                + String.join(
-                        ", ",
-                        Quantities.count(overview.getGroups(), "group"),
-                        Quantities.count(overview.getQueues(), "queue"),
-                        Quantities.count(overview.getUsers(), "user"),
-                        Quantities.count(overview.getRules(), "rule"))
-                + schemas(overview) + delayed(plan)
-                + (overview.getOtherEntries() == 0
-                        ? ""
-                        : "; roles, tokens, quotas and settings: " + overview.getOtherEntries())
-                + missing(plan)
-                + notes(plan.notes().stream());
+        var lines = more + missing(plan) + notes(plan.notes().stream());
+        return table + (lines.isEmpty() ? "" : "\n" + lines);
     }
 
     private static String schemas(RestoreOverview overview) {
@@ -115,6 +124,17 @@ final class RestoreOutput {
         var overview = report.overview();
         var json = Json.object("backup", overview.getBackup());
         json.addProperty("checkpoint_time", time(overview).orElse(null));
+        json.addProperty("groups", overview.getGroups());
+        json.addProperty("queues", overview.getQueues());
+        json.addProperty("users", overview.getUsers());
+        json.addProperty("rules", overview.getRules());
+        json.addProperty("schemas", overview.getSchemas());
+        json.addProperty("other_entries", overview.getOtherEntries());
+        return withTopics(json, report);
+    }
+
+    /// Adds the topics, notes and problems of a plan or a result to `json`, and returns it.
+    public static JsonObject withTopics(JsonObject json, RestoreReport report) {
         json.add("topics", Json.array(report.topics(), topic -> {
             var one = Json.object("name", topic.getName());
             one.addProperty("state", state(topic));
@@ -124,12 +144,6 @@ final class RestoreOutput {
             one.add("partitions", Json.array(topic.getPartitionsList(), RestoreOutput::partitionJson));
             return one;
         }));
-        json.addProperty("groups", overview.getGroups());
-        json.addProperty("queues", overview.getQueues());
-        json.addProperty("users", overview.getUsers());
-        json.addProperty("rules", overview.getRules());
-        json.addProperty("schemas", overview.getSchemas());
-        json.addProperty("other_entries", overview.getOtherEntries());
         json.add("notes", Json.strings(report.notes()));
         json.add("problems", Json.strings(report.problems()));
         return json;

@@ -87,8 +87,8 @@ final class TopicAlterCommand extends ClientCommand {
                 return ExitCode.OK;
             }
             var altered = Optional.<TopicDescription>empty();
+            boolean deletes = configure && announce(client.admin());
             if (configure) {
-                announce(client.admin());
                 altered = Optional.of(client.admin().alterTopic(name, Converters.plainConfigs(configs), deleted));
             }
             if (partitions.isPresent()) {
@@ -99,6 +99,9 @@ final class TopicAlterCommand extends ClientCommand {
                     () -> "altered topic " + topic.name() + ", with "
                             + Quantities.count(topic.partitions().size(), "partition"),
                     () -> TopicJson.of(topic));
+            if (deletes) {
+                Undo.of(streams(), client, name, false).hint();
+            }
         }
         return ExitCode.OK;
     }
@@ -118,20 +121,24 @@ final class TopicAlterCommand extends ClientCommand {
 
     /// Says what the change deletes. Only a terminal is asked, because existing scripts call this command without
     /// `--yes`.
-    private void announce(Admin admin) throws CommandFailed {
-        List<String> warnings;
+    ///
+    /// @return whether retention will delete records at its next check
+    private boolean announce(Admin admin) throws CommandFailed {
+        Optional<DeletionEstimate> estimate;
         try {
-            warnings = warnings(estimate(admin));
+            estimate = estimate(admin);
         } catch (WeirlogException refused) {
             if (REFUSALS.contains(refused.code())) {
-                return; // The controller decides, because this broker's metadata may be behind.
+                return false; // The controller decides, because this broker's metadata may be behind.
             }
             throw refused;
         }
+        var warnings = warnings(estimate);
         warnings.forEach(streams()::report);
         if (!warnings.isEmpty() && streams().isInteractive()) {
             options.confirmation().require(streams(), "Change topic " + name + "?", "changed");
         }
+        return estimate.filter(known -> known.records() > 0).isPresent();
     }
 
     private void printEstimate(Optional<DeletionEstimate> estimate) {

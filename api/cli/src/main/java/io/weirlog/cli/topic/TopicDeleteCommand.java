@@ -5,6 +5,7 @@ import io.weirlog.cli.support.CommandFailed;
 import io.weirlog.cli.support.Confirmation;
 import io.weirlog.cli.support.Json;
 import io.weirlog.cli.support.Quantities;
+import io.weirlog.client.WeirlogClient;
 import io.weirlog.client.WeirlogException;
 import io.weirlog.v1.ErrorReason;
 import picocli.CommandLine.Command;
@@ -13,7 +14,12 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-@Command(name = "delete", description = "Delete a topic with all its records. Asks first, except in scripts.")
+@Command(
+        name = "delete",
+        description = {
+            "Delete a topic with all its records. Asks first, except in scripts.",
+            "`weirlog trash restore` undoes it while the trash keeps them."
+        })
 final class TopicDeleteCommand extends ClientCommand {
     @Parameters(paramLabel = "NAME", description = "The name of the topic.")
     private String name = "";
@@ -24,24 +30,57 @@ final class TopicDeleteCommand extends ClientCommand {
     @Option(names = "--if-exists", description = "Succeed if there is no such topic.")
     private boolean ifExists;
 
+    @Option(names = "--erase", description = "Keep nothing in the trash. This cannot be undone.")
+    private boolean erase;
+
     @Override
     public Integer call() throws CommandFailed {
         try (var client = bootstrap.client()) {
-            // Prompt only on a terminal, because existing scripts call this command without --yes.
-            if (streams().isInteractive() && !confirmation.isGiven()) {
-                var partitions = Quantities.count(
-                        client.admin().describeTopic(name).partitions().size(), "partition");
-                confirmation.require(
-                        streams(), "Delete topic " + name + " and all records in its " + partitions + "?", "deleted");
+            try {
+                delete(client);
+            } catch (WeirlogException refused) {
+                if (refused.reason() != ErrorReason.ERROR_REASON_UNKNOWN_TOPIC) {
+                    throw refused;
+                }
+                if (erase && isInTrash(client)) {
+                    throw new CommandFailed(
+                            "topic %s is deleted already, but not erased: run `weirlog trash empty %s`"
+                                    .formatted(name, name),
+                            refused);
+                }
+                if (!ifExists) {
+                    throw refused;
+                }
+                print(() -> "there is no topic " + name, () -> Json.object("missing", name));
             }
-            client.admin().deleteTopicWithWarning(name).ifPresent(streams()::report);
-            print(() -> "deleted topic " + name, () -> Json.object("deleted", name));
-        } catch (WeirlogException refused) {
-            if (!ifExists || refused.reason() != ErrorReason.ERROR_REASON_UNKNOWN_TOPIC) {
-                throw refused;
-            }
-            print(() -> "there is no topic " + name, () -> Json.object("missing", name));
         }
         return ExitCode.OK;
+    }
+
+    private void delete(WeirlogClient client) throws CommandFailed {
+        var admin = client.admin();
+        if (erase) {
+            Undo.warnOfArchive(streams(), admin.describeTopic(name));
+        }
+        // Prompt only on a terminal, because existing scripts call this command without --yes.
+        if (streams().isInteractive() && !confirmation.isGiven()) {
+            var partitions =
+                    Quantities.count(admin.describeTopic(name).partitions().size(), "partition");
+            var what = " topic " + name + " and all records in its " + partitions + "?";
+            confirmation.require(
+                    streams(), erase ? "Erase" + what + " This cannot be undone." : "Delete" + what, "deleted");
+        }
+        var undo = Undo.of(streams(), client, name, erase);
+        (erase ? admin.eraseTopic(name) : admin.deleteTopicWithWarning(name)).ifPresent(streams()::report);
+        print(() -> (erase ? "erased topic " : "deleted topic ") + name, () -> Json.object("deleted", name));
+        undo.hint();
+        if (erase && isInTrash(client)) {
+            streams()
+                    .report("the trash still has an earlier topic of this name: see `weirlog trash list " + name + "`");
+        }
+    }
+
+    private boolean isInTrash(WeirlogClient client) {
+        return client.trash().list(name).getEntriesCount() > 0;
     }
 }

@@ -31,6 +31,7 @@ import picocli.CommandLine.TypeConversionException;
         name = "delete-records",
         description = {
             "Delete a topic's oldest records. Shows the affected offsets, and asks.",
+            "`weirlog trash restore` brings them back while the trash keeps them.",
             "Exits with 1 if this fails for any partition."
         })
 final class TopicDeleteRecordsCommand extends ClientCommand {
@@ -57,6 +58,11 @@ final class TopicDeleteRecordsCommand extends ClientCommand {
             })
     private DeleteBefore before = new DeleteBefore(OptionalLong.empty());
 
+    @Option(
+            names = "--erase",
+            description = "Keep no record before that offset in the trash or any other file. This cannot be undone.")
+    private boolean erase;
+
     /// @param offset the first offset to keep, or empty for the high watermark
     record DeleteBefore(OptionalLong offset) {}
 
@@ -81,16 +87,27 @@ final class TopicDeleteRecordsCommand extends ClientCommand {
             if (!output.json()) {
                 streams().out().println(table(plans));
             }
-            confirmation.require(streams(), "Delete them?", "deleted");
+            confirmation.require(streams(), erase ? "Erase them? This cannot be undone." : "Delete them?", "deleted");
             var offsets = new LinkedHashMap<PartitionRef, Long>();
             plans.forEach(plan -> offsets.put(plan.partition(), plan.before()));
-            return tell(client.admin().deleteRecords(offsets));
+            var undo = Undo.of(streams(), client, name, erase);
+            int code = tell(
+                    erase
+                            ? client.admin().eraseRecords(offsets)
+                            : client.admin().deleteRecords(offsets));
+            if (code == ExitCode.OK && plans.stream().anyMatch(plan -> plan.before() > plan.from())) {
+                undo.hint();
+            }
+            return code;
         }
     }
 
     /// Resolves the offsets before the prompt, so that records written meanwhile are not deleted.
     private List<Plan> plan(Admin admin) throws CommandFailed {
         var topic = admin.describeTopic(name);
+        if (erase) {
+            Undo.warnOfArchive(streams(), topic);
+        }
         for (int partition : partitions) {
             TopicCheck.partition(topic, partition);
         }

@@ -1,0 +1,47 @@
+package io.weirlog.cli.topic;
+
+import io.weirlog.cli.support.Streams;
+import io.weirlog.client.TopicDescription;
+import io.weirlog.client.WeirlogClient;
+import io.weirlog.client.WeirlogException;
+import io.weirlog.server.ProtoTimes;
+import io.weirlog.server.config.Units;
+import java.time.Duration;
+import java.util.Optional;
+
+/// Tells a person whether a deletion can be undone. Scripts get no hint, and make no call for one.
+///
+/// @param keep how long the trash keeps the records; empty if it is off or unknown, or nobody would read the hint
+record Undo(Streams streams, String topic, Optional<Duration> keep) {
+    static Undo of(Streams streams, WeirlogClient client, String topic, boolean erase) {
+        return new Undo(streams, topic, streams.isInteractive() && !erase ? keep(client, topic) : Optional.empty());
+    }
+
+    private static Optional<Duration> keep(WeirlogClient client, String topic) {
+        try {
+            return Optional.of(Duration.ofMillis(
+                            ProtoTimes.millis(client.trash().list(topic).getKeep())))
+                    .filter(Duration::isPositive);
+        } catch (WeirlogException e) {
+            return Optional.empty(); // An older broker has no trash, and a missing hint must not stop the deletion.
+        }
+    }
+
+    void hint() {
+        keep.ifPresent(time -> {
+            streams.out().flush();
+            streams.report("the trash keeps the records for up to %s: `weirlog trash restore %s` brings them back"
+                    .formatted(Units.showDuration(time), topic));
+        });
+    }
+
+    /// Warns if erasing leaves a copy of the records in the archive.
+    static void warnOfArchive(Streams streams, TopicDescription topic) {
+        if (topic.configs().stream()
+                .anyMatch(one ->
+                        one.key().equals("remote.storage.enable") && one.value().equals("true"))) {
+            streams.report("--erase does not cover the archive, which keeps its copy of topic " + topic.name()
+                    + " for at least archive.keep.ms");
+        }
+    }
+}

@@ -1,0 +1,101 @@
+package io.weirlog.cli.trash;
+
+import com.google.gson.JsonObject;
+import com.google.gson.JsonPrimitive;
+import io.weirlog.cli.support.ClientCommand;
+import io.weirlog.cli.support.CommandFailed;
+import io.weirlog.cli.support.Confirmation;
+import io.weirlog.cli.support.Json;
+import io.weirlog.cli.support.Quantities;
+import io.weirlog.client.Trash;
+import io.weirlog.v1.EmptyTrashResponse;
+import io.weirlog.v1.TrashEntry;
+import java.util.List;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "empty",
+        description = {
+            "Erase deleted topics and records from all disks. This cannot be undone. Shows the entries, and asks.",
+            "A broker that is away erases its copies when it returns."
+        })
+final class TrashEmptyCommand extends ClientCommand {
+    @Parameters(
+            arity = "0..1",
+            paramLabel = "TOPIC",
+            description = "A topic's name, which means all its entries, or an entry's id.")
+    private Optional<String> topic = Optional.empty();
+
+    @Option(names = "--all", description = "Erase the entries of all topics that you may delete.")
+    private boolean all;
+
+    @Option(names = "--dry-run", description = "Only show the entries.")
+    private boolean dryRun;
+
+    @Mixin
+    private final Confirmation confirmation = new Confirmation();
+
+    @Override
+    public Integer call() throws CommandFailed {
+        if (all == topic.isPresent() || topic.equals(Optional.of(""))) {
+            throw usageError("give either a TOPIC or --all");
+        }
+        try (var client = bootstrap.client()) {
+            var list = TrashEntries.list(client, topic.orElse(""));
+            var none = TrashEntries.none(list, topic.orElse(""));
+            var trash = client.trash();
+            var plan = trash.planEmptying(topic).getEntriesList();
+            if (dryRun || !output.json()) {
+                print(() -> plan.isEmpty() ? none : TrashEntries.COLUMNS.table(plan), () -> TrashEntries.json(plan));
+            }
+            if (dryRun) {
+                return ExitCode.OK;
+            }
+            // An absent broker may hold records that no entry shows.
+            if (!plan.isEmpty() || list.getAbsentBrokersCount() > 0) {
+                confirm(trash, plan);
+            }
+            var result = plan.isEmpty() && list.getAbsentBrokersCount() == 0 && !confirmation.isGiven()
+                    ? EmptyTrashResponse.getDefaultInstance()
+                    : topic.map(trash::empty).orElseGet(trash::emptyAll);
+            print(() -> text(result), () -> json(result));
+        }
+        return ExitCode.OK;
+    }
+
+    private void confirm(Trash trash, List<TrashEntry> plan) throws CommandFailed {
+        confirmation.require(streams(), "Erase them? This cannot be undone.", "erased");
+        if (!confirmation.isGiven()
+                && !ids(plan).containsAll(ids(trash.planEmptying(topic).getEntriesList()))) {
+            throw new CommandFailed("nothing was erased, because the trash has new entries: repeat the command");
+        }
+    }
+
+    private static List<String> ids(List<TrashEntry> entries) {
+        return entries.stream().map(TrashEntry::getId).toList();
+    }
+
+    private static String text(EmptyTrashResponse result) {
+        var text = "erased " + Quantities.count(result.getEntriesCount(), "entry", "entries");
+        if (result.getConfirmedBrokersCount() > 0) {
+            text += "; confirmed by " + TrashEntries.brokers(result.getConfirmedBrokersList());
+        }
+        if (result.getPendingBrokersCount() > 0) {
+            text += "\npending on " + TrashEntries.brokers(result.getPendingBrokersList())
+                    + ": a broker that is away or busy finishes by itself";
+        }
+        return text;
+    }
+
+    private static JsonObject json(EmptyTrashResponse result) {
+        var json = TrashEntries.json(result.getEntriesList());
+        json.add("confirmed_brokers", Json.array(result.getConfirmedBrokersList(), JsonPrimitive::new));
+        json.add("pending_brokers", Json.array(result.getPendingBrokersList(), JsonPrimitive::new));
+        return json;
+    }
+}

@@ -1,0 +1,40 @@
+package io.weirlog.cli.trash;
+
+import com.google.gson.JsonObject;
+import com.google.gson.JsonPrimitive;
+import io.weirlog.cli.support.ClientCommand;
+import io.weirlog.cli.support.CommandFailed;
+import io.weirlog.cli.support.Json;
+import io.weirlog.server.ProtoTimes;
+import io.weirlog.v1.ListTrashResponse;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.Parameters;
+
+@Command(name = "list", description = "List the deleted topics and records that can be restored, and until when.")
+final class TrashListCommand extends ClientCommand {
+    @Parameters(arity = "0..1", paramLabel = "TOPIC", description = "A topic's name or id; default: all.")
+    private String topic = "";
+
+    @Override
+    public Integer call() throws CommandFailed {
+        try (var client = bootstrap.client()) {
+            var list = TrashEntries.list(client, topic);
+            print(
+                    () -> list.getEntriesCount() == 0
+                            ? TrashEntries.none(list, topic)
+                            : TrashEntries.COLUMNS.table(list.getEntriesList()),
+                    () -> json(list));
+            streams().out().flush();
+            TrashEntries.absence(list).ifPresent(streams()::report);
+        }
+        return ExitCode.OK;
+    }
+
+    private static JsonObject json(ListTrashResponse list) {
+        var json = TrashEntries.json(list.getEntriesList());
+        json.addProperty("keep_ms", ProtoTimes.millis(list.getKeep()));
+        json.add("absent_brokers", Json.array(list.getAbsentBrokersList(), JsonPrimitive::new));
+        return json;
+    }
+}

@@ -1,0 +1,119 @@
+package io.weirlog.cli.trash;
+
+import com.google.gson.JsonObject;
+import io.weirlog.cli.archive.RestoreCommand;
+import io.weirlog.cli.archive.RestoreOutput;
+import io.weirlog.cli.support.CommandFailed;
+import io.weirlog.cli.support.Converters;
+import io.weirlog.cli.support.Json;
+import io.weirlog.client.RestoreReport;
+import io.weirlog.client.Trash;
+import io.weirlog.client.TrashRestore;
+import io.weirlog.v1.ListTrashResponse;
+import io.weirlog.v1.RestoreProgress;
+import io.weirlog.v1.TrashEntry;
+import io.weirlog.v1.TrashKind;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "restore",
+        description = {
+            "Restore a deleted topic, or the deleted records of a topic, with the positions of groups and queues.",
+            "Shows the plan, asks, and reports progress. Repeat the command to continue an interrupted restore."
+        })
+final class TrashRestoreCommand extends RestoreCommand {
+    @Parameters(paramLabel = "TOPIC", description = "A topic's name, which means its newest entry, or an entry's id.")
+    private String topic = "";
+
+    @Option(
+            names = "--as",
+            paramLabel = "NAME",
+            description = "The name of the new topic; default: the old name if it is free, or else TOPIC.restored.")
+    private Optional<String> newName = Optional.empty();
+
+    @Option(
+            names = {"-c", "--config"},
+            paramLabel = "KEY=VALUE",
+            description = "Replace a config of the new topic, such as retention.ms=-1; may be repeated.")
+    private Map<String, String> configs = new TreeMap<>();
+
+    @Option(
+            names = "--accept-loss",
+            description = "Give up records that are evicted, damaged or only on an absent broker; restore the rest.")
+    private boolean acceptLoss;
+
+    @Option(names = "--without-offsets", description = "Leave groups and queues out.")
+    private boolean withoutOffsets;
+
+    @Option(
+            names = "--keep-source-configs",
+            description = "Do not take back the change of configs that deleted the records of an existing topic.")
+    private boolean keepSourceConfigs;
+
+    @Override
+    public Integer call() throws CommandFailed {
+        if (topic.isEmpty()) {
+            throw usageError("TOPIC cannot be empty");
+        }
+        try (var client = bootstrap.client()) {
+            var entry = choose(TrashEntries.list(client, topic));
+            // The id keeps a later deletion under the same name from changing what was confirmed.
+            var restore = new TrashRestore(
+                    entry.getId(),
+                    newName,
+                    !withoutOffsets,
+                    Converters.plainConfigs(configs),
+                    acceptLoss,
+                    keepSourceConfigs);
+            return restoreFrom(new Entry(client.trash(), entry, restore, timeout));
+        }
+    }
+
+    private TrashEntry choose(ListTrashResponse list) throws CommandFailed {
+        var entries = list.getEntriesList();
+        if (entries.isEmpty()) {
+            throw new CommandFailed(TrashEntries.none(list, topic)
+                    + TrashEntries.absence(list).map(text -> "; " + text).orElse(""));
+        }
+        var chosen = entries.stream()
+                .filter(entry -> !entry.getRestoringAs().isEmpty())
+                .findFirst()
+                .orElse(entries.getFirst());
+        if (entries.size() > 1) {
+            streams()
+                    .report("the trash has %s entries of %s, and this is %s: `weirlog trash list %s` shows their ids"
+                            .formatted(entries.size(), topic, chosen.getId(), topic));
+        }
+        return chosen;
+    }
+
+    private record Entry(Trash trash, TrashEntry entry, TrashRestore request, Duration timeout) implements Source {
+        @Override
+        public RestoreReport plan() {
+            return trash.plan(request, timeout);
+        }
+
+        @Override
+        public RestoreReport restore(Consumer<RestoreProgress> progress) {
+            return trash.restore(request, timeout, progress);
+        }
+
+        @Override
+        public String text(RestoreReport plan) {
+            return (entry.getKind() == TrashKind.TRASH_KIND_TOPIC ? "deleted topic " : "deleted records of topic ")
+                    + entry.getTopic() + ", id " + entry.getId() + "\n\n" + RestoreOutput.topics(plan, "");
+        }
+
+        @Override
+        public JsonObject json(RestoreReport report) {
+            return RestoreOutput.withTopics(Json.object("entry", TrashEntries.COLUMNS.object(entry)), report);
+        }
+    }
+}
