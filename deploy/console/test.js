@@ -313,7 +313,7 @@ await browse(address, async (page, complaints) => {
   await act({}, /all its offsets are deleted/, 'Delete it', /is deleted/, 'delete-a-group');
   await go('topics/orders', 'orders');
   await press('Delete');
-  await act({'Name of the topic': 'orders'}, /cannot be undone/, 'Delete it', /is deleted/, 'delete-a-topic');
+  await act({'Name of the topic': 'orders'}, /The trash keeps them/, 'Delete it', /is deleted/, 'delete-a-topic');
 
   // A rebalance that the rate of moves keeps from finishing, and a cordon.
   await call('AdminService/CreateTopic', {name: 'skewed', replicas: Array(6).fill({broker_ids: [1]})});

@@ -50,6 +50,15 @@ class ConsoleTest {
         }
     }
 
+    @Test
+    @Needs(Tool.BROWSER)
+    void theTrashUndoesAndErases(@TempDir Path folder) throws Exception {
+        var data = folder.resolve("data").toString();
+        try (var node = Run.weirlog("dev", "--data-dir", data, "--port", "0")) {
+            assertEquals("deletions are undone", browse("trash.js", node, folder.resolve("pictures")));
+        }
+    }
+
     /// Opens the address that the nodes print.
     ///
     /// @return the last line that the script says

@@ -116,6 +116,22 @@ class ConsoleOverHttpTest {
     }
 
     @Test
+    void theTrashIsRestoredInOneAnswer() throws Exception {
+        cluster.node(1).createTopic("mistaken", 1, Map.of());
+        ok(post(1, "/v1/topics/mistaken/records", "{\"records\": [{\"value\": \"kept\"}]}"));
+        ok(post(1, "/v1/AdminService/DeleteTopic", "{\"name\": \"mistaken\"}"));
+        var request = "{\"topic\": \"mistaken\"}";
+        await(() -> post(2, "/v1/TrashService/ListTrash", request).body().contains("\"complete\":true"));
+
+        assertRefused(404, "lists", post(2, "/v1/TrashService/RestoreTrash", request));
+        var responses = ok(post(1, "/v1/TrashService/RestoreTrash", request)).getAsJsonArray("responses");
+        assertTrue(responses.asList().getLast().toString().contains("\"RESTORE_STATE_RESTORED\""), responses::toString);
+        await(() -> get(1, "/v1/topics/mistaken/records?partition=0").body().contains("kept"));
+        assertRefused(404, "nothing of topic", post(1, "/v1/TrashService/RestoreTrash", request));
+        ok(post(1, "/v1/AdminService/DeleteTopic", "{\"name\": \"mistaken\", \"erase\": true}"));
+    }
+
+    @Test
     void whoMayOnlyWatchChangesNothing() throws Exception {
         var all = ok(get(1, "/v1/"));
         assertTrue(all.get("records").getAsBoolean());

@@ -14,8 +14,10 @@ import io.weirlog.server.ServerProblems;
 import io.weirlog.server.grpc.Rpc;
 import io.weirlog.server.grpc.RpcTable;
 import io.weirlog.v1.GroupsServiceGrpc;
+import io.weirlog.v1.TrashServiceGrpc;
 import java.util.Map;
 import java.util.Objects;
+import java.util.StringJoiner;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
@@ -28,6 +30,9 @@ final class RpcCalls {
     /// This deadline exceeds any wait that these RPCs accept.
     private static final long CALL_SECONDS_MAX = 40;
 
+    /// The only stream that is offered. It sends few messages, and the same request continues it after the deadline.
+    private static final MethodDescriptor<?, ?> RESTORE_TRASH = TrashServiceGrpc.getRestoreTrashMethod();
+
     private final Map<String, Offered> rpcs = new TreeMap<>();
 
     private record Offered(MethodDescriptor<Message, Message> method, Message request, boolean onlyReads) {}
@@ -35,7 +40,9 @@ final class RpcCalls {
     /// @param onlyReading whether to leave out RPCs that change state or show users and their rights
     RpcCalls(boolean onlyReading) {
         for (var row : RpcTable.table()) {
-            if (row.http() == Rpc.Http.ALWAYS || (row.http() == Rpc.Http.WHEN_ENABLED && !onlyReading)) {
+            boolean whenEnabled =
+                    row.http() == Rpc.Http.WHEN_ENABLED || row.descriptor().equals(RESTORE_TRASH);
+            if (row.http() == Rpc.Http.ALWAYS || (whenEnabled && !onlyReading)) {
                 rpcs.put(row.method().substring(row.method().lastIndexOf('.') + 1), rpc(row));
             }
         }
@@ -88,8 +95,16 @@ final class RpcCalls {
             return AnswerBody.json(memory, out -> json.appendTo(response, out));
         }
         // This call may change something, so its answer is never refused: 429 would say that nothing has happened.
-        var response = ClientCalls.blockingUnaryCall(services, rpc.method, options, request.build());
         try {
+            if (rpc.method.equals(RESTORE_TRASH)) {
+                var all = new StringJoiner(",", "{\"responses\":[", "]}\n");
+                var responses = ClientCalls.blockingServerStreamingCall(services, rpc.method, options, request.build());
+                while (responses.hasNext()) {
+                    all.add(json.print(responses.next()));
+                }
+                return new HttpAnswer(200, RequestBody.JSON, all.toString(), Map.of());
+            }
+            var response = ClientCalls.blockingUnaryCall(services, rpc.method, options, request.build());
             return new HttpAnswer(200, RequestBody.JSON, json.print(response) + "\n", Map.of());
         } catch (InvalidProtocolBufferException e) {
             throw new IllegalStateException("an answer has no form in JSON", e);

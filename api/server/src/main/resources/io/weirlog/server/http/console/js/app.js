@@ -18,6 +18,7 @@ import {queues} from '../pages/queues.js';
 import {queue} from '../pages/queue.js';
 import {schemas} from '../pages/schemas.js';
 import {transactions} from '../pages/transactions.js';
+import {trash} from '../pages/trash.js';
 import {access} from '../pages/access.js';
 import {clients} from '../pages/clients.js';
 
@@ -29,6 +30,7 @@ const PAGES = [
   {path: 'queues', title: 'Queues', key: 'q', show: name => name ? queue(name) : queues()},
   {path: 'schemas', title: 'Schemas', key: 'm', show: schemas, listed: servesSchemas},
   {path: 'transactions', title: 'Transactions', key: 'x', show: transactions},
+  {path: 'trash', title: 'Trash', key: 'd', show: trash, needs: 'TrashService/ListTrash'},
   {path: 'clients', title: 'Clients', key: 'l', show: clients},
   {path: 'settings', title: 'Settings', key: 's', show: settings, needs: 'SettingsService/DescribeSettings'},
   {path: 'access', title: 'Users and rights', key: 'u', show: access, needs: 'AccessService/ListUsers'},

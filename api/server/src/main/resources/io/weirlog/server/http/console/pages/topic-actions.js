@@ -2,9 +2,10 @@
 // @ts-nocheck
 import {code, div, p, strong} from '../js/dom.js';
 import {rpc} from '../js/api.js';
-import {plural} from '../js/format.js';
-import {act, area, field} from '../js/action.js';
+import {duration, plural} from '../js/format.js';
+import {act, area, choice, field} from '../js/action.js';
 import {table} from '../js/table.js';
+import {keepSeconds} from './trash.js';
 
 const whole = text => text.trim() === '' ? undefined : Number(text);
 
@@ -99,21 +100,28 @@ export const deleteTopic = name => {
     title: `Delete ${name}`,
     verb: 'Delete it',
     danger: true,
-    initial: {entered: ''},
-    fields: ({entered}, set) => field('Name of the topic', entered, text => set({entered: text}), {autofocus: true, required: true,
-      hint: `Enter ${name} to confirm.`}),
-    plan: async ({entered}) => {
+    initial: {entered: '', undo: 'keep'},
+    fields: ({entered, undo}, set) => div(
+      field('Name of the topic', entered, text => set({entered: text}), {autofocus: true, required: true,
+        hint: `Enter ${name} to confirm.`}),
+      choice('Undo', undo, chosen => set({undo: chosen}),
+        [['keep', 'Keep the records in the trash, if it is on'], ['erase', 'Erase the records at once']])),
+    plan: async ({entered, undo}) => {
       if (entered.trim() !== name) {
         throw new Error(`That is not the name of this topic, ${name}.`);
       }
       topic = (await rpc('AdminService/DescribeTopic', {name, max_partitions: 0})).topic;
-      return p({class: 'notice bad'}, `All records are deleted, in ${plural(topic.partition_count, 'partition')} and on`
-        + ' every broker. This cannot be undone.');
+      const keep = undo === 'erase' ? 0 : await keepSeconds(name);
+      const archived = topic.configs?.some(one => one.key === 'remote.storage.enable' && one.value === 'true');
+      return div(
+        p({class: 'notice bad'}, `All records are deleted, in ${plural(topic.partition_count, 'partition')} and on every broker. `
+          + (keep > 0 ? `The trash keeps them for up to ${duration(keep)}.` : archived ? '' : 'This cannot be undone.')),
+        archived && p('The archive keeps its copy for at least ', code('archive.keep.ms'), '.'));
     },
-    apply: async () => {
-      await rpc('AdminService/DeleteTopic', {name, topic_id: topic.topic_id});
+    apply: async ({undo}) => {
+      await rpc('AdminService/DeleteTopic', {name, topic_id: topic.topic_id, erase: undo === 'erase'});
       location.hash = '#/topics';
-      return `${name} is deleted.`;
+      return `${name} is ${undo === 'erase' ? 'erased' : 'deleted'}.`;
     },
   });
 };

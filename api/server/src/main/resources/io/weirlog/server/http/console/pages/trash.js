@@ -1,0 +1,155 @@
+// Lists, restores and erases the deleted topics and records that the brokers still keep.
+// @ts-nocheck
+import {a, button, code, div, h, h1, header, link, p, span, strong} from '../js/dom.js';
+import {rpc, serves} from '../js/api.js';
+import {ago, bytes, count, duration, number, plural, seconds, time, word} from '../js/format.js';
+import {act, choice, field} from '../js/action.js';
+import {Live, nothing} from '../js/live.js';
+import {table} from '../js/table.js';
+
+const ROWS_MAX = 500;
+const TRASH_LEVEL = 5;
+
+const sentence = text => `${text[0].toUpperCase()}${text.slice(1)}${text.endsWith('.') ? '' : '.'}`;
+const brokers = ids => `${ids.length === 1 ? 'broker' : 'brokers'} ${ids.join(', ')}`;
+const isTopic = entry => entry.kind === 'TRASH_KIND_TOPIC';
+
+/** Returns for how many seconds the trash keeps a topic's records: 0 if it is off. */
+export const keepSeconds = async topic => seconds((await rpc('TrashService/ListTrash', {topic})).keep) ?? 0;
+
+/** Returns the topic and the notes of a plan or a result, and throws if the restore has failed. */
+async function run(request) {
+  const {responses} = await rpc('TrashService/RestoreTrash', request);
+  const {topic} = responses.find(one => one.topic);
+  const failures = [topic.failure, ...responses.map(one => one.failure)].filter(Boolean);
+  if (failures.length > 0) {
+    throw new Error(failures.map(sentence).join(' '));
+  }
+  return {topic, notes: responses.map(one => one.note).filter(Boolean)};
+}
+
+/** A call over HTTP ends after 40 seconds, and the same request continues the restore. */
+async function runToEnd(request, isWanted) {
+  for (;;) {
+    try {
+      return await run(request);
+    } catch (error) {
+      if (error.status !== 504 || !isWanted()) {
+        throw error;
+      }
+    }
+  }
+}
+
+const offsets = ({partitions = []}) =>
+  partitions.reduce((sum, one) => sum + number(one.end_offset) - number(one.start_offset), 0);
+
+const gaps = ({partitions = []}) => partitions.flatMap(({partition = 0, missing = []}) => missing.map(range =>
+  p({class: 'notice bad'}, `Partition ${partition} lacks the offsets ${number(range.start_offset)} to`
+    + ` ${number(range.end_offset) - 1}: ${word(range.cause, 'MISSING_CAUSE_')}.`)));
+
+function restore(entry, after) {
+  const request = values => ({
+    topic: entry.id, new_name: values.name.trim(), without_offsets: values.readers === 'without',
+    accept_loss: values.loss === 'accept', keep_source_configs: values.source === 'keep'});
+  const formers = Object.entries(entry.former_configs ?? {}).map(([key, value]) => `${key}=${value}`);
+  let planned = [];
+  act({
+    title: `Restore ${entry.topic}`,
+    verb: 'Restore it',
+    initial: {name: entry.restoring_as ?? '', readers: 'with', loss: 'refuse', source: 'reset'},
+    fields: (values, set) => div(
+      field('Name of the new topic', values.name, name => set({name}), {autofocus: true, pattern: '[A-Za-z0-9._\\-]+',
+        hint: `Empty: ${entry.topic} if that name is free, and otherwise one like ${entry.topic}.restored.`}),
+      choice('Groups and queues', values.readers, readers => set({readers}),
+        [['with', 'Get their positions back'], ['without', 'Are left out']]),
+      formers.length > 0 && choice(`Configs of ${entry.topic}`, values.source, source => set({source}),
+        [['reset', `Go back to ${formers.join(', ')}`], ['keep', 'Stay as they are']]),
+      choice('If records are missing', values.loss, loss => set({loss}),
+        [['refuse', 'Stop the restore'], ['accept', 'Restore the others']])),
+    plan: async values => {
+      const {topic, notes} = await run({...request(values), validate_only: true});
+      planned = notes;
+      return div(p('Topic ', strong(topic.name), ` gets up to ${plural(offsets(topic), 'record')} at their former offsets,`
+        + ` in ${plural(topic.partitions?.length, 'partition')}. Keep this dialog open until the restore has ended.`),
+      ...gaps(topic), ...notes.map(note => p({class: 'notice'}, sentence(note))));
+    },
+    apply: async values => {
+      const open = document.querySelector('dialog[open]');
+      const {topic, notes} = await runToEnd(request(values), () => open.isConnected);
+      return [`${topic.name} is restored.`, ...notes.filter(note => !planned.includes(note)).map(sentence)].join(' ');
+    },
+    after,
+  });
+}
+
+/** Without an entry it erases all. */
+function empty(entry, after) {
+  const target = entry ? {topic: entry.id} : {all: true};
+  const list = async () => (await rpc('TrashService/EmptyTrash', {...target, validate_only: true})).entries ?? [];
+  let shown = [];
+  act({
+    title: entry ? `Erase ${entry.topic}` : 'Empty the trash',
+    verb: entry ? 'Erase it' : 'Erase all',
+    danger: true,
+    plan: async () => {
+      shown = await list();
+      return shown.length === 0 ? 'The trash has nothing that you may erase.' : div(
+        table({label: 'Plan', rows: shown.slice(0, ROWS_MAX), key: one => one.id, columns: CONTENTS}),
+        p({class: 'notice bad'}, `${plural(shown.length, 'entry is', 'entries are')} erased from all disks.`
+          + ' This cannot be undone.'));
+    },
+    apply: async () => {
+      const ids = new Set(shown.map(one => one.id));
+      if ((await list()).some(one => !ids.has(one.id))) {
+        throw new Error('Nothing was erased, because the trash has new entries.');
+      }
+      const {entries = [], pending_brokers: pending = []} = await rpc('TrashService/EmptyTrash', target);
+      return `${plural(entries.length, 'entry was', 'entries were')} erased.` + (pending.length === 0 ? ''
+        : ` That is pending on ${brokers(pending)}: a broker that is away or busy finishes by itself.`);
+    },
+    after,
+  });
+}
+
+const CONTENTS = [
+  {title: 'Topic', cell: one => isTopic(one) ? span({title: one.id}, one.topic) : a({href: link('topics', one.topic)}, one.topic)},
+  {title: 'Deleted', cell: one => isTopic(one) ? 'topic' : 'records'},
+  {title: 'Records', number: true, cell: one => count(one.records)},
+  {title: 'Size', number: true, wide: true, cell: one => bytes(one.size_bytes)},
+];
+
+const state = entry => entry.restoring_as ? span({class: 'tag warn'}, `restoring as ${entry.restoring_as}`)
+  : entry.complete ? span({class: 'tag good'}, 'complete') : span({class: 'tag warn'}, 'incomplete');
+
+const columns = reload => [
+  ...CONTENTS,
+  {title: 'Since', wide: true, cell: one => one.since && span({title: time(one.since)}, ago(one.since))},
+  {title: 'Expires in', wide: true,
+    cell: one => one.until && span({title: time(one.until)}, duration((Date.parse(one.until) - Date.now()) / 1000))},
+  {title: 'State', wide: true, cell: state},
+  serves('TrashService/RestoreTrash') && {title: 'Actions', cell: one => [
+    button({type: 'button', 'aria-label': `Restore ${one.topic}`, onClick: () => restore(one, reload)}, 'Restore'), ' ',
+    button({type: 'button', 'aria-label': `Erase ${one.topic}`, onClick: () => empty(one, reload)}, 'Erase')]},
+];
+
+const none = ({keep, feature_level: level}) => level < TRASH_LEVEL
+  ? nothing('The trash is off.', span(`It needs feature level ${TRASH_LEVEL}: see `, code('weirlog cluster upgrade'), '.'))
+  : seconds(keep) > 0
+    ? nothing('The trash is empty.', span(`It keeps deleted topics and records for ${duration(seconds(keep))}.`))
+    : nothing('The trash is off.', span('The setting ', code('trash.keep.ms'), ' switches it on for later deletions.'));
+
+function show(list, reload) {
+  const {entries = [], absent_brokers: absent = []} = list;
+  return div(
+    absent.length > 0 && div({class: 'notice warn'}, `No answer from ${brokers(absent)}, which may hold more.`),
+    entries.length === 0 ? none(list)
+      : table({label: 'Trash', rows: entries.slice(0, ROWS_MAX), key: one => one.id, columns: columns(reload)}),
+    entries.length > ROWS_MAX && p({class: 'faint'}, `These are the first ${ROWS_MAX} entries. `, code('weirlog trash list'),
+      ' shows all.'),
+    entries.length > 0 && serves('TrashService/EmptyTrash')
+      && p(button({type: 'button', onClick: () => empty(undefined, reload)}, 'Empty the trash')));
+}
+
+export const trash = () => div(header({class: 'title'}, h1('Trash')),
+  h(Live, {load: () => rpc('TrashService/ListTrash'), every: 10, show}));
