@@ -28,6 +28,7 @@ class EachProcedureTest {
             "disks.md#cordons",
             "disks.md#emptying-a-disk",
             "disks.md#scrubbing",
+            "disks.md#the-trash", // UndoTest
             "disks.md#recovery",
             "operations.md#measuring-a-cluster",
             "operations.md#checking-a-change", // CheckChangeTest
