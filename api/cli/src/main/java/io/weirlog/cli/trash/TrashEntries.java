@@ -9,7 +9,6 @@ import io.weirlog.cli.support.Json;
 import io.weirlog.cli.support.Quantities;
 import io.weirlog.client.WeirlogClient;
 import io.weirlog.client.WeirlogException;
-import io.weirlog.metadata.core.Feature;
 import io.weirlog.server.ProtoTimes;
 import io.weirlog.v1.ListTrashResponse;
 import io.weirlog.v1.TrashEntry;
@@ -23,6 +22,8 @@ import java.util.stream.Collectors;
 
 /// Fetches and formats the entries of the trash.
 final class TrashEntries {
+    private static final int FEATURE_LEVEL = 5;
+
     static final Columns<TrashEntry> COLUMNS = new Columns<TrashEntry>()
             .column("TOPIC", "topic", TrashEntry::getTopic)
             .column("DELETED", "kind", one -> one.getKind() == TrashKind.TRASH_KIND_TOPIC ? "topic" : "records")
@@ -55,9 +56,9 @@ final class TrashEntries {
 
     /// Says that a list has no entries, and why if the trash is off.
     static String none(ListTrashResponse list, String topic) {
-        if (!Feature.TRASH.isIn(list.getFeatureLevel())) {
+        if (list.getFeatureLevel() < FEATURE_LEVEL) {
             return "the trash needs feature level %s, and the cluster is at level %s: see `weirlog cluster upgrade`"
-                    .formatted(Feature.TRASH.since(), list.getFeatureLevel());
+                    .formatted(FEATURE_LEVEL, list.getFeatureLevel());
         }
         if (ProtoTimes.millis(list.getKeep()) == 0) {
             return "the trash is off: `weirlog config set trash.keep.ms=1d` switches it on for later deletions";
