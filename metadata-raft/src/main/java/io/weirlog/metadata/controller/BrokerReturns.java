@@ -12,6 +12,7 @@ import io.weirlog.metadata.image.PartitionImage;
 import io.weirlog.metadata.image.TopicImage;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -32,10 +33,14 @@ final class BrokerReturns {
     private final Map<BrokerId, UUID> served = new HashMap<>();
 
     /// The brokers that came back from an older copy, and those that came back without a directory. Each stays here
-    /// until it has caught up and all partitions have leaders.
+    /// until it has caught up.
     private final Set<BrokerId> copies = new HashSet<>();
 
     private final Set<BrokerId> emptied = new HashSet<>();
+
+    /// The copies that have caught up. Each still counts for the partitions that have been leaderless ever since.
+    private final Map<BrokerId, Set<TopicPartition>> formerCopies = new HashMap<>();
+
     private long followedIndex;
 
     /// @param image the metadata from before the registration, which may still fail or be repeated
@@ -103,10 +108,17 @@ final class BrokerReturns {
                 .forEach(broker -> served.put(broker.id(), broker.incarnation()));
         returns.keySet().removeIf(id -> image.broker(id).isEmpty());
         starting.removeIf(id -> !returns.containsKey(id) || (of(image, id).isPresent() && LogChoice.isLive(image, id)));
-        if (image.index() != followedIndex
-                && image.state().topics().leaderless().isEmpty()) {
+        if (image.index() != followedIndex) {
             followedIndex = image.index();
-            copies.removeIf(id -> hasCaughtUp(image, id));
+            var leaderless = image.state().topics().leaderless();
+            for (var id : List.copyOf(copies)) {
+                if (hasCaughtUp(image, id)) {
+                    copies.remove(id);
+                    formerCopies.put(id, new HashSet<>(leaderless));
+                }
+            }
+            formerCopies.values().forEach(waiting -> waiting.retainAll(leaderless));
+            formerCopies.values().removeIf(Set::isEmpty);
             emptied.removeIf(id -> hasCaughtUp(image, id));
         }
     }
@@ -140,8 +152,12 @@ final class BrokerReturns {
 
     /// Whether the cluster was put back from copies, and the partition's replicas are among them. A single copy or a
     /// missing disk may be a mistake, which an operator can still put right.
-    boolean areCopies(PartitionImage partition) {
-        return copies.size() > 1
+    boolean areCopies(TopicPartition id, PartitionImage partition) {
+        long former = formerCopies.entrySet().stream()
+                .filter(copy ->
+                        !copies.contains(copy.getKey()) && copy.getValue().contains(id))
+                .count();
+        return copies.size() + former > 1
                 && partition.replicas().stream().anyMatch(copies::contains)
                 && partition.replicas().stream().noneMatch(emptied::contains);
     }

@@ -176,7 +176,7 @@ public final class LogElections {
         return partition.replicas().stream().allMatch(replica -> LogChoice.isLive(image, replica))
                 && (!partition.lostPower().isEmpty()
                         || returns.lostOnlyPower(image, id, partition)
-                        || returns.areCopies(partition));
+                        || returns.areCopies(id, partition));
     }
 
     /// Whether the topic allows unclean elections and a replica is live. Adding replicas may be empty and do not count.

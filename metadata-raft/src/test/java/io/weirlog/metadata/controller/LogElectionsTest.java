@@ -34,6 +34,7 @@ class LogElectionsTest {
     private static final long WAIT_MILLIS = 3_000;
     private static final BrokerId ONE = new BrokerId(1);
     private static final BrokerId TWO = new BrokerId(2);
+    private static final BrokerId THREE = new BrokerId(3);
 
     private LogElections elections = new LogElections(WAIT_MILLIS);
     private final Map<BrokerId, Map<TopicPartition, LogEnd>> reports = new HashMap<>();
@@ -122,8 +123,33 @@ class LogElectionsTest {
     }
 
     @Test
-    void aCopyThatHasCaughtUpDoesNotExcuseALaterOne() {
+    void aCopyThatHasCaughtUpCountsForPartitionsThatHaveWaitedSince() {
         create(5, Map.of("min.insync.replicas", "1"));
+        addThird();
+        List.of(TWO, ONE, THREE).forEach(broker -> apply(Commands.fence(broker.value(), epoch(broker))));
+        returnsFromCopy(THREE, 0);
+        apply(Commands.unfence(3, epoch(THREE)));
+        returns(TWO, 60);
+        assertEquals(Optional.empty(), leaderAfter(500));
+
+        returnsFromCopy(ONE, 30);
+        assertEquals(Optional.of(TWO), leaderAfter(10 * WAIT_MILLIS));
+    }
+
+    private void addThird() {
+        register(THREE, disk(THREE), 1, Optional.empty());
+        apply(Commands.unfence(3, epoch(THREE)));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aCopyThatHasCaughtUpDoesNotExcuseALaterOne(boolean isAnotherLeaderless) {
+        create(5, Map.of("min.insync.replicas", "1"));
+        if (isAnotherLeaderless) {
+            addThird();
+            apply(Commands.create("unreplicated", 3, 1));
+            apply(Commands.fence(3, epoch(THREE)));
+        }
         returnsFromCopy(ONE, 30);
         assertEquals(Optional.of(TWO), leaderAfter(500));
         var both = List.of(new IsrChange.Member(ONE, epoch(ONE)), new IsrChange.Member(TWO, epoch(TWO)));
