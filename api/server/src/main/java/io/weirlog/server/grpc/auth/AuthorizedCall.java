@@ -74,6 +74,12 @@ final class AuthorizedCall<Q, R> extends SimpleForwardingServerCallListener<Q> {
     private static <Q, R> ServerCall<Q, R> tellingEnd(ServerCall<Q, R> call, CallAuthorizer callAuthorizer) {
         return new SimpleForwardingServerCall<>(call) {
             @Override
+            public void sendMessage(R response) {
+                callAuthorizer.answered(response);
+                super.sendMessage(response);
+            }
+
+            @Override
             public void close(Status status, Metadata trailers) {
                 super.close(status, trailers);
                 callAuthorizer.ended(status);

@@ -11,6 +11,8 @@ import io.weirlog.server.security.AuditLog;
 import io.weirlog.server.security.RequiredPermission;
 import io.weirlog.v1.CommitOffsetsRequest;
 import io.weirlog.v1.Problem;
+import io.weirlog.v1.RestoreResponse;
+import io.weirlog.v1.RestoreState;
 import io.weirlog.v1.WriteRequest;
 import java.util.Collection;
 import java.util.List;
@@ -35,6 +37,8 @@ final class CallAuthorizer {
     private final Map<RequiredPermission, Object> met = new ConcurrentHashMap<>();
     /// Writes the audit entry when the call ends.
     private final AtomicReference<Optional<Consumer<Status>>> change = new AtomicReference<>(Optional.empty());
+
+    private final AtomicReference<Status> restoreFailure = new AtomicReference<>(Status.OK);
 
     CallAuthorizer(
             Rpc rpc,
@@ -112,9 +116,20 @@ final class CallAuthorizer {
         return authorizer.missing(client, needs).map(need -> AccessProblems.problem(client, need));
     }
 
+    /// A restore reports a failed topic in a response, and then ends with OK. The failure may have had effects.
+    void answered(Object response) {
+        if (response instanceof RestoreResponse restore
+                && restore.getTopic().getState() == RestoreState.RESTORE_STATE_FAILED) {
+            var failure = Status.UNKNOWN.withDescription(
+                    restore.getTopic().getName() + ": " + restore.getTopic().getFailure());
+            restoreFailure.compareAndSet(Status.OK, failure);
+        }
+    }
+
     /// Writes the call's audit entry, if it has one. Denials are logged separately.
     void ended(Status outcome) {
-        change.getAndSet(Optional.empty()).ifPresent(recording -> recording.accept(outcome));
+        change.getAndSet(Optional.empty())
+                .ifPresent(recording -> recording.accept(outcome.isOk() ? restoreFailure.get() : outcome));
     }
 
     /// Returns the action that writes the request's audit entry with its outcome; empty if it is not audited.

@@ -1,11 +1,13 @@
 package io.weirlog.server.grpc.auth;
 
+import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.weirlog.server.fixture.LogLines;
 import io.weirlog.v1.AclOperation;
 import io.weirlog.v1.AclResourceType;
 import io.weirlog.v1.AclRule;
@@ -52,6 +54,11 @@ class TrashRightsTest {
 
             node.allow(rule(AclOperation.ACL_OPERATION_CREATE, "copy"));
             assertDenied(() -> restore(ann, "mine", ""));
+            try (var trail = LogLines.trail()) {
+                assertEquals(RestoreState.RESTORE_STATE_FAILED, restore(all, otherId, "no name"));
+                await(() -> trail.containing("no name").stream()
+                        .anyMatch(line -> line.contains("\"outcome\":\"UNKNOWN\"")));
+            }
             assertEquals(RestoreState.RESTORE_STATE_RESTORED, restore(ann, "mine", "copy"));
             ann.emptyTrash(plan.setValidateOnly(false).build());
             assertEquals(List.of("other"), names(entries(all)));
