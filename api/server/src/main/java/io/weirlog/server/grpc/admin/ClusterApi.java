@@ -328,9 +328,24 @@ public final class ClusterApi {
                     answer.setMetadataIndex(image.index()).build());
         }
         var id = MetadataRequests.id(request.getRequestId());
+        var command = new MetadataCommand.FinalizeFeatureLevel(id, level);
+        return leaveFirstLevel(image, command)
+                .thenCompose(_ -> requests.propose(
+                        command, index -> answer.setMetadataIndex(index).build()));
+    }
+
+    /// A cluster without topics that skips from the first level to the trash's counts as founded with the trash. An
+    /// upgraded one must not, so it takes two steps.
+    private CompletableFuture<Long> leaveFirstLevel(MetadataImage image, MetadataCommand.FinalizeFeatureLevel last) {
+        if (image.featureLevel() > FeatureRange.FIRST_LEVEL
+                || !image.topics().isEmpty()
+                || !Feature.TRASH.isIn(last.level())) {
+            return CompletableFuture.completedFuture(image.index());
+        }
+        MetadataRequests.accepted(image.dryRun(last), "");
         return requests.propose(
-                new MetadataCommand.FinalizeFeatureLevel(id, level),
-                index -> answer.setMetadataIndex(index).build());
+                new MetadataCommand.FinalizeFeatureLevel(Uuids.newRequestId(), Feature.TRASH.since() - 1),
+                index -> index);
     }
 
     private static List<FeatureLevel> newerThan(int featureLevel) {
