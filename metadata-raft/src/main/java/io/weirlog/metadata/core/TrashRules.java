@@ -156,6 +156,9 @@ public final class TrashRules {
                                             .existing(target.get())
                                             .name()));
         }
+        if (state.topics().deleted().contains(topic.topicId())) {
+            return Decision.reject(RejectReason.TOPIC_ID_IN_USE, "the topic was deleted during the restore");
+        }
         if (!isImporting(topic.configs())) {
             return Decision.reject(RejectReason.INVALID_CONFIG, "a restore's topic needs importing=true");
         }

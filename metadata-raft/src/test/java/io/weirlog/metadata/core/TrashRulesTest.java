@@ -161,8 +161,11 @@ class TrashRulesTest {
         assertEquals(Map.of(), topic(target).configs());
         assertTrue(trash().deletedTopic(source).isPresent());
 
-        cluster.accepted(begin(source, "abandoned", false));
-        delete(cluster.state().topics().byName("abandoned").orElseThrow().id());
+        var abandoned = new NewTopic("abandoned", new TopicId(UUID.randomUUID()), 1, 1, Map.of("importing", "true"));
+        change(new TrashRequest.BeginRestore(source, abandoned, false));
+        delete(abandoned.topicId());
+        var late = new MetadataCommand.AlterTrash(request(), new TrashRequest.BeginRestore(source, abandoned, true));
+        assertEquals(RejectReason.TOPIC_ID_IN_USE, cluster.rejection(late).reason());
         cluster.accepted(begin(source, "whole", false));
         finish(source, cluster.state().topics().byName("whole").orElseThrow().id());
         assertEquals(Optional.empty(), trash().entry(source));

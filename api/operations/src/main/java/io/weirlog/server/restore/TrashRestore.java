@@ -241,14 +241,18 @@ final class TrashRestore {
                                     : "may be only on brokers " + absent + ". Start those"));
         }
         if (lacksRecords()) {
+            var silent = source.holdings().absent();
             note("the entry stays in the trash, because "
-                    + (absent.isEmpty() ? "the copy lacks records" : "brokers " + absent + " may have more records"));
+                    + (silent.isEmpty() ? "the copy lacks records" : "brokers " + silent + " may have more records"));
         }
     }
 
     private boolean lacksRecords() {
-        return numbers()
-                .anyMatch(one -> partition(one).mayHaveMore() || partition(one).losesFrom(position(one)));
+        // The source may have got more partitions, and been deleted, since the copy was created.
+        return (source.isDeleted() && topic.partitions() < source.partitions().size())
+                || numbers()
+                        .anyMatch(one ->
+                                partition(one).mayHaveMore() || partition(one).losesFrom(position(one)));
     }
 
     /// A former value that the topic would inherit anyway is not stored.
@@ -303,6 +307,12 @@ final class TrashRestore {
                         erasure,
                         target.id(),
                         source.isDeleted() ? source.image().index() : 0)));
+        // The trash forgets a restore when its entry is emptied, and then leaves the complete copy closed.
+        if (RestoredTopics.isImporting(target())
+                && !(source.isDeleted() && RestoredTopics.isImporting(source.topic()))) {
+            calls.propose(new MetadataCommand.AlterTopicConfigs(
+                    Uuids.newRequestId(), new TopicRef.ById(target.id()), Map.of(), Set.of(TopicConfigs.IMPORTING)));
+        }
         parts.openings().await(target());
         LOG.info("topic {} is restored from the trash", name);
     }
@@ -449,8 +459,7 @@ final class TrashRestore {
                 .setStartOffset(partition.start())
                 .setEndOffset(Math.max(partition.end(), position(number)))
                 .setSizeBytes(partition.bytesFrom(0));
-        Stream.concat(partition.gaps().stream(), unread.getOrDefault(number, List.of()).stream())
-                .filter(gap -> gap.end() > position(number))
+        Stream.concat(partition.gapsFrom(position(number)), unread.getOrDefault(number, List.of()).stream())
                 .limit(MISSING_RANGES_MAX)
                 .forEach(gap -> result.addMissing(MissingRange.newBuilder()
                         .setStartOffset(gap.start())

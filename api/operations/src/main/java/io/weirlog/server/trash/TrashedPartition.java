@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 ///
 /// - at the last leader's high watermark, if that leader still has its log and knew the watermark;
 /// - otherwise at the lowest end among the in-sync replicas that answer. They have all acknowledged records, and a new
-///   leader would have committed these.
+///   leader would have committed these. A replica does not count if the others prove that it has lost its tail.
 ///
 /// No known high watermark is above that end.
 ///
@@ -69,13 +69,16 @@ public record TrashedPartition(
                 isDeleted ? witnesses.isEmpty() : !pieces.isEmpty() && absent.containsAll(image.inSyncReplicas());
         boolean hasLongerWitness = replicas.finalLeader().isEmpty()
                 && witnesses.stream().anyMatch(one -> replicas.log(one).getLogEndOffset() > end);
+        // A broker keeps its trash when its replica moves away, so any absent one may have the offsets that all others
+        // lack.
+        boolean mayHaveEarlier = !absent.isEmpty() && (start > erasedBefore || (!lacksReplica && !gaps.isEmpty()));
         return new TrashedPartition(
                 start,
                 end,
                 pieces,
                 gaps,
                 isEndUnknown,
-                isEndUnknown || (lacksReplica && (start > erasedBefore || hasLongerWitness)));
+                isEndUnknown || mayHaveEarlier || (lacksReplica && hasLongerWitness));
     }
 
     private static List<Gap> gaps(List<Piece> pieces, long start, long end, long lossFrom) {
@@ -105,7 +108,14 @@ public record TrashedPartition(
 
     /// Returns whether a copy that already has the records before this offset must give some up.
     public boolean losesFrom(long offset) {
-        return isEndUnknown || gaps.stream().anyMatch(gap -> gap.isLoss() && gap.end() > offset);
+        return isEndUnknown || gapsFrom(offset).anyMatch(Gap::isLoss);
+    }
+
+    /// Returns the gaps that such a copy has yet to pass. If it has begun and ends before `start`, the records between
+    /// them have left the trash since.
+    public Stream<Gap> gapsFrom(long offset) {
+        var left = offset > 0 && offset < start ? Stream.of(new Gap(offset, start, true)) : Stream.<Gap>empty();
+        return Stream.concat(left, gaps.stream().filter(gap -> gap.end() > offset));
     }
 
     private record Replicas(PartitionImage image, Map<BrokerId, Holding> held) {
@@ -147,10 +157,20 @@ public record TrashedPartition(
                     .max()
                     .orElse(0);
             long common = witnesses().stream()
+                    .filter(broker -> log(broker).getLogEndOffset() >= known && !isBehindItsFollower(broker))
                     .mapToLong(broker -> log(broker).getLogEndOffset())
                     .min()
                     .orElse(0);
             return finalLeader().isPresent() ? known : Math.max(known, common);
+        }
+
+        /// A follower's records of the last epoch came from the last leader, which has lost them if its log is shorter.
+        boolean isBehindItsFollower(BrokerId broker) {
+            return image.leader().equals(Optional.of(broker))
+                    && held.keySet().stream()
+                            .anyMatch(one -> lastEpoch(one)
+                                            == image.leaderEpoch().value()
+                                    && log(one).getLogEndOffset() > log(broker).getLogEndOffset());
         }
 
         /// Two logs that end in the same epoch agree as far as both reach. Any other may have a tail to be cut.

@@ -15,6 +15,7 @@ import io.weirlog.metadata.core.TrashRules;
 import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.metadata.image.TrashEntry;
 import io.weirlog.server.ProtoTimes;
+import io.weirlog.server.partition.RestoredTopics;
 import io.weirlog.v1.TrashKind;
 import java.util.Comparator;
 import java.util.List;
@@ -43,7 +44,9 @@ public record TrashedTopic(
         return new TrashedTopic(image, topic, holdings, partitions);
     }
 
-    /// Returns the live and the deleted topics that may have a trash, by name and then newest first.
+    /// Returns the live and the deleted topics that may have a trash, by name and then newest first. The deleted copy
+    /// of an
+    /// unfinished restore comes last, so that its name still means the whole topic.
     ///
     /// @param selector an id, a name, or empty for all
     public static List<TopicImage> candidates(MetadataImage image, String selector) {
@@ -57,7 +60,7 @@ public record TrashedTopic(
                 .orElseGet(() -> Stream.concat(live, deleted)
                         .filter(topic -> selector.isEmpty() || topic.name().equals(selector)))
                 .filter(topic -> !ReservedTopics.contains(topic.name()))
-                .sorted(Comparator.comparing(TopicImage::name))
+                .sorted(Comparator.comparing(TopicImage::name).thenComparing(RestoredTopics::isLeavingTrash))
                 .toList();
     }
 

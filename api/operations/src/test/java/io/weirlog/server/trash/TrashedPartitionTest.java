@@ -144,6 +144,49 @@ class TrashedPartitionTest {
     }
 
     @Test
+    void anAbsentBrokerMayHaveTheRecordsOfAReplicaThatHasMovedAway() {
+        var former = Set.of(new BrokerId(9));
+        for (var held : List.of(ranges(5, 10), ranges(0, 3, 5, 10))) {
+            var plan = TrashedPartition.of(image(BROKERS), false, 0, Map.of(LEADER, held), former);
+            assertTrue(plan.mayHaveMore() && !plan.losesFrom(0), plan::toString);
+        }
+        assertFalse(TrashedPartition.of(image(BROKERS), false, 0, Map.of(LEADER, ranges(0, 10)), former)
+                .mayHaveMore());
+    }
+
+    @Test
+    void aCopyLosesTheRecordsThatWereEvictedAfterItBegan() {
+        var plan = TrashedPartition.of(image(BROKERS), false, 0, Map.of(LEADER, ranges(5, 10)), Set.of());
+        assertEquals(
+                List.of(new TrashedPartition.Gap(3, 5, true)), plan.gapsFrom(3).toList());
+        assertEquals(List.of(false, true, false), List.of(plan.losesFrom(0), plan.losesFrom(3), plan.losesFrom(5)));
+    }
+
+    @Test
+    void aReplicaThatHasLostItsTailDoesNotShortenTheCopy() {
+        var follower = BROKERS.get(1);
+        var shortLeader = Map.of(LEADER, deleted(8, 5), follower, deleted(10, 7));
+        assertEquals(
+                10,
+                TrashedPartition.of(image(BROKERS), true, 0, shortLeader, Set.of())
+                        .end());
+        var shortFollower = Map.of(BROKERS.get(2), deleted(4, 4), follower, deleted(10, 7));
+        assertEquals(
+                10,
+                TrashedPartition.of(image(BROKERS), true, 0, shortFollower, Set.of(LEADER))
+                        .end());
+    }
+
+    private static Holding deleted(long end, long highWatermark) {
+        var holding = ranges(0, end).toBuilder();
+        holding.getLogBuilder()
+                .setLogEndOffset(end)
+                .setHighWatermark(highWatermark)
+                .setLastLeaderEpoch(2);
+        return holding.build();
+    }
+
+    @Test
     void aReaderFallsBackAndFindsTheEndOfDamage() {
         var asked = new ArrayList<BrokerId>();
         var piece = new TrashedPartition.Piece(0, 1_000, 0, BROKERS.subList(0, 2));

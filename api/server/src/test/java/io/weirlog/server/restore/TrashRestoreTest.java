@@ -123,10 +123,11 @@ class TrashRestoreTest {
         client.admin().deleteRecords(Map.of(partition, 11L));
         restored(TrashRestore.of("cut"));
         client.admin().deleteRecords(Map.of(partition, 25L));
+        client.admin().eraseRecords(Map.of(partition, 13L));
         restored(TrashRestore.of("cut"));
 
         assertEquals(between(all, 4, 11), records(client, "cut.restored"));
-        assertEquals(between(all, 11, 25), records(client, "cut.restored-2"));
+        assertEquals(between(all, 13, 25), records(client, "cut.restored-2"));
         assertEquals(between(all, 25, 30), records(client, "cut"));
         assertEquals(List.of(), entries("cut"));
         assertEquals(List.of(), entries("cut.restored-2"));
@@ -196,7 +197,10 @@ class TrashRestoreTest {
         write("team.a", 200, 1);
         var expected = records(client, "team.a");
         client.admin().deleteTopic("team.a");
-        quota(Map.of(CapacityKey.PARTITIONS, 1L), Set.of());
+        create("team.b", 1, Map.of());
+        write("team.b", 2, 1);
+        client.admin().deleteRecords(Map.of(new PartitionRef("team.b", 0), 1L));
+        quota(Map.of(CapacityKey.PARTITIONS, 2L), Set.of());
         assertProblem("quota", restore(TrashRestore.of("team.a")));
         assertEquals("", entries("team.a").getFirst().getRestoringAs());
 
@@ -211,12 +215,15 @@ class TrashRestoreTest {
                         .getOrDefault(CapacityKey.STORED_BYTES, 0L)
                 > 1);
         await(() -> IntStream.rangeClosed(1, 3).allMatch(id -> refusesWrites("team.probe" + id, id)));
-        assertThrows(
-                IllegalStateException.class,
-                () -> client.trash().restore(TrashRestore.of("team.a"), TIMEOUT, _ -> {
-                    throw new IllegalStateException("interrupted");
-                }));
-        await(() -> entries("team.a").getFirst().getRestoringAs().equals("team.a"));
+        interrupt("team.a", "team.a");
+        var whole = entries("team.a").getFirst().getId();
+        client.admin().deleteTopic("team.a");
+        assertEquals(whole, entries("team.a").getFirst().getId(), "the name does not mean the abandoned copy");
+        client.trash().empty(entries("team.a").getLast().getId());
+        interrupt("team.a", "team.a");
+        interrupt("team.b", "team.b.restored");
+        client.admin().createPartitions("team.b", 2);
+        client.admin().deleteTopic("team.b");
         assertProblem("unfinished restore", restore(TrashRestore.of("team.a").as("other")));
 
         quota(Map.of(), Set.of(CapacityKey.STORED_BYTES));
@@ -226,6 +233,18 @@ class TrashRestoreTest {
         assertTrue(states.contains(true), states::toString);
         assertEquals(expected, records(client, "team.a"));
         assertEquals(List.of(), entries("team.a"));
+
+        restored(TrashRestore.of("team.b"));
+        assertEquals(1, entries("team.b").size(), "the copy lacks the added partition");
+    }
+
+    private void interrupt(String topic, String copy) {
+        assertThrows(
+                IllegalStateException.class,
+                () -> client.trash().restore(TrashRestore.of(topic), TIMEOUT, _ -> {
+                    throw new IllegalStateException("interrupted");
+                }));
+        await(() -> entries(topic).getFirst().getRestoringAs().equals(copy));
     }
 
     @Test

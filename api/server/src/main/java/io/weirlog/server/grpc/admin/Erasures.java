@@ -1,6 +1,7 @@
 package io.weirlog.server.grpc.admin;
 
 import io.grpc.Context;
+import io.weirlog.common.Futures;
 import io.weirlog.common.TopicId;
 import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.command.TrashRequest;
@@ -8,8 +9,10 @@ import io.weirlog.metadata.core.Feature;
 import io.weirlog.metadata.core.FeatureGate;
 import io.weirlog.server.Uuids;
 import io.weirlog.server.partition.TopicLookup;
+import io.weirlog.server.request.ProblemException;
 import io.weirlog.v1.DeleteRecordsRequest;
 import io.weirlog.v1.DeleteRecordsResponse;
+import io.weirlog.v1.Problem;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -64,9 +67,11 @@ record Erasures(TopicLookup topics, MetadataRequests requests, DeleteRecordsCall
         for (int i = 0; i < deleted.getResultsCount(); i++) {
             var result = deleted.getResults(i);
             if (!result.hasProblem()) {
-                var id = Uuids.topicId(pinned.getPartitions(i).getTopicId()).orElseThrow();
-                starts.computeIfAbsent(id, _ -> new TreeMap<>())
-                        .merge(result.getPartition(), result.getLogStartOffset(), Math::max);
+                var asked = pinned.getPartitions(i);
+                var id = Uuids.topicId(asked.getTopicId()).orElseThrow();
+                // An earlier deletion may have moved the start further, and its later records must stay in the trash.
+                long end = Math.min(result.getLogStartOffset(), asked.hasOffset() ? asked.getOffset() : Long.MAX_VALUE);
+                starts.computeIfAbsent(id, _ -> new TreeMap<>()).merge(result.getPartition(), end, Math::max);
             }
         }
         var erasures = starts.entrySet().stream()
@@ -81,7 +86,19 @@ record Erasures(TopicLookup topics, MetadataRequests requests, DeleteRecordsCall
 
     private CompletableFuture<Long> erase(List<TrashRequest.Erasure> erasures, long upToIndex) {
         return requests.propose(
-                new MetadataCommand.AlterTrash(Uuids.newRequestId(), new TrashRequest.Erase(erasures, upToIndex)),
-                index -> index);
+                        new MetadataCommand.AlterTrash(
+                                Uuids.newRequestId(), new TrashRequest.Erase(erasures, upToIndex)),
+                        index -> index)
+                .exceptionallyCompose(failure -> Futures.cause(failure) instanceof ProblemException e
+                        ? ProblemException.failed(notErased(e.problem()))
+                        : CompletableFuture.failedFuture(failure));
+    }
+
+    private static Problem notErased(Problem cause) {
+        return cause.toBuilder()
+                .setMessage(
+                        "the deletion is done, but the trash may still have the records (see `weirlog trash empty`): "
+                                + cause.getMessage())
+                .build();
     }
 }
