@@ -9,6 +9,7 @@ import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.controller.LogChoice.Verdict;
 import io.weirlog.metadata.core.MetadataLimits;
 import io.weirlog.metadata.core.TopicConfigs;
+import io.weirlog.metadata.core.Feature;
 import io.weirlog.metadata.image.BrokerImage;
 import io.weirlog.metadata.image.PartitionImage;
 import java.util.ArrayDeque;
@@ -176,7 +177,7 @@ public final class LogElections {
         return partition.replicas().stream().allMatch(replica -> LogChoice.isLive(image, replica))
                 && (!partition.lostPower().isEmpty()
                         || returns.lostOnlyPower(image, id, partition)
-                        || returns.areCopies(id, partition));
+                        || (image.state().has(Feature.COPIES_ARE_ELECTED) && returns.areCopies(id, partition)));
     }
 
     /// Whether the topic allows unclean elections and a replica is live. Adding replicas may be empty and do not count.

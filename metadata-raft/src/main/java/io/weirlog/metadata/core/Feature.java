@@ -159,6 +159,8 @@ public enum Feature {
     UNIQUE_EPOCHS(
             5,
             "Metadata that went back use no leader epoch twice, and a recovery moves groups and queues back to the fork."),
+    /// The active controller takes older copies of several brokers as consent to an unclean election.
+    COPIES_ARE_ELECTED(5, "After several brokers start from older copies, the most complete logs lead by themselves."),
     /// Brokers coordinate the schema registry, and own the topic `__schemas`.
     SCHEMAS(4, "Brokers with schemas.port serve a schema registry."),
     /// A committed offset also stores where the group began to read its leader epoch.

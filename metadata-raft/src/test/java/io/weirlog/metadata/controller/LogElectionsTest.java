@@ -97,7 +97,7 @@ class LogElectionsTest {
 
     @ParameterizedTest
     @ValueSource(ints = {3, 4, 5})
-    void amongCopiesOfSeveralBrokersTheMostCompleteLogLeadsOnceAllHaveReported(int level) {
+    void fromLevelFiveTheMostCompleteOfSeveralCopiesLeadsOnceAllHaveReported(int level) {
         failAll(level, Map.of());
         returnsFromCopy(ONE, 30);
         assertEquals(Optional.empty(), leaderAfter(10 * WAIT_MILLIS));
@@ -109,7 +109,7 @@ class LogElectionsTest {
         assertEquals(Optional.empty(), leaderAfter(10 * WAIT_MILLIS));
 
         report(TWO, 60, 60);
-        assertEquals(Optional.of(TWO), leaderAfter(500));
+        assertEquals(level < 5 ? Optional.empty() : Optional.of(TWO), leaderAfter(500));
     }
 
     @Test
