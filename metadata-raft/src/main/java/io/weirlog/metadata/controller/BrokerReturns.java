@@ -6,7 +6,7 @@ import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.command.MetadataCommand.RegisterBroker;
-import io.weirlog.metadata.core.BrokerRules.PreviousShutdown;
+import io.weirlog.metadata.core.PreviousShutdown;
 import io.weirlog.metadata.core.TopicConfigs;
 import io.weirlog.metadata.image.PartitionImage;
 import io.weirlog.metadata.image.TopicImage;

@@ -8,7 +8,6 @@ import io.weirlog.metadata.command.MetadataCommand.RegisterBroker;
 import io.weirlog.metadata.command.MetadataEvent;
 import io.weirlog.metadata.command.MetadataReply;
 import io.weirlog.metadata.command.RejectReason;
-import io.weirlog.metadata.core.BrokerRules.PreviousShutdown;
 import io.weirlog.metadata.image.BrokerImage;
 import io.weirlog.metadata.image.PartitionImage;
 import io.weirlog.metadata.image.ReplicaDirectories;

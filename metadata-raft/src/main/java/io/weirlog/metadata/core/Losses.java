@@ -1,7 +1,6 @@
 package io.weirlog.metadata.core;
 
 import io.weirlog.common.BrokerId;
-import io.weirlog.metadata.core.BrokerRules.PreviousShutdown;
 import java.util.Set;
 
 /// Classifies a partition's replicas by the data that they may have lost in a restart or failure.

@@ -76,7 +76,7 @@ public final class MetadataMachine {
             case MetadataCommand.AlterSettings alter -> SettingRules.alter(state, alter);
             case MetadataCommand.RegisterController register -> ControllerRules.register(state, register);
             case MetadataCommand.UnregisterController unregister -> ControllerRules.unregister(state, unregister);
-            case MetadataCommand.FinalizeFeatureLevel level -> FeatureRules.finalizeLevel(state, level);
+            case MetadataCommand.FinalizeFeatureLevel level -> FeatureGate.finalizeLevel(state, level);
             case MetadataCommand.AlterAccess alter -> AccessChanges.alter(state, alter.request());
             case MetadataCommand.CheckState _ -> new Decision(List.of(), new MetadataReply.Done(state.index()));
         };

@@ -4,7 +4,6 @@ import io.weirlog.common.BrokerId;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.metadata.command.ElectionReason;
 import io.weirlog.metadata.command.MetadataEvent;
-import io.weirlog.metadata.core.BrokerRules.PreviousShutdown;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
