@@ -39,6 +39,10 @@ final class BatchFilter {
     /// The producers whose current transaction has kept a batch so far.
     private final Set<Long> producersWithRecords = new HashSet<>();
 
+    /// The producers with a marker from the log's start on, while the trash has records.
+    private final Set<Long> producersWithMarkers = new HashSet<>();
+
+    private boolean trashHasRecords;
     private long segmentEnd;
     private int epoch = -1;
     private boolean beginsEpoch;
@@ -66,6 +70,11 @@ final class BatchFilter {
         this.bounds = bounds;
         this.deletes = deletes;
         this.transactions = transactions;
+    }
+
+    /// Keeps each producer's first marker from the log's start on, because it may decide about records in the trash.
+    void keepFirstMarkers() {
+        trashHasRecords = true;
     }
 
     /// Starts a new output segment.
@@ -176,7 +185,10 @@ final class BatchFilter {
     }
 
     private @Nullable ByteBuffer filterMarker(RecordBatch batch) throws MalformedBatchException {
-        if (producersWithRecords.remove(batch.producerId())) {
+        var decidesTrash = trashHasRecords
+                && batch.baseOffset() >= bounds.logStartOffset()
+                && producersWithMarkers.add(batch.producerId());
+        if (producersWithRecords.remove(batch.producerId()) || (decidesTrash && !batch.hasDeleteHorizon())) {
             return whole(batch);
         }
         if (!batch.hasDeleteHorizon()) {

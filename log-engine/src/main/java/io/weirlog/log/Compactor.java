@@ -51,6 +51,9 @@ final class Compactor {
                     context.config().decompressedBytesMax());
             var deletes = new DeleteOrder(deleteLimits, mappedEnd);
             var filter = new BatchFilter(map, bounds, deletes, transactions);
+            if (context.trash().hasRecords()) {
+                filter.keepFirstMarkers();
+            }
             var rewritten = extentsBefore(mappedEnd);
             for (var group : new CompactionPolicy(context.config()).group(rewritten)) {
                 if (!rewrite(group, filter, deletes, swapping)) {

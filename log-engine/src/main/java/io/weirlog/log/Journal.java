@@ -118,11 +118,12 @@ public final class Journal implements Closeable {
     }
 
     /// Overwrites all entries, after a checkpoint. Only the thread of the checkpoints may call it. The journal declines
-    /// all logs from now until a call succeeds, and a call fails if it meets a sync. A journal that has failed
-    /// keeps its entries until the next start.
+    /// all logs from now until a call succeeds, and a call fails if it meets a sync or a queued checkpoint. A
+    /// journal that has failed keeps its entries until the next start.
     public void wipe() {
         awaitsWipe = true;
-        if (isSyncing || failed) {
+        // A checkpoint that is still queued would later free a half that it has not covered.
+        if (isSyncing || failed || !isOtherHalfFree) {
             return;
         }
         checkpoint();

@@ -25,6 +25,11 @@ public interface LogTrash {
         }
 
         @Override
+        public boolean hasRecords() {
+            return false;
+        }
+
+        @Override
         public void take(TrashedSegment segment) {}
     };
 
@@ -49,6 +54,9 @@ public interface LogTrash {
 
     /// Whether some of these offsets are to be kept, and the trash has no file with them.
     boolean wants(OffsetRange range);
+
+    /// Whether any deleted records of the log are being kept.
+    boolean hasRecords();
 
     /// Renames a segment's file into the trash. After a failure the file is still in its place.
     void take(TrashedSegment segment);

@@ -35,6 +35,15 @@ public final class TrashReader {
         }
     }
 
+    /// A live log has no marker for a transaction yet: it is still open, or this replica lags.
+    public static final class UndecidedException extends IOException {
+        private static final long serialVersionUID = 1L;
+
+        UndecidedException(String message) {
+            super(message);
+        }
+    }
+
     private interface Visitor {
         /// Returns whether the walk continues.
         boolean visit(HeaderCursor cursor) throws IOException;
@@ -50,8 +59,10 @@ public final class TrashReader {
         this.finalEnd = finalEnd;
     }
 
-    /// Reads about `bytesMax` bytes, and leaves out markers and the batches of aborted or open transactions.
+    /// Reads about `bytesMax` bytes, and leaves out markers and the batches of transactions that were aborted, or open
+    /// when their topic was deleted.
     ///
+    /// @throws UndecidedException if a transaction may still be committed
     /// @throws CorruptLogException if a batch is damaged or missing
     public Batches read(long from, long end, int bytesMax) throws IOException {
         var read = new Read(bytesMax);
@@ -60,6 +71,11 @@ public final class TrashReader {
             var logEnd =
                     finalEnd.orElse(live.map(log -> log.logEndOffset().value()).orElse(TrashedSegment.OPEN_END));
             walk(next, logEnd, read::findMarkers);
+            if (finalEnd.isEmpty() && !read.undecided.isEmpty()) {
+                throw new UndecidedException("the transaction of producer "
+                        + read.undecided.keySet().iterator().next() + " has deleted records from offset " + from
+                        + " on, and has not ended on this replica");
+            }
             read.undecided.values().forEach(open -> open.forEach(index -> read.batches.set(index, Optional.empty())));
         }
         return new Batches(read.batches.stream().flatMap(Optional::stream).toList(), Math.min(next, end));
@@ -128,7 +144,7 @@ public final class TrashReader {
             return !undecided.isEmpty();
         }
 
-        /// Compaction empties a marker only after all records of its transaction are gone.
+        /// Compaction keeps a marker while the log or the trash may have records of its transaction.
         private void decide(HeaderCursor cursor, RecordBatch marker) throws IOException {
             try {
                 var outcome = TransactionMarker.decode(marker).map(TransactionMarker::outcome);

@@ -1,8 +1,10 @@
 package io.weirlog.log;
 
+import io.weirlog.common.Invariant;
 import io.weirlog.common.Offset;
 import io.weirlog.log.CompactionPolicy.LatestTimestamps;
 import java.io.IOException;
+import java.util.OptionalLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -15,6 +17,9 @@ final class TrashRule {
 
     /// A record is written a little after its timestamp. Steady expiry would otherwise fill the trash now and then.
     private static final long WRITE_DELAY_MILLIS_MAX = 60 * 60 * 1000;
+
+    /// A leader applies retention once a minute, and its followers may lag.
+    private static final long EXPIRY_DELAY_MILLIS_MAX = 5 * 60 * 1000;
 
     private final LogContext context;
     private final LogState state;
@@ -43,7 +48,7 @@ final class TrashRule {
             if (from < newStart && view.endOffset(0) <= newStart) {
                 from = Math.max(from, expiredEnd(view, ordinary, newStart, timestamps));
             }
-            if (from < newStart && ordinary.follows() && hasExpiredAtLeader(view, ordinary, from, newStart)) {
+            if (from < newStart && ordinary.follows() && hasExpiredAtLeader(view, ordinary, newStart)) {
                 from = newStart;
             }
         } catch (IOException e) {
@@ -70,22 +75,44 @@ final class TrashRule {
         return millis - Math.min(millis / 10, WRITE_DELAY_MILLIS_MAX);
     }
 
-    /// Judges the front of a segment that stays. The time of its last write is unknown, so the file's creation counts.
-    private boolean hasExpiredAtLeader(LogView view, LogTrash.Ordinary ordinary, long from, long newStart)
-            throws IOException {
+    /// Judges records whose write time the files do not tell: they share a segment with later ones, or the replica has
+    /// copied them late. They count as expired if all are old, and the last one did not arrive expired.
+    private boolean hasExpiredAtLeader(LogView view, LogTrash.Ordinary ordinary, long newStart) throws IOException {
         if (view.bytesFrom(newStart) >= ordinary.retentionBytes().orElse(Long.MAX_VALUE)) {
             return true;
         }
-        var segment = view.segment(view.segmentIndexOf(newStart));
-        if (ordinary.retentionMillis().isEmpty() || from < segment.baseOffset()) {
+        if (ordinary.retentionMillis().isEmpty()) {
             return false;
         }
-        var created = context.storage().createdMillis(segment.file());
+        var index = view.segmentIndexOf(newStart - 1);
         var oldestMillis = ordinary.nowMillis() - graceMillis(ordinary);
-        return created.isPresent()
-                && created.getAsLong() < oldestMillis
+        var lastMillis = timestampAt(view, index, newStart - 1).orElse(oldestMillis);
+        if (lastMillis >= oldestMillis) {
+            return false;
+        }
+        var file = view.segment(index).file();
+        var createdMillis = context.storage().createdMillis(file).orElse(ordinary.nowMillis());
+        var writtenMillis = context.storage().lastModifiedMillis(file).orElse(ordinary.nowMillis());
+        var plausibleMillis = Math.min(
+                createdMillis, writtenMillis - ordinary.retentionMillis().getAsLong());
+        return lastMillis >= plausibleMillis - EXPIRY_DELAY_MILLIS_MAX
                 && new LogTimes(context, state)
                         .findByTimestamp(oldestMillis, new Offset(newStart))
                         .isEmpty();
+    }
+
+    /// Returns the latest timestamp of the batch with an offset, or of the last batch before it.
+    private static OptionalLong timestampAt(LogView view, int index, long offset) throws IOException {
+        var millis = OptionalLong.empty();
+        // The reference keeps the indexes mapped.
+        Invariant.check(view.segment(index).retain(), "the segment of offset %s is gone", offset);
+        try (var cursor = SegmentLookup.in(view, index).walkFrom(offset)) {
+            while (cursor.next() && cursor.header().baseOffset() <= offset) {
+                millis = OptionalLong.of(cursor.header().maxTimestamp());
+            }
+        } finally {
+            view.segment(index).release();
+        }
+        return millis;
     }
 }

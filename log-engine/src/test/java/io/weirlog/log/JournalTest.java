@@ -140,6 +140,19 @@ class JournalTest {
     }
 
     @Test
+    void aWipeWaitsForAQueuedCheckpoint() throws IOException {
+        var logs = fill(2);
+
+        journal.wipe();
+        assertFalse(journal.hasRoom(), "that checkpoint would free a half which was filled after it");
+
+        checkpoints.remove().run();
+        journal.wipe();
+        assertTrue(journaled(logs, 100));
+        assertSurvive(logs);
+    }
+
+    @Test
     void aSegmentThatGoesToTheTrashDoesNotDependOnTheJournal() throws IOException {
         journal(3);
         var first = log.directory().resolve("00000000000000000000.log");

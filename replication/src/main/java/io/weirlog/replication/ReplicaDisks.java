@@ -22,6 +22,7 @@ import io.weirlog.replication.partition.KnownWatermarks;
 import io.weirlog.replication.partition.PartitionHost;
 import io.weirlog.replication.sync.GroupedSyncs;
 import io.weirlog.replication.sync.SyncScheduler;
+import io.weirlog.replication.trash.EvictingStorage;
 import io.weirlog.replication.trash.Trash;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -71,7 +72,8 @@ public final class ReplicaDisks {
             throws IOException {
         this.directories = DataDirectories.scan(disks, config.dataDirectories(), config.absent());
         this.failedSyncs = FailedSyncs.read(disks, directories);
-        this.storage = new WatchedSyncs(disks, failedSyncs);
+        this.trash = new Trash(disks, directories, clock);
+        this.storage = new WatchedSyncs(new EvictingStorage(disks, trash), failedSyncs);
         this.config = config;
         directories.online().forEach(this::replayJournal);
         this.watermarks = KnownWatermarks.read(storage, directories);
@@ -83,7 +85,6 @@ public final class ReplicaDisks {
         this.logStorage = new GroupedSyncs(storage, directories.online(), config.sync());
         this.tails = new KeptTails(logStorage);
         directories.online().forEach(tails::scan);
-        this.trash = new Trash(disks, directories, clock);
     }
 
     private static Map<TopicPartition, Optional<Path>> foldersOf(Collection<PartitionHost> hosts) {

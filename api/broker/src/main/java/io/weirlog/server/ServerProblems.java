@@ -200,6 +200,13 @@ public final class ServerProblems {
         return Problems.problem(Status.Code.NOT_FOUND, ErrorReason.ERROR_REASON_OFFSET_OUT_OF_RANGE, message);
     }
 
+    public static Problem trashUndecided(String message) {
+        return retryable(Problems.problem(
+                Status.Code.UNAVAILABLE,
+                ErrorReason.ERROR_REASON_OVERLOADED,
+                message + ": repeat the restore once it is committed or aborted"));
+    }
+
     public static Problem trashUnsettled(long metadataIndex) {
         return retryable(Problems.problem(
                 Status.Code.UNAVAILABLE,

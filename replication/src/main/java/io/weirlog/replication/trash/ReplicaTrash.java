@@ -82,15 +82,20 @@ record ReplicaTrash(
     /// A range on a disk that the log has left stays open there. A closed one here ends it, also if that is empty.
     @Override
     public void skipFrom(Offset start) {
-        var open = items.get().openRange().orElse(null);
+        var own = items.get();
+        var open = own.openRange().orElse(null);
         if (open == null) {
             return;
         }
+        // The log may be a new one, which starts before the records that its predecessor has left here.
+        var keptEnd = own.only(TrashItem.Segment.class)
+                .mapToLong(segment -> segment.batches().endOffset())
+                .reduce(start.value(), Math::max);
         try {
             if (open.folder().equals(folder.root())) {
-                folder.rename(open, open.closedAt(start.value()));
+                folder.rename(open, open.closedAt(keptEnd));
             } else {
-                var end = Math.max(open.start(), start.value());
+                var end = Math.max(open.start(), keptEnd);
                 var nowMillis = Math.max(clock.wallMillis(), open.sinceMillis() + 1);
                 folder.create(new TrashItem.Range(id, folder.root(), nowMillis, end, end, false, OptionalLong.empty()));
             }
@@ -103,6 +108,11 @@ record ReplicaTrash(
     public boolean wants(OffsetRange range) {
         var from = Math.max(range.from().value(), policy.get().erasedEnd(id));
         return from < range.to().value() && items.get().lacks(from, range.to().value());
+    }
+
+    @Override
+    public boolean hasRecords() {
+        return !items.get().ranges().isEmpty();
     }
 
     @Override

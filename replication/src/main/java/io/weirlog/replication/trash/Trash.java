@@ -141,11 +141,20 @@ public final class Trash {
 
     /// The bytes in the trash of all data directories on the file system of this one. They count as free there.
     public long bytesOnDiskOf(Path root) {
+        return onDiskOf(root).stream().mapToLong(TrashFolder::evictableBytes).sum();
+    }
+
+    /// Returns the working folders on the file system of a data directory, or of a file in it.
+    List<TrashFolder> onDiskOf(Path path) {
         var known = disks;
-        return folders.keySet().stream()
-                .filter(other -> known.getOrDefault(other, other).equals(known.getOrDefault(root, root)))
-                .mapToLong(this::bytes)
-                .sum();
+        var root = folders.keySet().stream()
+                .filter(path::startsWith)
+                .max(Comparator.comparingInt(Path::getNameCount))
+                .orElse(path);
+        var disk = known.getOrDefault(root, root);
+        return online().stream()
+                .filter(other -> known.getOrDefault(other.root(), other.root()).equals(disk))
+                .toList();
     }
 
     /// The bytes that have left a data directory's trash before their time, since the broker's start.

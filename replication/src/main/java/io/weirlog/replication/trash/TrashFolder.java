@@ -38,6 +38,7 @@ final class TrashFolder {
     private volatile long bytes;
     private volatile long files;
     private volatile long evictedBytes;
+    private volatile long changes;
     private volatile boolean isDurable;
     private volatile boolean isUnread;
     private volatile boolean deletionFails;
@@ -123,6 +124,7 @@ final class TrashFolder {
     synchronized void add(TrashItem item) {
         if (items.computeIfAbsent(item.id(), _ -> new LinkedHashSet<>()).add(item)) {
             count(item, 1);
+            changed();
         }
     }
 
@@ -163,12 +165,29 @@ final class TrashFolder {
     synchronized void doom(TrashItem item) {
         if (remove(item)) {
             doomed.add(item);
+            changed();
         }
     }
 
     synchronized void evict(TrashItem item) {
-        evictedBytes += bytesOf(item);
-        doom(item);
+        if (items.getOrDefault(item.id(), Set.of()).contains(item)) {
+            evictedBytes += bytesOf(item);
+            doom(item);
+        }
+    }
+
+    private synchronized void changed() {
+        changes++;
+    }
+
+    /// Counts the changes after which an item may be due earlier. The extension of a range is none.
+    long changes() {
+        return changes;
+    }
+
+    /// The bytes that an eviction can free: none while deletions fail.
+    long evictableBytes() {
+        return deletionFails ? 0 : bytes;
     }
 
     private synchronized void count(TrashItem item, int sign) {
@@ -237,6 +256,7 @@ final class TrashFolder {
         if (!replace(old, next)) {
             add(next);
         }
+        changed();
         sync();
     }
 
@@ -265,7 +285,7 @@ final class TrashFolder {
         storage.syncDirectory(path);
     }
 
-    /// Deletes the files of the doomed items. One thread at a time calls it, and the next call repeats what has failed.
+    /// Deletes the files of the doomed items. The next call repeats what has failed.
     void deleteDoomed() {
         List<TrashItem> due;
         synchronized (this) {
@@ -276,8 +296,9 @@ final class TrashFolder {
             try {
                 delete(item);
                 synchronized (this) {
-                    doomed.remove(item);
-                    count(item, -1);
+                    if (doomed.remove(item)) {
+                        count(item, -1);
+                    }
                 }
             } catch (IOException e) {
                 failure = e;

@@ -37,14 +37,19 @@ public final class TrashUpkeep {
 
     private final Trash trash;
     private final Path root;
-    private Optional<Long> warnedNanos = Optional.empty();
+    private volatile Optional<Long> warnedNanos = Optional.empty();
+    private Checked checked = new Checked(TrashPolicy.UNKNOWN, 0);
+    /// Until then nothing expires, unless the policy or the items change.
+    private long dueMillis;
+
+    private record Checked(TrashPolicy policy, long changes) {}
 
     public TrashUpkeep(Trash trash, Path root) {
         this.trash = trash;
         this.root = root;
     }
 
-    /// Deletes what has expired, or is erased as a whole. One thread calls this and [#evict].
+    /// Deletes what has expired, or is erased as a whole. One thread at a time calls it.
     public void expire() {
         var folder = trash.folder(root).orElse(null);
         if (folder == null) {
@@ -52,8 +57,20 @@ public final class TrashUpkeep {
         }
         var nowNanos = trash.clock().nanoTime();
         trash.reads().values().removeIf(read -> nowNanos - read.nanos() > READING_NANOS);
-        folder.partitions().forEach(id -> expire(folder, id));
+        var now = new Checked(
+                trash.policy(),
+                trash.online().stream().mapToLong(TrashFolder::changes).sum());
+        if (!now.equals(checked) || dueMillis <= trash.clock().trustedMillis()) {
+            checked = now;
+            dueMillis = Long.MAX_VALUE;
+            folder.partitions().forEach(id -> expire(folder, id));
+        }
         folder.deleteDoomed();
+    }
+
+    private boolean isDue(long expiresMillis, long nowMillis) {
+        dueMillis = Math.min(dueMillis, expiresMillis);
+        return expiresMillis <= nowMillis;
     }
 
     private void expire(TrashFolder folder, TopicPartition id) {
@@ -73,7 +90,7 @@ public final class TrashUpkeep {
         own.only(TrashItem.Range.class)
                 .filter(range -> range.end() <= erasedEnd
                         || keepMillis == 0
-                        || (mayExpire && range.expiresMillis(keepMillis) <= nowMillis))
+                        || (mayExpire && isDue(range.expiresMillis(keepMillis), nowMillis)))
                 .forEach(folder::doom);
         var ranges = trash.items(id).ranges();
         own.only(TrashItem.Segment.class)
@@ -85,7 +102,7 @@ public final class TrashUpkeep {
                 case TrashPolicy.Erased _ -> true;
                 case TrashPolicy.Deleted _ -> false;
                 case TrashPolicy.Unknown _, TrashPolicy.Live _, TrashPolicy.Internal _ ->
-                    TrashItem.later(log.sinceMillis(), Math.max(keepMillis, UNKNOWN_KEEP_MILLIS_MIN)) <= nowMillis;
+                    isDue(TrashItem.later(log.sinceMillis(), Math.max(keepMillis, UNKNOWN_KEEP_MILLIS_MIN)), nowMillis);
             };
             if (hasEnded) {
                 own.only(TrashItem.Segment.class).filter(log::has).forEach(folder::doom);
@@ -101,7 +118,7 @@ public final class TrashUpkeep {
     }
 
     /// Deletes items until this many bytes are freed, and the trash has few enough files. The segments that a running
-    /// restore has read go first, then the oldest, and last those of topics that are being restored.
+    /// restore has read go first, then the oldest, and last those of topics that are being restored. Thread-safe.
     public void evict(long neededBytes) {
         evict(neededBytes, FILES_MAX);
     }

@@ -19,7 +19,11 @@ import io.weirlog.log.TrashReader;
 import io.weirlog.log.fault.FaultyStorage;
 import io.weirlog.log.fault.LossMode;
 import io.weirlog.log.fault.Operation;
+import io.weirlog.log.inspect.LogFiles;
+import io.weirlog.log.inspect.LogVerifier;
 import io.weirlog.log.storage.FileStorage;
+import io.weirlog.replication.directory.ForwardingStorage;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
@@ -29,6 +33,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -256,13 +261,157 @@ class TrashTest {
         one.end(3, ABORT);
 
         one.deleteBefore(11);
-        assertEquals(List.of(2L, 3L, 9L, 10L), one.read());
+        assertThrows(TrashReader.UndecidedException.class, one::read, "producer 4 may still commit");
 
         one.follow(DELETED, 0);
         one.deleteLog();
         assertEquals(List.of(2L, 3L, 9L, 10L), one.read());
         var beforeTheCommit = one.holdings.read(ID, 0, 8, 1 << 20, OptionalLong.of(11));
         assertEquals(List.of(), beforeTheCommit.batches());
+    }
+
+    @Test
+    void deletedRecordsOfAnOpenTransactionAreReadOnceItHasEnded() throws Exception {
+        var one = new TrashedLog(disk, ROOT).open();
+        one.append(one.nowMillis, 1);
+        one.append(one.nowMillis, 2);
+        one.log().roll();
+        one.deleteBefore(4);
+        one.end(1, ABORT);
+        assertThrows(TrashReader.UndecidedException.class, one::read);
+
+        one.end(2, COMMIT);
+
+        assertEquals(offsets(2, 4), one.read());
+    }
+
+    @Test
+    void compactionKeepsTheMarkerOfATransactionInTheTrash() throws Exception {
+        var one = new TrashedLog(disk, ROOT);
+        one.config.compacted(true);
+        one.open().append(one.nowMillis, 1);
+        one.log().roll();
+        one.end(1, ABORT);
+        one.deleteBefore(2);
+
+        for (var days = 0; days < 6; days += 2) {
+            one.append(one.nowMillis, 1);
+            one.end(1, COMMIT);
+            one.log().roll();
+            one.compactAt(one.nowMillis + days * DAY);
+        }
+
+        assertEquals(List.of("0-2"), one.held());
+        assertEquals(List.of(), one.read());
+    }
+
+    @Test
+    void aFollowerKeepsWrongTimestampsInAnOldSegmentThatStays() throws Exception {
+        var hour = DAY / 24;
+        var one = new TrashedLog(
+                        new ForwardingStorage(disk) {
+                            @Override
+                            public OptionalLong createdMillis(Path file) {
+                                return OptionalLong.of(System.currentTimeMillis() - 2 * hour);
+                            }
+                        },
+                        ROOT)
+                .open();
+        one.follow(new TrashPolicy.Live(OptionalLong.of(hour), OptionalLong.empty(), false), 0);
+        one.leads = false;
+        one.append(one.nowMillis - 3 * hour / 2, -1);
+        one.append(one.nowMillis - hour, -1);
+        one.append(one.nowMillis / 1000, -1);
+
+        one.deleteBefore(2);
+        one.deleteBefore(6);
+
+        assertEquals(List.of("2-6"), one.held());
+    }
+
+    @Test
+    void steadyExpiryNeedsNoTrashOnAFollowerThatHasJustCopiedTheLog(@TempDir Path root) throws Exception {
+        var one = new TrashedLog(new FileStorage(), root).open();
+        one.follow(new TrashPolicy.Live(OptionalLong.of(7 * DAY), OptionalLong.empty(), false), 0);
+        one.leads = false;
+        one.append(one.nowMillis - 8 * DAY, -1);
+        one.append(one.nowMillis - 7 * DAY, -1);
+        one.log().roll();
+        one.append(one.nowMillis - 30 * DAY, -1);
+
+        one.deleteBefore(4);
+        assertEquals(List.of(), one.held());
+
+        one.deleteBefore(6);
+        assertEquals(List.of("4-6"), one.held(), "these have arrived expired");
+        one.log().close();
+    }
+
+    @Test
+    void aReplicaThatReturnsKeepsWhatItsFormerLogHasLeft() throws Exception {
+        var one = TrashedLog.ofThreeSegments(disk);
+        one.deleteBefore(15);
+        one.deleteLog();
+
+        one.open().log().cuts().truncateFullyAndStartAt(new Offset(15));
+
+        assertEquals(offsets(0, 15), one.read());
+    }
+
+    @Test
+    void aWriteThatFindsTheDiskFullEvictsAndIsRepeated() throws Exception {
+        var one = TrashedLog.ofThreeSegments(disk);
+        one.deleteBefore(20);
+        disk.faults().limitGrowth(30);
+        disk.faults().onBoundary(next -> {
+            if (next == Operation.DELETE) {
+                disk.faults().limitGrowth(1 << 20);
+            }
+        });
+
+        one.append(one.nowMillis, -1);
+
+        assertEquals(offsets(20, 32), one.onDisk());
+        one.deleteBefore(32);
+        assertEquals(offsets(20, 32), one.read());
+        disk.faults().onBoundary(_ -> {});
+        disk.faults().limitGrowth(0);
+        assertThrows(IOException.class, () -> one.append(one.nowMillis, -1), "an empty trash cannot help");
+    }
+
+    @Test
+    void filesThatCannotBeDeletedDoNotCountAsFree() throws Exception {
+        var one = TrashedLog.ofThreeSegments(disk);
+        one.deleteBefore(20);
+        disk.faults().failNth(Operation.DELETE, 1);
+
+        one.upkeep.evict(1);
+        assertEquals(0, one.trash.bytesOnDiskOf(ROOT));
+
+        one.upkeep.expire();
+        assertEquals(List.of("10-20"), one.held());
+        assertTrue(one.trash.bytesOnDiskOf(ROOT) > 0);
+    }
+
+    @Test
+    void anUnchangedTrashIsNotExaminedUntilSomethingIsDue() throws Exception {
+        var one = TrashedLog.ofThreeSegments(disk);
+        one.deleteBefore(20);
+        var lookups = new AtomicInteger();
+        one.trash.follow(new TrashPolicy(DAY, false, Map.of(), Set.of(), _ -> {
+            lookups.incrementAndGet();
+            return UNLIMITED;
+        }));
+        one.upkeep.expire();
+        lookups.set(0);
+
+        one.nowMillis += DAY - 1;
+        one.upkeep.expire();
+        assertEquals(0, lookups.get());
+
+        one.nowMillis++;
+        one.upkeep.expire();
+        assertEquals(List.of(), disk.list(TRASH));
     }
 
     @Test
@@ -340,6 +489,23 @@ class TrashTest {
             assertEquals(offsets(before, 30), one.onDisk());
             assertEquals(offsets(before, 27), one.read());
         }
+    }
+
+    @Test
+    void anErasedLogPassesTheOfflineCheck(@TempDir Path root) throws Exception {
+        var one = new TrashedLog(new FileStorage(), root).open();
+        one.fill(2);
+        one.deleteBefore(15);
+        one.follow(UNLIMITED, 13);
+        one.erase(13);
+        one.log().close();
+
+        var logs = LogFiles.find(root);
+
+        assertEquals(
+                List.of(one.log().directory()),
+                logs.stream().map(LogFiles::directory).toList());
+        assertEquals(List.of(), LogVerifier.verify(logs.getFirst(), false, _ -> {}));
     }
 
     @Test

@@ -6,6 +6,7 @@ import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.Offset;
 import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
+import io.weirlog.log.CompactionMemory;
 import io.weirlog.log.DelayedTasks;
 import io.weirlog.log.LogConfig;
 import io.weirlog.log.LogHints;
@@ -27,6 +28,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -53,8 +55,10 @@ final class TrashedLog implements ReplicationClock {
     final Trash trash;
     final TrashUpkeep upkeep;
     final Holdings holdings;
+    final LogConfig.Builder config = LogConfig.builder().segmentIndexBytes(1024);
     long nowMillis = System.currentTimeMillis();
     boolean leads = true;
+    private final Map<Long, Integer> sequences = new HashMap<>();
     private @Nullable PartitionLog log;
 
     TrashedLog(Storage storage, Path root, Path... more) throws IOException {
@@ -111,8 +115,7 @@ final class TrashedLog implements ReplicationClock {
         var directory = folder.resolve(IDENTITY.directoryName());
         DelayedTasks never = (_, _) -> {};
         var hints = LogHints.NONE.withTrash(trash.of(ID, directory, () -> leads));
-        var config = LogConfig.builder().segmentIndexBytes(1024).build();
-        log = PartitionLog.open(storage, directory, IDENTITY, config, never, hints);
+        log = PartitionLog.open(new EvictingStorage(storage, trash), directory, IDENTITY, config.build(), never, hints);
         log.beginEpoch(EPOCH);
         return this;
     }
@@ -127,7 +130,7 @@ final class TrashedLog implements ReplicationClock {
     void append(long timestampMillis, long producer) throws IOException {
         var builder = new RecordBatchBuilder(Compression.NONE, 128);
         if (producer >= 0) {
-            builder.producer(producer, (short) 0, 0);
+            builder.producer(producer, (short) 0, sequences.merge(producer, 2, Integer::sum) - 2);
             builder.transactional();
         }
         for (var i = 0; i < 2; i++) {
@@ -140,6 +143,11 @@ final class TrashedLog implements ReplicationClock {
     void end(long producer, TransactionMarker.Outcome outcome) throws IOException {
         var marker = new TransactionMarker(producer, (short) 0, outcome, 0);
         log().append(List.of(marker.encode(nowMillis)), EPOCH, nowMillis);
+    }
+
+    void compactAt(long millis) throws IOException, InterruptedException {
+        var memory = new CompactionMemory(1 << 16, 0.5, 1, 1);
+        log().compaction().clean(OwnerThread.Step::run, memory, _ -> {}, log().logEndOffset(), millis);
     }
 
     void deleteBefore(long offset) throws IOException {

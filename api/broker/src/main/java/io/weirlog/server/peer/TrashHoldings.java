@@ -178,6 +178,8 @@ public final class TrashHoldings {
                     .build();
         } catch (TrashReader.NotHeldException | NoSuchFileException e) {
             throw new ProblemException(ServerProblems.notInTrash(String.valueOf(e.getMessage())));
+        } catch (TrashReader.UndecidedException e) {
+            throw new ProblemException(ServerProblems.trashUndecided(String.valueOf(e.getMessage())));
         } catch (DamagedLogException e) {
             throw new ProblemException(ServerProblems.logCorrupt(String.valueOf(e.getMessage())));
         } catch (IOException e) {

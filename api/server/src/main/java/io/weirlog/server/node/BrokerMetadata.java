@@ -11,8 +11,10 @@ import io.weirlog.server.grpc.admin.QuorumApi;
 import io.weirlog.server.peer.NodeConnections;
 import io.weirlog.server.settings.LocalSettings;
 import io.weirlog.server.tls.NodeTls;
+import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.ToLongFunction;
 
 /// A broker's access to the metadata and to other nodes. [NodeMetadata] provides it, and the simulator has a model.
 public interface BrokerMetadata {
@@ -31,6 +33,9 @@ public interface BrokerMetadata {
 
     /// Returns this node's view of the settings.
     LocalSettings settings();
+
+    /// Lets the checks of settings count more bytes as free, by the entry of `data.dirs`.
+    default void countAsFree(ToLongFunction<Path> bytes) {}
 
     /// Returns the administration of the controllers, for clients.
     QuorumApi quorumService();

@@ -10,6 +10,7 @@ import io.weirlog.replication.directory.DataDirectory;
 import io.weirlog.replication.partition.ArchiveGuard;
 import io.weirlog.server.NodeStartException;
 import io.weirlog.server.config.NodeConfig;
+import io.weirlog.server.node.directory.BrokerDirectory;
 import io.weirlog.server.partition.DiskReserve;
 import io.weirlog.server.peer.NodeIdentity;
 import io.weirlog.server.replication.MetadataDirectories;
@@ -111,6 +112,7 @@ final class BrokerStorage implements AutoCloseable {
         });
         trash.setFileSystems(fileSystems);
         trashBytes = trash::bytesOnDiskOf;
+        metadata.countAsFree(root -> trash.bytesOnDiskOf(BrokerDirectory.partitionsIn(root)));
         partitions.trashKeeper().makeRoom(directory -> {
             long reserveBytes = Math.min(reserve.reserveBytes(), Long.MAX_VALUE / 2);
             return reserveBytes + Math.max(reserveBytes, TRASH_HEADROOM_BYTES_MIN) - devices.usableBytes(directory);

@@ -68,6 +68,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -103,6 +104,8 @@ final class NodeMetadata implements BrokerMetadata, AutoCloseable {
 
     /// Whether the port for nodes is open.
     private volatile boolean listening;
+
+    private volatile ToLongFunction<Path> trashBytes = _ -> 0;
 
     private boolean closed;
 
@@ -241,7 +244,14 @@ final class NodeMetadata implements BrokerMetadata, AutoCloseable {
                 identity,
                 liveConfig,
                 feed::image,
-                new SettingChecks.Machine(ballast::usableBytes, OpenFileLimit::ofThisProcess));
+                new SettingChecks.Machine(
+                        root -> ballast.usableBytes(root) + trashBytes.applyAsLong(root),
+                        OpenFileLimit::ofThisProcess));
+    }
+
+    @Override
+    public void countAsFree(ToLongFunction<Path> bytes) {
+        trashBytes = bytes;
     }
 
     /// Returns the controller services that other nodes call.

@@ -27,10 +27,12 @@ import io.weirlog.server.Uuids;
 import io.weirlog.server.config.NodeKeys;
 import io.weirlog.server.fixture.Loopback;
 import io.weirlog.server.fixture.TestCluster;
+import io.weirlog.server.fixture.TestNode;
 import io.weirlog.v1.DeleteRecordsPartition;
 import io.weirlog.v1.DeleteRecordsRequest;
 import java.io.File;
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -38,6 +40,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.UUID;
 import java.util.function.BiFunction;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -123,6 +126,23 @@ class TrashHoldingsTest {
             leader.append("cut", 0, value("cut", 6));
             await(() -> valuesIn(folder.resolve("node-3").toFile()).contains(value("cut", 6)));
             assertFalse(list(cluster, 1, cut).getPartial());
+        }
+    }
+
+    @Test
+    void aRaisedReserveCountsTheTrashAsFree() throws Exception {
+        TestNode.start(folder).close();
+        var name = new UUID(1, 2) + "_0_" + System.currentTimeMillis() + "_1_1_1.topic";
+        var log = Files.createDirectories(folder.resolve("partitions/trash").resolve(name));
+        var reserveBytes = 2 * folder.toFile().getTotalSpace();
+        try (var sparse =
+                new RandomAccessFile(log.resolve("00000000000000000000.log").toFile(), "rw")) {
+            sparse.setLength(2 * reserveBytes);
+        }
+        try (var node = TestNode.start(folder)) {
+            node.client().settings().set(Map.of("disk.reserve", Long.toString(reserveBytes)));
+
+            await(() -> !Files.exists(log.resolve("00000000000000000000.log")));
         }
     }
 
