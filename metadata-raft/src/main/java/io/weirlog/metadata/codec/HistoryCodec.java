@@ -2,6 +2,7 @@ package io.weirlog.metadata.codec;
 
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.Fork;
+import io.weirlog.common.SkippedEpochs;
 import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.metadata.command.HistoryRequest;
@@ -79,6 +80,8 @@ public final class HistoryCodec {
         var record = PartitionLineageRecord.newBuilder()
                 .setLeap(lineage.leap())
                 .setLeaps(lineage.leaps())
+                .setSkippedAfter(lineage.skipped().after())
+                .setSkippedEpochs(lineage.skipped().count())
                 .addAllChoices(encoded(lineage.choices()));
         lineage.forks().forEach(fork -> record.addForks(encoded(fork)));
         return record.build();
@@ -88,9 +91,14 @@ public final class HistoryCodec {
         if (record.getLeaps() < 0) {
             throw new MalformedRecordException("a partition with " + record.getLeaps() + " leaps");
         }
+        if (!SkippedEpochs.isValid(record.getSkippedAfter(), record.getSkippedEpochs())) {
+            throw new MalformedRecordException(
+                    "a leap of " + record.getSkippedEpochs() + " epochs after epoch " + record.getSkippedAfter());
+        }
         return new PartitionLineage(
                 record.getLeap(),
                 record.getLeaps(),
+                new SkippedEpochs(record.getSkippedAfter(), record.getSkippedEpochs()),
                 forks(record.getChoicesList()),
                 Fields.list(record.getForksList(), HistoryCodec::fork));
     }

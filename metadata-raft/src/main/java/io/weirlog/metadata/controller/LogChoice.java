@@ -101,7 +101,7 @@ final class LogChoice {
     /// A leader that took over in the very next epoch lacks only records that were in flight. The state machine
     /// lets no leader leave for a fenced replica if the topic allows unclean elections.
     private boolean mayHaveLostTo(LogEnd leaders, LogEnd other) {
-        return other.lastEpoch() < partition.leaderEpoch().value() - 1
+        return other.lastEpoch() < partition.lineage().skipped().previous(partition.leaderEpoch())
                 && other.covers(leaders)
                 && !leaders.covers(other)
                 && other.damagedEnd() <= leaders.endOffset()

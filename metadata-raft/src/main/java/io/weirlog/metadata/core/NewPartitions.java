@@ -162,7 +162,7 @@ record NewPartitions(
             lineage = PartitionLineage.NONE.afterRecovery(history);
         } else if (mayBeInOtherHistory) {
             epoch = PartitionLineage.NONE.epochFor(zero, history);
-            lineage = PartitionLineage.NONE.afterElection(history);
+            lineage = PartitionLineage.NONE.afterElection(zero, history);
         }
         // Brokers recognise a partition without a past by this epoch, if it does not begin at 0 itself.
         var cleanSince = Optional.of(zero).filter(_ -> mayBeInOtherHistory && !history.hasHadRecovery());

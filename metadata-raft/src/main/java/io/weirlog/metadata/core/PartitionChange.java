@@ -146,7 +146,9 @@ final class PartitionChange {
                 cleanSince(before, clean, elected),
                 lostPower,
                 before.review().within(reached.replicas()),
-                elected ? before.lineage().afterElection(state.history()) : before.lineage());
+                elected
+                        ? before.lineage().afterElection(before.leaderEpoch().next(), state.history())
+                        : before.lineage());
         var election = elected
                 ? Optional.of(new Election(letGo ? ElectionReason.REASSIGNED : reason, clean))
                 : Optional.<Election>empty();

@@ -258,8 +258,9 @@ final class ReviewChange {
 
     private PartitionChanged event(long partitionEpoch) {
         if (epoch.isAfter(before.leaderEpoch())) {
-            epoch = lineage.epochFor(epoch, state.history());
-            lineage = lineage.afterElection(state.history());
+            var next = epoch;
+            epoch = lineage.epochFor(next, state.history());
+            lineage = lineage.afterElection(next, state.history());
         }
         var election = new Election(review.isStopped() ? ElectionReason.LEADER_GONE : ElectionReason.NEW_LIFE, true);
         return new PartitionChanged(

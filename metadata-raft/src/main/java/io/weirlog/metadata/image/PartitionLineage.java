@@ -3,6 +3,7 @@ package io.weirlog.metadata.image;
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.Fork;
 import io.weirlog.common.LeaderEpoch;
+import io.weirlog.common.SkippedEpochs;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -14,10 +15,12 @@ import java.util.stream.Stream;
 ///
 /// @param leap the [MetadataLineage#leap] under which the partition was created or got its leader epoch
 /// @param leaps the number of leaps that its epochs have taken
+/// @param skipped the epochs of the last leap after a cold start
 /// @param choices the fork that the choice of each broker's log would cause, during a conflict
 /// @param forks the latest forks, oldest first
-public record PartitionLineage(long leap, int leaps, Map<BrokerId, Fork> choices, List<Fork> forks) {
-    public static final PartitionLineage NONE = new PartitionLineage(0, 0, Map.of(), List.of());
+public record PartitionLineage(
+        long leap, int leaps, SkippedEpochs skipped, Map<BrokerId, Fork> choices, List<Fork> forks) {
+    public static final PartitionLineage NONE = new PartitionLineage(0, 0, SkippedEpochs.NONE, Map.of(), List.of());
 
     /// The epochs above this one are left for ordinary elections.
     public static final int LEAPS_END = Integer.MAX_VALUE - (1 << 24);
@@ -32,7 +35,7 @@ public record PartitionLineage(long leap, int leaps, Map<BrokerId, Fork> choices
 
     /// Returns the lineage of a new topic's partition, which no other history can have.
     public static PartitionLineage beginningIn(MetadataLineage history) {
-        return NONE.counting(history, 0);
+        return NONE.counting(history, 0, SkippedEpochs.NONE);
     }
 
     /// Whether another history may have this partition too.
@@ -46,8 +49,12 @@ public record PartitionLineage(long leap, int leaps, Map<BrokerId, Fork> choices
     }
 
     /// Returns the lineage that belongs to the result of [#epochFor].
-    public PartitionLineage afterElection(MetadataLineage history) {
-        return leap == history.leap() ? this : counting(history, 1);
+    public PartitionLineage afterElection(LeaderEpoch next, MetadataLineage history) {
+        if (leap == history.leap()) {
+            return this;
+        }
+        int count = epochFor(next, history).value() - next.value();
+        return counting(history, 1, next.value() == 0 ? skipped : new SkippedEpochs(next.value() - 1, count));
     }
 
     /// Returns a recovery's epoch, which is meant to be above all those of the lost history.
@@ -57,7 +64,7 @@ public record PartitionLineage(long leap, int leaps, Map<BrokerId, Fork> choices
 
     /// Returns the lineage that belongs to the result of [#epochBeyond].
     public PartitionLineage afterRecovery(MetadataLineage history) {
-        return counting(history, Leaps.PER_RECOVERY);
+        return counting(history, Leaps.PER_RECOVERY, skipped);
     }
 
     private LeaderEpoch after(int epoch, int passedLeaps, MetadataLineage history) {
@@ -65,16 +72,16 @@ public record PartitionLineage(long leap, int leaps, Map<BrokerId, Fork> choices
         return new LeaderEpoch(Math.toIntExact(epoch + passedLeaps * range + Leaps.length(history.leap(), range)));
     }
 
-    private PartitionLineage counting(MetadataLineage history, int more) {
-        return history.leap() == 0 ? this : new PartitionLineage(history.leap(), leaps + more, choices, forks);
+    private PartitionLineage counting(MetadataLineage history, int more, SkippedEpochs last) {
+        return history.leap() == 0 ? this : new PartitionLineage(history.leap(), leaps + more, last, choices, forks);
     }
 
     public PartitionLineage withChoices(Map<BrokerId, Fork> now) {
-        return new PartitionLineage(leap, leaps, now, forks);
+        return new PartitionLineage(leap, leaps, skipped, now, forks);
     }
 
     public PartitionLineage with(Fork fork) {
         var kept = Stream.concat(forks.stream(), Stream.of(fork)).skip(forks.size() < FORKS_MAX ? 0 : 1);
-        return new PartitionLineage(leap, leaps, choices, kept.toList());
+        return new PartitionLineage(leap, leaps, skipped, choices, kept.toList());
     }
 }

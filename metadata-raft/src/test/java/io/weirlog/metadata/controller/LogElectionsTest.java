@@ -12,6 +12,7 @@ import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.codec.CommandCodec;
 import io.weirlog.metadata.codec.SnapshotCodec;
 import io.weirlog.metadata.command.ElectionKind;
+import io.weirlog.metadata.command.HistoryRequest;
 import io.weirlog.metadata.command.IsrChange;
 import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.command.MetadataReply;
@@ -331,9 +332,13 @@ class LogElectionsTest {
         assertTrue(LogChoice.isLive(image(), TWO));
     }
 
-    @Test
-    void aFormerLeaderDoesNotDisplaceItsDirectSuccessor() {
-        create(4, Map.of());
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aFormerLeaderDoesNotDisplaceItsDirectSuccessor(boolean isAfterColdStart) {
+        create(isAfterColdStart ? 5 : 4, Map.of());
+        if (isAfterColdStart) {
+            apply(new MetadataCommand.AlterHistory(Commands.request(), new HistoryRequest.BeginEra(true)));
+        }
         var former = partition().leader().orElseThrow();
         apply(Commands.fence(former.value(), epoch(former)));
         var successor = partition().leader().orElseThrow();

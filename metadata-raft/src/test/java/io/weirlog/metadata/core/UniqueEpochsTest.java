@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.Fork;
 import io.weirlog.common.LeaderEpoch;
+import io.weirlog.common.SkippedEpochs;
 import io.weirlog.metadata.Commands;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.command.HistoryRequest;
@@ -82,6 +83,12 @@ class UniqueEpochsTest extends RecoveryScenario {
         cluster.fence(cluster.partition().leader().orElseThrow().value());
         assertTrue(epoch(image()) > Recovery.EPOCH_MARGIN);
         assertEquals(epoch(image()) + 1, epochAfterFailover(image()));
+        assertEquals(
+                cluster.partition().leaderEpoch(),
+                cluster.partition().lineage().skipped().next(new LeaderEpoch(0)));
+        assertEquals(
+                new SkippedEpochs(0, epoch(image()) - 1),
+                cluster.partition().lineage().skipped());
     }
 
     @Test
@@ -108,8 +115,9 @@ class UniqueEpochsTest extends RecoveryScenario {
         for (int restarts = 1; restarts < Leaps.PER_RECOVERY; restarts++) {
             lost = lost.with(new MetadataLineage.Era(2L * restarts, restarts), 0)
                     .leaping();
-            epoch = lineage.epochFor(epoch.next(), lost);
-            lineage = lineage.afterElection(lost);
+            var next = epoch.next();
+            epoch = lineage.epochFor(next, lost);
+            lineage = lineage.afterElection(next, lost);
         }
         assertTrue(epoch(after(image(), force(0))) > epoch.value());
     }
@@ -122,8 +130,9 @@ class UniqueEpochsTest extends RecoveryScenario {
         var random = new SplittableRandom(1);
         for (int restarts = 0; restarts < 1_000_000; restarts++) {
             var history = new MetadataLineage(1, List.of(), 0, Recovery.NONE, random.nextLong());
-            epoch = lineage.epochFor(epoch.next(), history).next();
-            lineage = lineage.afterElection(history);
+            var next = epoch.next();
+            epoch = lineage.epochFor(next, history).next();
+            lineage = lineage.afterElection(next, history);
         }
         assertTrue(Leaps.range(PartitionLineage.LEAPS_END - epoch.value(), lineage.leaps()) > 50, epoch::toString);
     }

@@ -107,11 +107,12 @@ class Followers {
 
     /// See [LeaderMessage.Diverged]. Such records have had no `acks=all`, which the leader would have refused.
     private boolean hasOverwritten(FollowerMessage.Open open, LeaderMessage.Progress leader) {
-        var last = open.lastEpoch().filter(epoch -> epoch.value() < epoch().value() - 1);
+        var last = open.lastEpoch()
+                .filter(epoch -> epoch.value() < inSync.metadata().previousEpoch());
         if (last.isEmpty() || !inSync.isBelowMinimum()) {
             return false;
         }
-        var next = last.get().next();
+        var next = inSync.metadata().skipped().next(last.get());
         var fork = log.endOfEpoch(next);
         boolean hasNext = fork.epoch().equals(next)
                 && log.earliestEpoch().filter(first -> !first.isAfter(next)).isPresent();

@@ -58,7 +58,7 @@ record RiskyCut(Offset from, Risk risk) {
                     : Optional.empty();
         }
         var isCommitted = from.isBefore(highWatermark);
-        var isOld = endsBefore(log, assignment.leaderEpoch().value() - 1);
+        var isOld = endsBefore(log, assignment.metadata().previousEpoch());
         var wasEligible = evidence.wasEligible() || elections.eligible().contains(self);
         if (isOverruled
                 || (isCommitted && !assignment.logConfig().wasCompacted())

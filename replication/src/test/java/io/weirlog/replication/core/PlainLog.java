@@ -58,6 +58,6 @@ public final class PlainLog implements LogOutline {
 
     @Override
     public EpochEnd endOfEpoch(LeaderEpoch epoch) {
-        return new EpochEnd(EPOCH, end());
+        return EPOCH.isAfter(epoch) ? new EpochEnd(epoch, start()) : new EpochEnd(EPOCH, end());
     }
 }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.Offset;
+import io.weirlog.common.SkippedEpochs;
 import io.weirlog.log.LogConfig;
 import io.weirlog.replication.LonePartition;
 import io.weirlog.replication.core.CutEvidence;
@@ -79,12 +80,31 @@ class RiskyCutTest {
                         evidence));
     }
 
+    /// The leader's epoch follows directly on the records' epoch only if the leap has passed all epochs between.
+    @ParameterizedTest
+    @CsvSource({"900000,", "900001, LOST"})
+    void aLeapCountsAsOneElection(int epoch, @Nullable Risk risk) {
+        var log = new PlainLog();
+        log.isAnswered = true;
+        var skipped = new SkippedEpochs(3, 899_996);
+        var metadata =
+                new PartitionMetadata(new LeaderEpoch(epoch), 9, brokers("123"), brokers("2"), 2, Map.of(), skipped);
+        var end = new Offset(90);
+        var cut = RiskyCut.of(assignment(metadata, "1", false), new BrokerId(1), log, end, end, CutEvidence.NONE);
+        assertEquals(Optional.ofNullable(risk), cut.map(RiskyCut::risk));
+    }
+
     private static PartitionAssignment assignment(String eligible, boolean compacted) {
+        var metadata = new PartitionMetadata(new LeaderEpoch(5), 9, brokers("123"), brokers("2"), 2, Map.of());
+        return assignment(metadata, eligible, compacted);
+    }
+
+    private static PartitionAssignment assignment(PartitionMetadata metadata, String eligible, boolean compacted) {
         return new PartitionAssignment(
                 LonePartition.ID,
                 "orders",
                 Optional.of(new BrokerId(2)),
-                new PartitionMetadata(new LeaderEpoch(5), 9, brokers("123"), brokers("2"), 2, Map.of()),
+                metadata,
                 Set.of(),
                 new PartitionAssignment.Elections(Set.copyOf(brokers(eligible)), false, Optional.empty()),
                 LogConfig.builder().compacted(compacted).wasCompacted(compacted).build(),

@@ -262,7 +262,8 @@ public final class BrokerMetadataPublisher implements MetadataListener {
                         partition.replicas(),
                         partition.inSyncReplicas(),
                         Math.min(topicSettings.configs().minInSync(replicas), replicas),
-                        standings),
+                        standings,
+                        partition.lineage().skipped()),
                 Set.copyOf(partition.addingReplicas()),
                 new PartitionAssignment.Elections(
                         Set.copyOf(partition.eligibleLeaderReplicas()),
