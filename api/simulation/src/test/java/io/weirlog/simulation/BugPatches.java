@@ -69,8 +69,7 @@ final class BugPatches {
             case CRASHED_LOGS_NOT_COMPARED -> List.of(new Patch.Returns(LOG_ELECTIONS, "holds", false));
             case ELECTED_BY_POSITION ->
                 List.of(new Patch.Returns("io.weirlog.metadata.controller.LogEnd", "covers", true));
-            case POWER_FAILURE_NEEDS_OPERATOR ->
-                List.of(new Patch.Returns(LOG_ELECTIONS, "isBackFromPowerFailure", false));
+            case POWER_FAILURE_NEEDS_OPERATOR -> List.of(new Patch.Returns(LOG_ELECTIONS, "isBackIncomplete", false));
             case UNSYNCED_COPY_JOINS ->
                 List.of(new Patch.Returns("io.weirlog.replication.core.JoiningCopy", "awaitsSync", false));
             case ABSENT_DIRECTORY_TAKEN_FOR_EMPTY ->
