@@ -73,9 +73,10 @@ record TopicPlan(
         return cluster.state().has(Feature.RECORDED_RESTORES);
     }
 
+    /// A topic from the trash has its source's fingerprint too, but lacks the records that only the archive has.
     private boolean hasBegun() {
         return existing.filter(topic -> (from.undeletes() && id.equals(source.id()))
-                        || RestoredTopics.isRestoredFrom(topic, source.id()))
+                        || (RestoredTopics.isRestoredFrom(topic, source.id()) && !RestoredTopics.isFromTrash(id)))
                 .isPresent();
     }
 

@@ -15,6 +15,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.client.ProducerRecord;
 import io.weirlog.client.RestoreOptions;
+import io.weirlog.client.TrashRestore;
 import io.weirlog.common.ArchiveHead;
 import io.weirlog.v1.RestoreState;
 import java.io.IOException;
@@ -114,6 +115,26 @@ class RestoreAftermathTest {
                     .flatMap(ArchiveHead::manifestKey)
                     .orElseThrow()
                     .startsWith(own.name()));
+        }
+    }
+
+    @Test
+    void aTopicFromTheTrashDoesNotCountAsRestoredFromTheArchive() throws Exception {
+        try (var node = scene.startNode("one")) {
+            var client = node.client();
+            var options = RestoreOptions.deletedTopic("orders");
+            node.create("orders", 1, TIERED);
+            scene.archive(node, "orders", 100);
+            client.admin().deleteTopic("orders");
+            assertEquals(
+                    List.of(),
+                    client.trash()
+                            .restore(TrashRestore.of("orders"), TIMEOUT, _ -> {})
+                            .problems());
+
+            assertProblem("another topic has this name", restore(client, options));
+            assertEquals(List.of(), restore(client, options.as("older")).problems());
+            assertEquals(100, records(client, "older").size());
         }
     }
 
