@@ -1,5 +1,6 @@
 package io.weirlog.cli.archive;
 
+import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import io.weirlog.cli.support.ErrorLines;
 import io.weirlog.cli.support.Json;
@@ -124,18 +125,24 @@ public final class RestoreOutput {
         var overview = report.overview();
         var json = Json.object("backup", overview.getBackup());
         json.addProperty("checkpoint_time", time(overview).orElse(null));
+        json.add("topics", topicsJson(report));
         json.addProperty("groups", overview.getGroups());
         json.addProperty("queues", overview.getQueues());
         json.addProperty("users", overview.getUsers());
         json.addProperty("rules", overview.getRules());
         json.addProperty("schemas", overview.getSchemas());
         json.addProperty("other_entries", overview.getOtherEntries());
-        return withTopics(json, report);
+        return withNotes(json, report);
     }
 
     /// Adds the topics, notes and problems of a plan or a result to `json`, and returns it.
     public static JsonObject withTopics(JsonObject json, RestoreReport report) {
-        json.add("topics", Json.array(report.topics(), topic -> {
+        json.add("topics", topicsJson(report));
+        return withNotes(json, report);
+    }
+
+    private static JsonArray topicsJson(RestoreReport report) {
+        return Json.array(report.topics(), topic -> {
             var one = Json.object("name", topic.getName());
             one.addProperty("state", state(topic));
             one.addProperty("replication_factor", topic.getReplicationFactor());
@@ -143,7 +150,10 @@ public final class RestoreOutput {
             one.addProperty("missing_delayed_jobs", topic.getMissingDelayedJobs());
             one.add("partitions", Json.array(topic.getPartitionsList(), RestoreOutput::partitionJson));
             return one;
-        }));
+        });
+    }
+
+    private static JsonObject withNotes(JsonObject json, RestoreReport report) {
         json.add("notes", Json.strings(report.notes()));
         json.add("problems", Json.strings(report.problems()));
         return json;
