@@ -59,7 +59,7 @@ final class BugSeeds {
     }
 
     static boolean isVaried(Bug bug) {
-        return bug == Bug.GRACE_IGNORED || bug == Bug.SAFE_MINIMUM_IGNORED;
+        return bug == Bug.GRACE_IGNORED || bug == Bug.SAFE_MINIMUM_IGNORED || bug == Bug.TRASH_BELIEVES_TIMESTAMPS;
     }
 
     /// Estimates the effort to find a bug in such runs. Ingredients take time or hide the bug, and frequent writes and
@@ -146,6 +146,7 @@ final class BugSeeds {
             case DELAYED_JOBS_LEFT_IN_BACKUP ->
                 plan.has(Workload.QUEUES) && QueuePlan.isArchived(plan) && !plan.has(Operation.RISING_LEVEL);
             case GRACE_IGNORED -> plan.has(Variation.SAFE_DEFAULTS) && plan.has(Variation.WRONG_TIMES);
+            case TRASH_BELIEVES_TIMESTAMPS -> plan.has(Variation.MISTAKES) && !plan.becomesSafe();
             case SAFE_MINIMUM_IGNORED ->
                 plan.has(Variation.SAFE_DEFAULTS) && plan.replicas() > 2 && plan.has(Fault.SUCCESSION);
             case COMMON_RECORDS_KEPT_ASIDE -> commitsInAbsence(plan) && plan.compacted() && plan.has(Fault.KILL);

@@ -270,6 +270,9 @@ public final class ClusterSim {
         if (plan.hasAny(Variation.RETENTION)) {
             activities.add(new SimRetention(this));
         }
+        if (plan.has(Variation.MISTAKES)) {
+            activities.add(new SimMistakes(this));
+        }
         if (plan.rollsBack()) {
             activities.addAll(List.of(rollback, new SimExpiringTopic(this)));
         }

@@ -41,6 +41,28 @@ record Exclusion(String name, Set<? extends Ingredient> these, Set<? extends Ing
                     Set.of(Operation.RISING_LEVEL),
                     "the safe defaults need the highest feature level"),
             new Exclusion(
+                    "founded trash",
+                    Set.of(Variation.MISTAKES),
+                    Set.of(Operation.RISING_LEVEL),
+                    "the trash is off in an upgraded cluster"),
+            new Exclusion(
+                    "trash is no backup",
+                    Set.of(Variation.MISTAKES),
+                    union(
+                            Fault.ROLLBACKS,
+                            Fault.WIPE,
+                            Fault.LAST_WIPE,
+                            Fault.OLDER_DISK,
+                            Fault.DIRECTORY_LEFT_OUT,
+                            Fault.FAILING_DISK,
+                            Fault.FULL_DISK),
+                    "nothing replicates the trash, so it goes with a lost, failing or full disk, or with its metadata"),
+            new Exclusion(
+                    "ordinary expiry",
+                    Set.of(Variation.MISTAKES),
+                    Set.of(Fault.CLOCK_STEP),
+                    "a clock that is days ahead expires records by their ordinary retention, without the trash"),
+            new Exclusion(
                     "one rollback",
                     Set.of(Fault.FORCE_SINGLE),
                     Set.of(Fault.OLDER_NODES),

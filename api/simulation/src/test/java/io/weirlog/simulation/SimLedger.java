@@ -7,6 +7,7 @@ import io.weirlog.common.TopicPartition;
 import io.weirlog.metadata.core.TopicConfigs;
 import io.weirlog.record.Compression;
 import io.weirlog.server.ProtoTimes;
+import io.weirlog.server.Uuids;
 import io.weirlog.v1.AppendRequest;
 import io.weirlog.v1.ConsumedRecord;
 import io.weirlog.v1.ConsumerServiceGrpc;
@@ -18,7 +19,9 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -49,6 +52,9 @@ final class SimLedger {
         }
     }
 
+    /// @param start the log start offset
+    record Served(long start, Set<Long> offsets) {}
+
     SimLedger(SimInternalTopic topic, SimCaller caller) {
         this.topic = topic;
         this.id = new TopicPartition(topic.id(), 0);
@@ -74,7 +80,10 @@ final class SimLedger {
         var bytes = new byte[200 + caller.random().nextInt(300)];
         caller.random().nextBytes(bytes);
         var sent = new Sent(ByteString.copyFrom(bytes), timeMillis, cluster.world.nowMillis());
-        var request = AppendRequest.newBuilder().setTopic(topic.name()).setPartition(0);
+        var request = AppendRequest.newBuilder()
+                .setTopic(topic.name())
+                .setTopicId(Uuids.bytes(topic.id()))
+                .setPartition(0);
         request.getRecordsBuilder()
                 .addRecordsBuilder()
                 .setTimestamp(ProtoTimes.timestamp(Instant.ofEpochMilli(timeMillis)))
@@ -109,12 +118,24 @@ final class SimLedger {
                 cluster.metadata.latest().topics().byId(topic.id()).stream().toList());
     }
 
-    /// Reads the topic to its end, and compares each acknowledged record from its start on.
+    /// Reads the topic to its end, and requires each acknowledged record from its start on.
     ///
     /// @return the start; empty if a call failed
     OptionalLong readAll() {
+        var served = read(topic).orElse(null);
+        if (served == null) {
+            return OptionalLong.empty();
+        }
+        var missing = new TreeSet<>(acknowledged.tailMap(served.start()).keySet());
+        missing.removeAll(served.offsets());
+        check(missing.isEmpty(), "lost: %s does not serve the offsets %s", topic.name(), missing);
+        return OptionalLong.of(served.start());
+    }
+
+    /// Reads the topic or a copy of it to its end, and compares each record. Returns empty if a call failed.
+    Optional<Served> read(SimInternalTopic from) {
         var request = FetchRequest.newBuilder();
-        var position = request.addPartitionsBuilder().setTopic(topic.name());
+        var position = request.addPartitionsBuilder().setTopic(from.name()).setTopicId(Uuids.bytes(from.id()));
         var served = new HashSet<Long>();
         var start = 0L;
         while (true) {
@@ -122,7 +143,7 @@ final class SimLedger {
                     .map(response -> response.getPartitions(0))
                     .orElse(null);
             if (page == null) {
-                return OptionalLong.empty();
+                return Optional.empty();
             }
             var first = Long.parseLong(page.getProblem().getMetadataOrDefault("log_start_offset", "0"));
             if (first > position.getOffset()) {
@@ -131,17 +152,14 @@ final class SimLedger {
                 continue;
             }
             if (page.hasProblem()) {
-                return OptionalLong.empty();
+                return Optional.empty();
             }
             page.getRecords().getRecordsList().forEach(record -> {
                 compare(record);
                 served.add(record.getOffset());
             });
             if (position.setOffset(page.getNextOffset()).getOffset() >= page.getHighWatermark()) {
-                var missing = new TreeSet<>(acknowledged.tailMap(start).keySet());
-                missing.removeAll(served);
-                check(missing.isEmpty(), "lost: %s does not serve the offsets %s", topic.name(), missing);
-                return OptionalLong.of(start);
+                return Optional.of(new Served(start, served));
             }
         }
     }

@@ -22,7 +22,9 @@ enum Variation implements Ingredient {
     TIME_RETENTION(15),
     SIZE_RETENTION(15),
     /// Records are a month old, or have seconds for milliseconds.
-    WRONG_TIMES(15);
+    WRONG_TIMES(15),
+    /// See [SimMistakes].
+    MISTAKES(20);
 
     static final Set<Variation> DEFAULTS = EnumSet.range(BUILT_IN_DEFAULTS, SAFE_SWITCH);
     static final Set<Variation> RETENTION = EnumSet.range(TIME_RETENTION, WRONG_TIMES);

@@ -223,6 +223,8 @@ public enum Bug {
     DELAYED_JOBS_LEFT_IN_BACKUP,
     /// Records with old timestamps expire at once, although the cluster has the safe defaults.
     GRACE_IGNORED,
+    /// The trash judges a segment's age by its timestamps alone, so it does not keep records with wrong ones.
+    TRASH_BELIEVES_TIMESTAMPS,
     /// One of three replicas acknowledges alone, although the cluster has the safe defaults.
     SAFE_MINIMUM_IGNORED,
     /// R13: a compacted log that starts over keeps a copy of records that its leader has.
