@@ -6,6 +6,7 @@ import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.internal.v1.ChangeQueueRequest;
 import io.weirlog.internal.v1.HeldRange;
+import io.weirlog.internal.v1.Holding;
 import io.weirlog.internal.v1.QueueCoordinatorServiceGrpc;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.codec.MalformedRecordException;
@@ -25,6 +26,7 @@ import io.weirlog.v1.ConsumedRecord;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.QueueTopic;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -43,6 +45,7 @@ final class TrashReaders implements ReaderRestore.Target {
     private final TopicImage source;
     private final boolean isDeleted;
     private final Holdings holdings;
+    private final boolean lacksReplica;
     private final TopicImage target;
     private final ByteString sourceId;
     /// The offsets of each partition of the target.
@@ -59,6 +62,7 @@ final class TrashReaders implements ReaderRestore.Target {
         source = trashed.topic();
         isDeleted = trashed.isDeleted();
         holdings = trashed.holdings();
+        lacksReplica = !trashed.absentReplicas().isEmpty();
         this.target = target;
         sourceId = Uuids.bytes(source.id());
         bounds = ClusterCalls.concurrently(target.partitions(), partition -> {
@@ -135,19 +139,22 @@ final class TrashReaders implements ReaderRestore.Target {
                         .max()
                         .orElse(0)
                 : bounds.get(partition).end();
-        if (start >= end) {
-            return Optional.empty();
-        }
+        return start < end ? Optional.of(trim(held, lacksReplica, start, end)) : Optional.empty();
+    }
+
+    /// @param lacksReplica whether a broker with a replica did not answer
+    static OffsetHistory.Trim trim(Collection<Holding> held, boolean lacksReplica, long start, long end) {
         var ranges = held.stream()
                 .flatMap(one -> one.getRangesList().stream())
                 .filter(range -> range.getStartOffset() < end && range.getEndOffset() > start)
                 .toList();
         // The time is unknown if an earlier attempt has copied the first records, and they were evicted since.
-        long millis = ranges.stream().anyMatch(range -> range.getStartOffset() <= start)
+        // An absent replica may have been the leader, and the others may have learnt of the deletion much later.
+        long millis = !lacksReplica && ranges.stream().anyMatch(range -> range.getStartOffset() <= start)
                 ? ranges.stream().mapToLong(HeldRange::getEnteredMillis).min().orElseThrow()
                 : 0;
         long firstEnd = ranges.stream().mapToLong(HeldRange::getEndOffset).reduce(end, Math::min);
-        return Optional.of(new OffsetHistory.Trim(millis, firstEnd, end));
+        return new OffsetHistory.Trim(millis, firstEnd, end);
     }
 
     /// Returns the queue as a reader of the target, unless it has nothing to do there.
