@@ -71,12 +71,12 @@ record Exclusion(String name, Set<? extends Ingredient> these, Set<? extends Ing
                     "loss beside a rollback",
                     Fault.ROLLBACKS,
                     union(Fault.LOSSES, Fault.WIPE, Fault.DAMAGED_TAIL, Fault.BATCH_BITS),
-                    "these may take the last copy of a record, and the oracles cannot tell that from a faulty recovery"),
+                    "a rollback forgets which replicas are complete, so a recovery may rightly choose a log with a loss"),
             new Exclusion(
                     "third history",
                     Set.of(Fault.OLDER_NODES),
                     Set.of(Fault.UNCLEAN_ELECTION),
-                    "the oracle cannot learn what an election gives up while two histories write"),
+                    "an unclean election may give up acknowledged records (R12), and two histories promise only those (M6)"),
             new Exclusion(
                     "two histories",
                     Set.of(Fault.OLDER_NODES),
