@@ -24,7 +24,7 @@ enum Variation implements Ingredient {
     /// Records are a month old, or have seconds for milliseconds.
     WRONG_TIMES(15),
     /// See [SimMistakes].
-    MISTAKES(20);
+    MISTAKES(10);
 
     static final Set<Variation> DEFAULTS = EnumSet.range(BUILT_IN_DEFAULTS, SAFE_SWITCH);
     static final Set<Variation> RETENTION = EnumSet.range(TIME_RETENTION, WRONG_TIMES);
