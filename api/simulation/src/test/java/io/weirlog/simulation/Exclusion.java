@@ -63,6 +63,11 @@ record Exclusion(String name, Set<? extends Ingredient> these, Set<? extends Ing
                     Set.of(Fault.CLOCK_STEP),
                     "a clock that is days ahead expires records by their ordinary retention, without the trash"),
             new Exclusion(
+                    "untried",
+                    Set.of(Variation.MISTAKES),
+                    Set.of(Fault.CRASH_AROUND_MOVE),
+                    "no sweep has tried the oracle of mistakes with this fault"),
+            new Exclusion(
                     "one rollback",
                     Set.of(Fault.FORCE_SINGLE),
                     Set.of(Fault.OLDER_NODES),

@@ -120,10 +120,19 @@ final class SimMistakes implements Activity {
             pause();
         }
         world.say(() -> "mistake: " + kind);
+        // Retention looks once a second, so a short run could end before it.
+        while (kind == Kind.LOWERED_RETENTION && !isLost() && !hasLostRecords()) {
+            unfinished = Optional.of("retention.ms=30 deletes nothing");
+            pause();
+        }
         while (!isLost() && !undo()) {
             caller.pause(500_000);
         }
         unfinished = Optional.empty();
+    }
+
+    private boolean hasLostRecords() {
+        return ledger.read(ledger.topic).filter(served -> served.start() > 0).isPresent();
     }
 
     /// Returns whether the mistake is known to be made.
