@@ -13,6 +13,9 @@ import org.slf4j.LoggerFactory;
 final class DeletedSegment {
     private static final Logger LOG = LoggerFactory.getLogger(DeletedSegment.class);
 
+    /// The log's owner waits for a copy. A deletion of all records leaves less than 64 KiB in the log.
+    private static final int COPY_BYTES_MAX = 64 << 20;
+
     private DeletedSegment() {}
 
     /// Releases and deletes a segment that is no longer in the log's view. Its current readers keep its files open.
@@ -52,6 +55,28 @@ final class DeletedSegment {
         } catch (IOException e) {
             LOG.warn("{} is deleted, because it cannot go to the trash: {}", file, e.toString());
         }
+    }
+
+    /// Gives the trash a copy of a first segment that is about to be emptied, if that has deleted records.
+    /// The file itself must stay, because a log always has a segment. A follower whose records are all
+    /// deleted empties its log at each change of its leader.
+    static void offerCopyOfFirst(LogContext context, LogView view) throws IOException {
+        var first = view.segment(0);
+        var base = first.baseOffset();
+        var deletedEnd = Math.min(view.endOffset(0), view.logStartOffset());
+        if (base >= deletedEnd
+                || view.endPosition(0) > COPY_BYTES_MAX
+                || !context.trash().wants(OffsetRange.of(base, deletedEnd))) {
+            return;
+        }
+        var copy = context.segmentFile(base, LogFileNames.LOG + SmallFiles.TEMPORARY);
+        try {
+            LogTail.copyBytes(context, first.file(), 0, view.endPosition(0), copy);
+            offer(context, copy, base, view.endOffset(0), deletedEnd);
+        } catch (IOException e) {
+            LOG.warn("{} cannot be copied to the trash: {}", first.file(), e.toString());
+        }
+        context.storage().delete(copy);
     }
 
     static void rename(LogContext context, long baseOffset) throws IOException {

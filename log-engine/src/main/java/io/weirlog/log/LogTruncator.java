@@ -117,6 +117,7 @@ final class LogTruncator {
     private void startAnew(Offset start) throws IOException {
         var base = state.view().segment(0).baseOffset();
         context.trash().skipFrom(new Offset(state.view().logStartOffset()));
+        DeletedSegment.offerCopyOfFirst(context, state.view());
         // Writing the log start first lets recovery finish this after a crash. An emptied log that kept its old start
         // would end before committed offsets (R2), and would reuse them if it became leader.
         var isNotedFirst = start.value() >= state.view().logEndOffset();

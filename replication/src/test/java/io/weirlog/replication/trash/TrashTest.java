@@ -39,6 +39,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class TrashTest {
     private static final Path TRASH = ROOT.resolve("trash");
@@ -176,6 +177,28 @@ class TrashTest {
         one.log().cuts().truncateFullyAndStartAt(new Offset(25));
 
         assertEquals(offsets(0, 12), one.read());
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {25, 30, 40})
+    void aLogThatStartsOverKeepsTheDeletedRecordsOfItsFirstSegment(long start) throws Exception {
+        var one = TrashedLog.ofThreeSegments(disk);
+        one.deleteBefore(Math.min(start, 30));
+
+        one.log().cuts().truncateFullyAndStartAt(new Offset(start));
+
+        assertEquals(offsets(0, Math.min(start, 30)), one.read());
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void noCrashWhileALogStartsOverLosesADeletedRecord(LossMode mode) throws Exception {
+        var one = TrashedLog.ofThreeSegments(disk);
+        one.deleteBefore(30);
+
+        for (var crashed : crashesDuring(one, mode, on -> on.log().cuts().truncateFullyAndStartAt(new Offset(30)))) {
+            assertEquals(offsets(0, 30), new TrashedLog(crashed, ROOT).open().read());
+        }
     }
 
     @Test
