@@ -12,6 +12,7 @@ import java.time.ZoneOffset;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
@@ -26,6 +27,7 @@ final class ChaosRun {
     private final PrintStream out;
     private final List<Span> spans = new ArrayList<>();
     private final long startNanos = System.nanoTime();
+    private boolean isSafe;
 
     ChaosRun(Stage stage, Schedule schedule, PrintStream out) {
         this.stage = stage;
@@ -42,6 +44,9 @@ final class ChaosRun {
             long endMillis = now() + duration.toMillis();
             var healed = true;
             for (var number = 1; healed && (number == 1 || now() < endMillis); number++) {
+                if (schedule.isSafe() && !isSafe && !schedule.upgradesNext()) {
+                    switchToSafeDefaults(loads);
+                }
                 healed = take(schedule.next()) && awaitHealing(loads);
                 if (healed && (number % STEPS_PER_RESOURCE_SAMPLE == 0 || now() >= endMillis)) {
                     watch.sampleResources();
@@ -55,6 +60,15 @@ final class ChaosRun {
             allSkipped.addAll(loads.skipped());
             return new Evidence(recordings, spans, watch.health(), watch.resources(), replicas, allSkipped);
         }
+    }
+
+    private void switchToSafeDefaults(Loads loads) throws Exception {
+        Patience.ensure(
+                "the cluster has the safe defaults",
+                () -> stage.operator.settings().set(Map.of("cluster.defaults", "safe")));
+        loads.noteSafeDefaults();
+        isSafe = true;
+        say("the cluster has the safe defaults");
     }
 
     /// Returns whether the fault and the operation were carried out.

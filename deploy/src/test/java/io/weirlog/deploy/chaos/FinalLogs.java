@@ -20,7 +20,8 @@ final class FinalLogs {
             replicas.clear();
             for (var id : stage.nodes.members()) {
                 for (var log : stage.hosts.logs(id)) {
-                    if (log.getFileName().toString().startsWith("load-")) {
+                    var name = log.getFileName().toString();
+                    if (name.startsWith("load-") && !Loads.mayExpire(name)) {
                         replicas.add(read(id, log));
                     }
                 }

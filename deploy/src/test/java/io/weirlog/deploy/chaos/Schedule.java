@@ -30,6 +30,7 @@ final class Schedule {
     private final Deque<Fault> faults = new ArrayDeque<>();
     private final Deque<Operation> operations = new ArrayDeque<>();
     private final int nodes;
+    private final boolean isSafe;
     private final Step upgrade;
     private boolean upgradesNext;
 
@@ -37,6 +38,7 @@ final class Schedule {
     Schedule(long seed, Set<Kind> allowed) {
         this.random = new SplittableRandom(seed);
         this.allowed = allowed;
+        this.isSafe = new SplittableRandom(seed).split().nextBoolean();
         this.nodes = random.nextInt(3, 5);
         var mild = Stream.of(Fault.values()).filter(Fault::suitsRelease).toList();
         this.upgrade = step(mild.get(random.nextInt(mild.size())), Optional.of(Operation.UPGRADE));
@@ -46,6 +48,11 @@ final class Schedule {
     /// Returns the number of permanent nodes. An operation adds one more for a while.
     int nodes() {
         return nodes;
+    }
+
+    /// Whether the cluster gets the safe defaults, once it runs today's version.
+    boolean isSafe() {
+        return isSafe;
     }
 
     boolean upgradesNext() {

@@ -30,6 +30,9 @@ public sealed interface Entry {
     /// The end that was answered to the last [EndInvoked] of this process.
     record EndListed(String process, int partition, long end) implements Entry {}
 
+    /// Retention has deleted the records before this offset. [RetentionRules] judges whether it was allowed to.
+    record StartSeen(int partition, long offset) implements Entry {}
+
     /// What the log holds in the end, when everything is healed: read from its start to its end.
     record FinalRead(int partition, long offset, String value) implements Entry {}
 }

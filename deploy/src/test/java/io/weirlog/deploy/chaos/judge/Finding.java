@@ -15,6 +15,12 @@ public record Finding(Kind kind, String subject, String message) {
         FAILED_BUT_PRESENT,
         /// Acknowledged or read, but missing in the end.
         LOST,
+        /// Retention deleted a record that it had to keep.
+        EXPIRED_EARLY,
+        /// Retention kept a record for minutes after its time.
+        NOT_EXPIRED,
+        /// One replica acknowledged alone, despite the safe defaults.
+        SINGLE_COPY,
         SKIPPED,
         WENT_BACK,
         REORDERED,

@@ -47,6 +47,9 @@ final class HistoryChecker {
         long knownEnd;
         /// One past the largest acknowledged offset.
         long ackedEnd;
+
+        /// The records before this offset need not be there in the end.
+        long start;
     }
 
     private HistoryChecker(int acksMin, Findings findings) {
@@ -73,6 +76,8 @@ final class HistoryChecker {
             case Entry.EndInvoked(var process, var partition) ->
                 endsAtInvocation.put(process + "/" + partition, partition(partition).knownEnd);
             case Entry.EndListed listed -> listed(listed);
+            case Entry.StartSeen(var partition, var offset) ->
+                partition(partition).start = Math.max(partition(partition).start, offset);
             case Entry.FinalRead(var partition, var offset, var value) -> {
                 finalReads++;
                 see(partition, offset, value, "the final read");
@@ -197,7 +202,7 @@ final class HistoryChecker {
                             offset,
                             number);
                 }
-                if (!value.equals(partition.atTheEnd.get(offset))) {
+                if (offset >= partition.start && !value.equals(partition.atTheEnd.get(offset))) {
                     findings.add(
                             Kind.LOST,
                             "%s was seen at offset %d of partition %d and is not there in the end",
@@ -213,7 +218,8 @@ final class HistoryChecker {
             });
             checkFinal(number, partition);
         });
-        if (acks < acksMin || finalReads == 0) {
+        var hasExpired = partitions.values().stream().anyMatch(partition -> partition.start > 0);
+        if (acks < acksMin || (finalReads == 0 && !hasExpired)) {
             findings.add(Kind.VACUOUS, "%d acknowledgements and %d final reads", acks, finalReads);
         }
     }
@@ -223,7 +229,7 @@ final class HistoryChecker {
         var next = -1L;
         var latestOfProcess = new HashMap<String, Long>();
         for (var offset : partition.atTheEnd.keySet()) {
-            if (next >= 0 && offset != next) {
+            if (next >= 0 && offset != next && offset > partition.start) {
                 findings.add(Kind.LOST, "partition %d has offset %d after %d in the end", number, offset, next - 1);
             }
             next = offset + 1;

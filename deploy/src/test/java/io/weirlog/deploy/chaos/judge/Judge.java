@@ -22,6 +22,10 @@ public final class Judge {
                     LogRules.check(recording, ProgressRules.SUCCESSES_MIN, findings);
                     LogRules.checkArchiveWasRead(recording, findings);
                 }
+                case DEFAULTS, RETENTION -> {
+                    LogRules.check(recording, ProgressRules.SUCCESSES_MIN, findings);
+                    RetentionRules.check(recording, evidence.spans(), findings);
+                }
                 case TRANSFERS -> TransferRules.check(recording, findings);
                 case TABLE -> TableRules.check(recording, findings);
                 case QUEUE -> QueueRules.checkOrdered(recording, evidence.spans(), findings);

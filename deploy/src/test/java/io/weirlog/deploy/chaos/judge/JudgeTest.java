@@ -11,7 +11,9 @@ import static io.weirlog.deploy.chaos.judge.SoundRun.row;
 import static io.weirlog.deploy.chaos.judge.SoundRun.value;
 import static io.weirlog.deploy.chaos.judge.SoundRun.version;
 import static io.weirlog.deploy.chaos.judge.Workload.ARCHIVE;
+import static io.weirlog.deploy.chaos.judge.Workload.DEFAULTS;
 import static io.weirlog.deploy.chaos.judge.Workload.QUEUE;
+import static io.weirlog.deploy.chaos.judge.Workload.RETENTION;
 import static io.weirlog.deploy.chaos.judge.Workload.SCHEMAS;
 import static io.weirlog.deploy.chaos.judge.Workload.SHARES;
 import static io.weirlog.deploy.chaos.judge.Workload.STREAM;
@@ -43,6 +45,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// The judge names each kind of spoiled run, and passes everything that the guarantees allow.
 @Tag("side-by-side")
 class JudgeTest {
+    /// The records of a sound run are older than their retention by then.
+    private static final long LATER_MILLIS = 2 * END_MILLIS;
+
     record Spoil(String name, Kind expected, Consumer<SoundRun> apply) {
         @Override
         public String toString() {
@@ -92,6 +97,27 @@ class JudgeTest {
     }
 
     @Test
+    void passesWhatRetentionAndDefaultsMayCause() {
+        var run = new SoundRun();
+        run.in(DEFAULTS).at(LATER_MILLIS).append(COUNT, true, 100, 1).expire(COUNT + 1);
+        safe(run.at(END_MILLIS))
+                .append(COUNT, true, 100, 2)
+                .append(COUNT + 1, false, 1_000, 3)
+                .expire(COUNT + 1);
+        assertEquals(List.of(), Judge.judge(run.evidence()).findings());
+    }
+
+    @Test
+    void aClockStepExcusesOnlyLaterExpiries() {
+        var run = new SoundRun().in(RETENTION).expire(COUNT);
+        run.spans.add(new Span(Span.Type.FAULT, "clock step", "node 1", END_MILLIS, END_MILLIS, 0, ""));
+        assertEquals(List.of(), Judge.judge(run.evidence()).findings());
+        run.spans.removeLast();
+        run.spans.add(new Span(Span.Type.FAULT, "clock step", "node 1", END_MILLIS + 1, END_MILLIS + 1, 0, ""));
+        assertTrue(Judge.judge(run.evidence()).findings().stream().anyMatch(one -> one.kind() == Kind.EXPIRED_EARLY));
+    }
+
+    @Test
     void anOutageCountsInFullForTheFaultInWhichItBegan() {
         var run = new SoundRun().at(130_000).add(new Event.Succeeded(LANE, 100_000));
         assertEquals(
@@ -117,8 +143,38 @@ class JudgeTest {
     }
 
     static Stream<Spoil> spoils() {
-        return Stream.of(logs(), transfers(), tablesAndQueues(), schemas(), progress(), cluster())
+        return Stream.of(logs(), retention(), transfers(), tablesAndQueues(), schemas(), progress(), cluster())
                 .flatMap(List::stream);
+    }
+
+    /// Returns a run whose first records have expired in time, and whose cluster has had the safe defaults since.
+    private static SoundRun safe(SoundRun run) {
+        return run.in(RETENTION).add(new Event.SafeDefaults()).at(LATER_MILLIS).expire(COUNT);
+    }
+
+    private static List<Spoil> retention() {
+        return List.of(
+                new Spoil(
+                        "a young record expired",
+                        Kind.EXPIRED_EARLY,
+                        run -> run.in(RETENTION).expire(COUNT)),
+                new Spoil(
+                        "too few bytes kept",
+                        Kind.EXPIRED_EARLY,
+                        run -> run.in(RETENTION).append(COUNT, false, 999, 3).expire(COUNT)),
+                new Spoil(
+                        "a wrong time without its grace",
+                        Kind.EXPIRED_EARLY,
+                        run -> safe(run).append(COUNT, true, 100, 3).expire(COUNT + 1)),
+                new Spoil(
+                        "a loss after the start",
+                        Kind.LOST,
+                        run -> run.in(DEFAULTS).expire(3).remove(new Entry.FinalRead(0, 3, value(3)))),
+                new Spoil(
+                        "a record kept for ever",
+                        Kind.NOT_EXPIRED,
+                        run -> run.in(RETENTION).at(1_000_000).expire(3)),
+                new Spoil("one safe copy", Kind.SINGLE_COPY, run -> safe(run).append(COUNT, false, 100, 1)));
     }
 
     private static List<Spoil> logs() {

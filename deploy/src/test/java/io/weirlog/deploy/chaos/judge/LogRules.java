@@ -15,9 +15,11 @@ final class LogRules {
                 .entries(Entry.FinalRead.class)
                 .map(Entry.FinalRead::value)
                 .collect(Collectors.toSet());
+        // A record without an offset may be among the expired ones.
+        var hasExpired = recording.entries(Entry.StartSeen.class).anyMatch(start -> start.offset() > 0);
         recording
                 .all(Event.AckedWithoutOffset.class)
-                .filter(acked -> !stored.contains(acked.value()))
+                .filter(acked -> !hasExpired && !stored.contains(acked.value()))
                 .forEach(acked -> findings.add(Kind.LOST, "%s was acknowledged and is not stored", acked.value()));
         findings.count("records", stored.size());
     }

@@ -20,6 +20,7 @@ final class SoundRun {
     static final int COUNT = 24;
     static final long END_MILLIS = COUNT * 10_000L;
     static final Lane LANE = new Lane("client", Activity.WRITES, 0);
+    static final Event.Retention RETENTION = new Event.Retention(100_000, 1_000);
 
     final List<Span> spans = new ArrayList<>(List.of(
             new Span(Span.Type.FAULT, "kill", "node 1", 20_000, 50_000, 30_000, ""),
@@ -41,11 +42,11 @@ final class SoundRun {
 
     SoundRun() {
         for (var each : Workload.values()) {
-            in(each).at(0).add(new Event.Opened(LANE));
+            in(each).at(0).add(new Event.Opened(LANE), RETENTION);
             for (int number = 0; number < COUNT; number++) {
                 at((number + 1) * 10_000L).add(new Event.Succeeded(LANE, 5));
                 switch (each) {
-                    case STREAM, ARCHIVE -> send(number);
+                    case STREAM, ARCHIVE, DEFAULTS, RETENTION -> send(number);
                     case TRANSFERS -> transfer(number);
                     case TABLE -> update(number);
                     case QUEUE, SHARES -> put(number);
@@ -127,6 +128,19 @@ final class SoundRun {
 
     SoundRun add(Entry... entries) {
         return add(Arrays.stream(entries).map(Event.Log::new).toArray(Event[]::new));
+    }
+
+    /// Sends one more record, which the final read finds.
+    SoundRun append(int number, boolean isOld, int bytes, int copies) {
+        add(new Entry.SendInvoked("writer", number, 0, value(number))).add(new Event.Shaped(number, isOld, bytes));
+        add(new Entry.SendAcked("writer", number, number)).add(new Event.Copies(number, copies));
+        return add(new Entry.FinalRead(0, number, value(number)));
+    }
+
+    /// Lets retention delete the records before an offset.
+    SoundRun expire(int start) {
+        events().removeIf(timed -> timed.event() instanceof Event.Log(Entry.FinalRead read) && read.offset() < start);
+        return add(new Entry.StartSeen(0, start));
     }
 
     SoundRun write(Outcome outcome, Item... items) {

@@ -11,7 +11,10 @@ public enum Workload {
     TABLE,
     QUEUE,
     SHARES,
-    SCHEMAS;
+    SCHEMAS,
+    /// A topic without any config.
+    DEFAULTS,
+    RETENTION;
 
     public String label() {
         return name().toLowerCase(Locale.ROOT);

@@ -74,7 +74,11 @@ abstract class Load implements AutoCloseable {
         var wanted = new NewTopic(topic, partitions, target.replicas(), configs)
                 .withConfig("min.insync.replicas", Integer.toString(Math.min(2, target.replicas())))
                 .withConfig("retention.ms", "-1");
-        ensureCreated(topic, () -> client.admin().createTopic(wanted));
+        createTopic(wanted);
+    }
+
+    final void createTopic(NewTopic wanted) {
+        ensureCreated(wanted.name(), () -> client.admin().createTopic(wanted));
     }
 
     /// Creates a queue for the topic of its name.

@@ -1,5 +1,6 @@
 package io.weirlog.deploy.chaos.load;
 
+import io.weirlog.deploy.chaos.judge.Event;
 import io.weirlog.deploy.chaos.judge.Recording;
 import io.weirlog.deploy.chaos.judge.Workload;
 import java.io.IOException;
@@ -14,7 +15,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
 
-/// All workloads at once, with about 15 writes a second together. They need feature level 4.
+/// All workloads at once, with about 20 writes a second together. They need feature level 4.
 public final class Loads implements AutoCloseable {
     /// The only topic of the workloads that may get more partitions.
     public static final String GROWING_TOPIC = StreamLoad.TOPIC;
@@ -64,6 +65,7 @@ public final class Loads implements AutoCloseable {
             case QUEUE -> new OrderedQueueLoad(target, recorder);
             case SHARES -> new ShareLoad(target, recorder);
             case SCHEMAS -> new SchemaLoad(target, recorder);
+            case DEFAULTS, RETENTION -> new RetentionLoad(target, recorder);
         };
         loads.add(load);
         load.create();
@@ -113,6 +115,16 @@ public final class Loads implements AutoCloseable {
     /// Returns whether neither compaction nor retention changes the log with this folder name.
     public static boolean keepsAllBatches(String log) {
         return !log.startsWith(TableLoad.TOPIC) && !log.startsWith(ArchiveLoad.TOPIC);
+    }
+
+    /// Returns whether the log with this folder name may expire wholly, which each replica decides at its own time.
+    public static boolean mayExpire(String log) {
+        return log.startsWith(RetentionLoad.TOPIC_PREFIX);
+    }
+
+    /// Notes in each history that the cluster has the safe defaults from now on.
+    public void noteSafeDefaults() {
+        loads.forEach(load -> load.recorder.add(new Event.SafeDefaults()));
     }
 
     public List<String> skipped() {

@@ -1,5 +1,6 @@
 package io.weirlog.deploy.chaos.load;
 
+import io.weirlog.client.Acknowledgement;
 import io.weirlog.client.Producer;
 import io.weirlog.client.ProducerRecord;
 import io.weirlog.deploy.chaos.judge.Activity;
@@ -13,6 +14,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.common.KafkaException;
 
@@ -57,14 +59,17 @@ final class Sends {
 
     void sendNext(Producer producer, String topic, int partitions) {
         next(partitions).ifPresent(send -> {
-            var _ = producer.send(ProducerRecord.of(topic, send.value()).toPartition(send.partition()))
-                    .whenComplete((answer, failure) -> {
-                        if (failure == null) {
-                            acknowledged(send.number(), answer.offset());
-                        } else {
-                            failed(send.number(), recorder.failed(name, failure));
-                        }
-                    });
+            var _ = send(producer, send, ProducerRecord.of(topic, send.value()));
+        });
+    }
+
+    CompletableFuture<Acknowledgement> send(Producer producer, Send send, ProducerRecord record) {
+        return producer.send(record.toPartition(send.partition())).whenComplete((answer, failure) -> {
+            if (failure == null) {
+                acknowledged(send.number(), answer.offset());
+            } else {
+                failed(send.number(), recorder.failed(name, failure));
+            }
         });
     }
 

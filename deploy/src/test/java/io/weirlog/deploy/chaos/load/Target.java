@@ -37,11 +37,14 @@ public record Target(
     private static final Duration ATTEMPT_TIMEOUT = Duration.ofSeconds(8);
     private static final Duration METADATA_AGE = Duration.ofSeconds(10);
 
-    static final ProducerOptions PRODUCER = ProducerOptions.builder()
-            .requestTimeout(ATTEMPT_TIMEOUT)
-            .deliveryTimeout(TIMEOUT)
-            .maxBlock(TIMEOUT)
-            .build();
+    static final ProducerOptions PRODUCER = producer().build();
+
+    static ProducerOptions.Builder producer() {
+        return ProducerOptions.builder()
+                .requestTimeout(ATTEMPT_TIMEOUT)
+                .deliveryTimeout(TIMEOUT)
+                .maxBlock(TIMEOUT);
+    }
 
     WeirlogClient connectWithToken() {
         return builder(addresses()).token(token).build();
