@@ -3,6 +3,7 @@ package io.weirlog.deploy.chaos.load;
 import io.weirlog.client.ConsumerOptions;
 import io.weirlog.client.Isolation;
 import io.weirlog.client.NewTopic;
+import io.weirlog.client.OffsetOutOfRangeException;
 import io.weirlog.client.PartitionOffset;
 import io.weirlog.client.Producer;
 import io.weirlog.client.QueueSettings;
@@ -145,10 +146,19 @@ abstract class Load implements AutoCloseable {
                 .maxPollRecords(50_000);
         try (var consumer = client.consumer(options.build())) {
             await("the final read of " + topic + " to reach " + ends, () -> {
-                for (var records = consumer.poll(PAUSE);
-                        !records.isEmpty();
-                        records = consumer.poll(Duration.ofMillis(20))) {
-                    records.forEach(record -> rows.add(Rows.of(record)));
+                try {
+                    for (var records = consumer.poll(PAUSE);
+                            !records.isEmpty();
+                            records = consumer.poll(Duration.ofMillis(20))) {
+                        records.forEach(record -> rows.add(Rows.of(record)));
+                    }
+                } catch (OffsetOutOfRangeException e) {
+                    // Retention has overtaken the read. The judge decides whether the records may be missing.
+                    for (var partition : consumer.assignment()) {
+                        consumer.seek(partition, StartAt.earliest());
+                        rows.removeIf(row -> row.partition() == partition.partition());
+                    }
+                    throw e;
                 }
                 return ends.stream()
                         .allMatch(end -> consumer.position(end.partition()).orElse(0)

@@ -48,6 +48,9 @@ final class RetentionLoad extends Load {
     private final String topic;
     private final List<Sends> producers = new ArrayList<>();
 
+    /// The offsets up to which any session of the reader has read, by partition.
+    private final long[] readEnds = new long[PARTITIONS];
+
     RetentionLoad(Target target, Recorder recorder) {
         super(target, recorder);
         this.hasConfigs = recorder.workload() == Workload.RETENTION;
@@ -57,10 +60,16 @@ final class RetentionLoad extends Load {
     @Override
     void create() {
         recorder.add(hasConfigs ? SHORT : DEFAULT);
+        // Segments must close soon, but hundreds of small ones would look like a leak of open files.
         var configs = Map.of(
-                "retention.ms", Long.toString(SHORT.millis()),
-                "retention.bytes", Long.toString(SHORT.bytes()),
-                "segment.bytes", "4096");
+                "retention.ms",
+                Long.toString(SHORT.millis()),
+                "retention.bytes",
+                Long.toString(SHORT.bytes()),
+                "segment.bytes",
+                "16384",
+                "segment.ms",
+                "20000");
         createTopic(new NewTopic(topic, PARTITIONS, target.replicas(), hasConfigs ? configs : Map.of()));
     }
 
@@ -122,7 +131,11 @@ final class RetentionLoad extends Load {
                     }
                     positions[record.partition()] = record.offset() + 1;
                     recorder.add(new Entry.Polled(lane.client(), record.partition(), record.offset(), value));
-                    recorder.received(lane, new Item("", value));
+                    // A record that is read again would count its whole age as an outage.
+                    if (record.offset() >= readEnds[record.partition()]) {
+                        readEnds[record.partition()] = record.offset() + 1;
+                        recorder.received(lane, new Item("", value));
+                    }
                 }
             }
         }
