@@ -13,6 +13,7 @@ enum Operation implements Kind {
     EVACUATED_DISK,
     MORE_PARTITIONS,
     RESTORED_TOPIC,
+    UNDONE_MISTAKE,
     TENDED_QUEUE,
     NEW_CERTIFICATES,
     NEW_PASSWORD,

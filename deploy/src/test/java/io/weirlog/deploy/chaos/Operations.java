@@ -61,6 +61,7 @@ final class Operations {
             case EVACUATED_DISK -> evacuate(1 + random.nextInt(nodes.permanent().size()), random.nextInt(2));
             case MORE_PARTITIONS -> addPartition();
             case RESTORED_TOPIC -> deleteAndRestore("restored-" + random.nextInt(1_000_000));
+            case UNDONE_MISTAKE -> new TrashOperations(stage, episode, random).makeAndUndoMistake();
             case TENDED_QUEUE -> new QueueOperations(stage, random).tend();
             case NEW_CERTIFICATES -> access.renewCertificates();
             case NEW_PASSWORD -> access.changePassword();
