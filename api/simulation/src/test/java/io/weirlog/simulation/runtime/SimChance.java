@@ -18,7 +18,9 @@ public final class SimChance {
 
     @Replaces(UUID.class)
     public static UUID randomUUID() {
-        return new UUID(current().random().nextLong(), current().random().nextLong());
+        // A random UUID has version 4. Other versions mark the topics from the trash.
+        long high = (current().random().nextLong() & ~0xF000L) | 0x4000L;
+        return new UUID(high, current().random().nextLong());
     }
 
     @Replaces(ThreadLocalRandom.class)
