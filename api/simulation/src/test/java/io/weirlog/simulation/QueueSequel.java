@@ -32,6 +32,8 @@ import java.util.function.BooleanSupplier;
 final class QueueSequel {
     private static final String BURIED = "buried";
     private static final String DELAYED = "delayed";
+    /// The time that a checkpoint usually needs to scan the delayed records.
+    private static final long SCAN_MILLIS = 100;
 
     private final Aftermath scene;
     private final SimQueues lost;
@@ -108,7 +110,8 @@ final class QueueSequel {
         return owed;
     }
 
-    /// A10: returns the jobs that were delayed before the checkpoint, and whose delivery its uploads lack.
+    /// A10: returns the jobs that still waited after a scan, and whose delivery the checkpoint's uploads lack.
+    /// A job that was delivered before any scan is an ordinary record, which only an upload saves.
     private List<String> owedDelayed() {
         var origin = site.topic(NAME).archive().origin().orElseThrow();
         var checkpoints = new CheckpointPort(site.store.ever, origin.backup());
@@ -119,6 +122,7 @@ final class QueueSequel {
         var topic = image.topic(origin.source()).orElseThrow();
         return lost.oracle.jobs().stream()
                 .filter(job -> job.delayedIndex < image.index() && !job.lives.isEmpty())
+                .filter(job -> job.dueWallMillis > checkpoints.firstMillisAfter(job.delayedIndex) + SCAN_MILLIS)
                 .filter(job -> !lost.oracle.operator.mayBeCompacted(
                         job.lives.firstEntry().getValue()))
                 .filter(job -> !job.lives.firstKey().isLetter())

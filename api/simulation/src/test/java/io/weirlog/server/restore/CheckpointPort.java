@@ -28,6 +28,15 @@ public record CheckpointPort(ObjectStore store, String backup) {
         return newest(keys().stream().filter(key -> key.id().equals(id)).toList());
     }
 
+    /// Returns the time of the first checkpoint with later metadata than this index. There must be one.
+    public long firstMillisAfter(long metadataIndex) {
+        return keys().stream()
+                .filter(key -> key.id().metadataIndex() > metadataIndex)
+                .mapToLong(key -> key.time().toEpochMilli())
+                .min()
+                .orElseThrow();
+    }
+
     /// Whether a checkpoint has a complete scan of the delayed records (A10).
     public boolean hasAllDelays(CheckpointId id) {
         var delays = read(keys().stream().filter(key -> key.id().equals(id)).toList())
