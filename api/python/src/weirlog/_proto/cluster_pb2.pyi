@@ -172,6 +172,18 @@ class BrokerScrub(_message.Message):
     unread_partitions: _containers.RepeatedScalarFieldContainer[int]
     def __init__(self, broker_id: _Optional[int] = ..., replicas_left: _Optional[int] = ..., read_bytes: _Optional[int] = ..., damage: _Optional[_Iterable[_Union[ScrubDamage, _Mapping]]] = ..., damage_total: _Optional[int] = ..., unread_partitions: _Optional[_Iterable[int]] = ...) -> None: ...
 
+class BrokerStanding(_message.Message):
+    __slots__ = ["address", "broker_id", "demoted", "fenced"]
+    ADDRESS_FIELD_NUMBER: _ClassVar[int]
+    BROKER_ID_FIELD_NUMBER: _ClassVar[int]
+    DEMOTED_FIELD_NUMBER: _ClassVar[int]
+    FENCED_FIELD_NUMBER: _ClassVar[int]
+    address: str
+    broker_id: int
+    demoted: bool
+    fenced: bool
+    def __init__(self, broker_id: _Optional[int] = ..., address: _Optional[str] = ..., fenced: bool = ..., demoted: bool = ...) -> None: ...
+
 class CheckHealthRequest(_message.Message):
     __slots__ = ["production"]
     PRODUCTION_FIELD_NUMBER: _ClassVar[int]
@@ -661,6 +673,22 @@ class UpgradeClusterResponse(_message.Message):
     metadata_index: int
     newer_levels: _containers.RepeatedCompositeFieldContainer[FeatureLevel]
     def __init__(self, feature_level_before: _Optional[int] = ..., feature_level: _Optional[int] = ..., metadata_index: _Optional[int] = ..., newer_levels: _Optional[_Iterable[_Union[FeatureLevel, _Mapping]]] = ...) -> None: ...
+
+class WatchBrokersRequest(_message.Message):
+    __slots__ = []
+    def __init__(self) -> None: ...
+
+class WatchBrokersResponse(_message.Message):
+    __slots__ = ["broker_id", "brokers", "cut_off", "metadata_index"]
+    BROKERS_FIELD_NUMBER: _ClassVar[int]
+    BROKER_ID_FIELD_NUMBER: _ClassVar[int]
+    CUT_OFF_FIELD_NUMBER: _ClassVar[int]
+    METADATA_INDEX_FIELD_NUMBER: _ClassVar[int]
+    broker_id: int
+    brokers: _containers.RepeatedCompositeFieldContainer[BrokerStanding]
+    cut_off: bool
+    metadata_index: int
+    def __init__(self, broker_id: _Optional[int] = ..., cut_off: bool = ..., metadata_index: _Optional[int] = ..., brokers: _Optional[_Iterable[_Union[BrokerStanding, _Mapping]]] = ...) -> None: ...
 
 class ProductionStatus(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):
     __slots__ = []

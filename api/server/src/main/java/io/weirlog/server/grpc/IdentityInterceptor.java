@@ -6,20 +6,26 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
+import io.weirlog.common.BrokerId;
 import io.weirlog.server.request.ServiceBuilder;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.wire.Problems;
 import java.util.function.Supplier;
 
-/// Names the cluster's identity in each response, and refuses the calls that name another cluster. It runs before
-/// the login, because a client of another cluster would otherwise learn only that its credentials are wrong.
+/// Names the broker and the cluster's identity in each response, and refuses the calls that name another cluster. It
+/// runs before the login, because a client of another cluster would otherwise learn only that its credentials are
+/// wrong.
 ///
+/// @param brokerId tells a client behind a load balancer which of its calls a broker's fencing concerns
 /// @param identity supplies empty text below feature level 4
-public record IdentityInterceptor(String clusterId, Supplier<String> identity) implements ServerInterceptor {
+public record IdentityInterceptor(String clusterId, BrokerId brokerId, Supplier<String> identity)
+        implements ServerInterceptor {
     private static final Metadata.Key<String> HEADER =
             Metadata.Key.of("weirlog-cluster-identity", Metadata.ASCII_STRING_MARSHALLER);
     private static final Metadata.Key<String> ID_HEADER =
             Metadata.Key.of("weirlog-cluster-id", Metadata.ASCII_STRING_MARSHALLER);
+    private static final Metadata.Key<String> BROKER_HEADER =
+            Metadata.Key.of("weirlog-broker-id", Metadata.ASCII_STRING_MARSHALLER);
 
     @Override
     public <Q, R> ServerCall.Listener<Q> interceptCall(
@@ -33,14 +39,14 @@ public record IdentityInterceptor(String clusterId, Supplier<String> identity) i
         if (wanted != null && !wanted.equals(own)) {
             return refuse(call, "identity");
         }
-        if (own.isEmpty()) {
-            return next.startCall(call, headers);
-        }
         return next.startCall(
                 new ForwardingServerCall.SimpleForwardingServerCall<>(call) {
                     @Override
                     public void sendHeaders(Metadata answer) {
-                        answer.put(HEADER, own);
+                        answer.put(BROKER_HEADER, Integer.toString(brokerId.value()));
+                        if (!own.isEmpty()) {
+                            answer.put(HEADER, own);
+                        }
                         super.sendHeaders(answer);
                     }
                 },

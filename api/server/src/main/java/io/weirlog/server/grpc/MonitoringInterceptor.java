@@ -22,11 +22,14 @@ import java.util.function.Consumer;
 /// Puts each call's [RequestOrigin] into its context, limits the open calls of each address, and measures the calls.
 public final class MonitoringInterceptor implements ServerInterceptor {
     private final RequestMonitor monitor;
-    private final AddressShares peers;
+    private final AddressShares calls;
+    /// Background calls have the same limit once more, so that they never displace a program's calls.
+    private final AddressShares backgroundCalls;
 
     public MonitoringInterceptor(RequestMonitor monitor, NodeConfig.Limits limits) {
         this.monitor = monitor;
-        this.peers = new AddressShares(limits.clients().callsPerAddressMax());
+        this.calls = new AddressShares(limits.clients().callsPerAddressMax());
+        this.backgroundCalls = new AddressShares(limits.clients().callsPerAddressMax());
     }
 
     @Override
@@ -37,11 +40,14 @@ public final class MonitoringInterceptor implements ServerInterceptor {
         // Methods without a login have their own limit, and do not count against the limit of their address.
         var client = Optional.of(origin.client())
                 .filter(_ -> arriving.filter(InboundRequest::isOpen).isEmpty());
+        var isBackground = RpcTable.isBackground(call.getMethodDescriptor());
+        var peers = isBackground ? backgroundCalls : calls;
         if (!peers.tryTake(client, 1)) {
             monitor.callRefused();
             return ClientConnections.refuse(call, "calls that one address has open (client.max.calls.per.address)");
         }
-        var measured = monitor.callOpened(call.getMethodDescriptor(), origin);
+        Consumer<Status.Code> measured =
+                isBackground ? _ -> {} : monitor.callOpened(call.getMethodDescriptor(), origin);
         var over = new AtomicBoolean();
         // A call may seem to end twice: a client can cancel it while it is being answered.
         Consumer<Status.Code> ended = code -> {

@@ -76,6 +76,12 @@ public final class RpcTable {
         return row != null && row.kind() == Rpc.Kind.OPEN;
     }
 
+    /// Returns whether libraries make this call by themselves, so that it is no part of a program's activity.
+    static boolean isBackground(MethodDescriptor<?, ?> method) {
+        return method.getFullMethodName()
+                .equals(ClusterServiceGrpc.getWatchBrokersMethod().getFullMethodName());
+    }
+
     public static List<Rpc> table() {
         return TABLE;
     }
@@ -137,6 +143,8 @@ public final class RpcTable {
                         ClusterServiceGrpc.getDescribeClusterMethod(),
                         LOGIN + "; DESCRIBE topic for each",
                         _ -> identity()),
+                Rpc.monitoring(ClusterServiceGrpc.getWatchBrokersMethod(), LOGIN, _ -> identity())
+                        .withoutQuota(),
                 Rpc.monitoring(
                         ClusterServiceGrpc.getDescribeHistoryMethod(),
                         "DESCRIBE topic or DESCRIBE group, if it names one; sums leave out hidden topics",

@@ -31,7 +31,8 @@ public final class UserMetricsInterceptor implements ServerInterceptor {
     public <Q, R> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
         var origin = RequestOrigin.current();
-        if (countedElsewhere.contains(origin.client().listener())) {
+        if (countedElsewhere.contains(origin.client().listener())
+                || RpcTable.isBackground(call.getMethodDescriptor())) {
             return next.startCall(call, headers);
         }
         var answering = new SimpleForwardingServerCall<>(call) {

@@ -17,6 +17,7 @@ import io.weirlog.server.partition.TopicSettings;
 import io.weirlog.server.peer.BrokerFanOut;
 import io.weirlog.server.peer.NodeIdentity;
 import io.weirlog.server.peer.TopicOpenings;
+import io.weirlog.server.peer.Verdicts;
 import io.weirlog.server.relay.Relay;
 import java.time.InstantSource;
 import java.util.concurrent.ExecutorService;
@@ -41,6 +42,7 @@ final class BrokerContext {
     final BrokerMetadataPublisher publisher;
     final TopicLookup topics;
     final OpenStreams streams;
+    final Verdicts verdicts;
     final RequestMonitor monitor;
     final Relay relay;
     final TopicOpenings openings;
@@ -68,6 +70,7 @@ final class BrokerContext {
         settings = new TopicSettings(config.logs().producerExpiration());
         publisher = new BrokerMetadataPublisher(config.nodeId(), partitions, settings);
         streams = resources.opened(new OpenStreams());
+        verdicts = new Verdicts(streams::later);
         facts = new NodeFacts(identity.clusterId(), config.nodeId(), BuildInfo.VERSION, config.limits());
         topics = new TopicLookup(metadata.feed(), config.nodeId(), metadata::caughtUp, executor);
         monitor = resources.opened(new RequestMonitor(config.nodeId(), config.limits(), registry));

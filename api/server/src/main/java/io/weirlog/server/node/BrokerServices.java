@@ -113,6 +113,7 @@ final class BrokerServices implements AutoCloseable {
         context.storage.registered(epoch);
         data.producerIds.registered(epoch);
         var feed = context.metadata.feed();
+        owner.opened(feed.subscribe(context.verdicts));
         owner.opened(feed.subscribe(context.publisher));
         owner.opened(feed.subscribe(recovery));
         context.topics.listeners().forEach(listener -> owner.opened(feed.subscribe(listener)));

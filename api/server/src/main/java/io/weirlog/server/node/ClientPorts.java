@@ -137,7 +137,9 @@ final class ClientPorts implements AutoCloseable {
                 new ConnectionQuotaInterceptor(limits.users(), chargedElsewhere),
                 access.interceptor(dependencies.executor()),
                 new IdentityInterceptor(
-                        offer.facts().clusterId(), () -> offer.topics().image().clusterIdentity()),
+                        offer.facts().clusterId(),
+                        config.nodeId(),
+                        () -> offer.topics().image().clusterIdentity()),
                 new UserMetricsInterceptor(monitor.users(), chargedElsewhere),
                 new MonitoringInterceptor(monitor, config.limits()),
                 connections);

@@ -9,6 +9,7 @@ import io.weirlog.server.config.LagDetail;
 import io.weirlog.server.delay.DelayMeters;
 import io.weirlog.server.delay.DelayedCounts;
 import io.weirlog.server.explain.TroubleTimes;
+import io.weirlog.server.grpc.admin.BrokerWatches;
 import io.weirlog.server.grpc.admin.ClusterApi;
 import io.weirlog.server.grpc.admin.ExplainApi;
 import io.weirlog.server.grpc.admin.RecoveryApi;
@@ -113,10 +114,18 @@ final class StatusServices implements BrokerPart {
         var recovery = new RecoveryApi(broker.topics, reports, metadata.requests(), broker.executor);
         forClients = List.of(
                 queues.definition(),
-                cluster.definition(),
+                cluster.definition(watches(broker)),
                 explain.definition(),
                 quorum.definition(),
                 recovery.definition());
+    }
+
+    private static BrokerWatches watches(BrokerContext broker) {
+        var watches =
+                new BrokerWatches(broker.config.nodeId(), broker.verdicts, broker.topics::image, broker.streams::later);
+        broker.resources.opened(broker.verdicts.subscribe(watches));
+        broker.streams.opened(watches);
+        return watches;
     }
 
     private static void startMeters(BrokerContext broker, CoordinatorServices coordinators) {

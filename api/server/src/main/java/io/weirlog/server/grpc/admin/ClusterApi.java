@@ -1,6 +1,7 @@
 package io.weirlog.server.grpc.admin;
 
 import io.grpc.ServerServiceDefinition;
+import io.grpc.stub.ServerCalls;
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.metadata.MetadataClient;
@@ -108,9 +109,12 @@ public final class ClusterApi {
         this.archiveRepairs = new ArchiveRepairs(topics, observations);
     }
 
-    public ServerServiceDefinition definition() {
+    public ServerServiceDefinition definition(BrokerWatches watches) {
         return new ServiceBuilder(ClusterServiceGrpc.getServiceDescriptor())
                 .async(ClusterServiceGrpc.getDescribeClusterMethod(), this::describeCluster)
+                .add(
+                        ClusterServiceGrpc.getWatchBrokersMethod(),
+                        ServerCalls.asyncServerStreamingCall((_, responses) -> watches.open(responses)))
                 .async(ClusterServiceGrpc.getCheckHealthMethod(), this::checkHealth)
                 .async(ClusterServiceGrpc.getCheckStopMethod(), this::checkStop)
                 .async(ClusterServiceGrpc.getDescribeHistoryMethod(), history::describeHistory)
