@@ -5,13 +5,16 @@ import type { ClientOptions } from './options';
 import { within } from './waiting';
 
 export const CONNECT_MS = 5000;
+/**
+ * TCP probes a connection after this silence. gRPC's pings would not do: Node.js cannot send one after a GOAWAY, which
+ * proxies send routinely, and gRPC then ends all calls of the connection.
+ */
+const KEEPALIVE_MS = 30_000;
 
 const CHANNEL_OPTIONS: grpc.ChannelOptions = {
   'grpc.primary_user_agent': 'weirlog-node',
   'grpc.max_receive_message_length': 257 << 20,
   'grpc-node.flow_control_window': 4 << 20,
-  'grpc.keepalive_time_ms': 30_000,
-  'grpc.keepalive_timeout_ms': 10_000,
   // Only the cluster knows whether a request may be repeated.
   'grpc.enable_retries': 0,
   // A new channel must not inherit the reconnection delay of a failed one.
@@ -71,7 +74,7 @@ export class Channel {
       const secure = connector.connect.bind(connector);
       connector.connect = (socket) => {
         this.#sockets.add(socket.once('close', () => this.#sockets.delete(socket)));
-        return secure(socket);
+        return secure(socket.setKeepAlive(true, KEEPALIVE_MS));
       };
       return connector;
     };

@@ -91,14 +91,10 @@ export class Cluster {
     return at > this.#createdAt && performance.now() > at + INTERRUPTED_MS;
   }
 
-  /** Returns false for an address that is unknown, has failed lately, or leads to another cluster. */
-  usable(address: string): boolean {
-    return this.#addresses.isUsable(address, performance.now());
-  }
-
-  /** Returns the connection to this very broker, if it is usable. */
+  /** Returns the connection to this very broker, unless it is unknown, has failed lately, or is of another cluster. */
   direct(address: string): Connection | undefined {
-    return this.usable(address) ? this.#connection(address) : undefined;
+    const usable = !this.#life.signal.aborted && this.#addresses.isUsable(address, performance.now());
+    return usable ? this.#connection(address) : undefined;
   }
 
   call<M extends Method>(method: M, request: Request<M>, options?: RetryOptions): Promise<Response<M>> {
@@ -120,10 +116,12 @@ export class Cluster {
     let prefer = options.prefer ?? '';
     for (let failures = 1; ; failures++) {
       const address = this.#addresses.choose(prefer, performance.now());
+      let connection;
       try {
         signal.throwIfAborted();
+        connection = this.#connection(address);
         const limits = { deadline: Math.min(deadline, performance.now() + attemptMs), signal };
-        return await attempt(this.#connection(address), limits);
+        return await attempt(connection, limits);
       } catch (thrown) {
         let error = asFailure(thrown);
         // A stranger at an advertised address must not turn an outage into a final failure.
@@ -132,7 +130,7 @@ export class Cluster {
         const delayMs = backoffMs(failures, error);
         uncertain ||= error.outcome === 'UNKNOWN';
         if (error.reason === 'TIMED_OUT') attemptMs *= 2;
-        this.failed(address, error);
+        if (connection) this.failed(connection, error);
         if (OF_STALE_BROKER.has(error.reason) && failures >= STALE_REFUSALS_MAX) prefer = this.#addresses.after(address, now);
         const mayPass = isTransient(error)
           || (OF_LAG.has(error.reason) && now - began < METADATA_LAG_MS)
@@ -161,9 +159,10 @@ export class Cluster {
     }
   }
 
-  /** Sends the next requests elsewhere if the error concerns the broker itself. */
-  failed(address: string, error: WeirlogError): void {
-    if (!OF_BROKER.has(error.reason)) return;
+  /** Sends the next requests elsewhere if the error concerns the broker itself. It says nothing about a newer connection. */
+  failed(connection: Connection, error: WeirlogError): void {
+    const { address } = connection;
+    if (!OF_BROKER.has(error.reason) || this.#connections.get(address) !== connection) return;
     this.#addresses.failed(address, performance.now());
     this.#disconnect(address);
   }
@@ -224,14 +223,16 @@ export class Cluster {
 
   #connection(address: string): Connection {
     this.#life.signal.throwIfAborted();
-    const connection = this.#connections.get(address)
-      ?? new Connection(address, this.#options, this.#life.signal, this.#addresses);
+    const current = this.#connections.get(address);
+    if (current && !current.isLost) return current;
+    current?.retire();
+    const connection = current?.successor() ?? new Connection(address, this.#options, this.#life.signal, this.#addresses);
     this.#connections.set(address, connection);
     return connection;
   }
 
   #disconnect(address: string): void {
-    this.#connections.get(address)?.close();
+    this.#connections.get(address)?.retire();
     this.#connections.delete(address);
   }
 }

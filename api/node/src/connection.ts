@@ -19,7 +19,10 @@ export interface Limits {
   signal: AbortSignal;
 }
 
-/** The channel to one broker, and the login there. No request is sent before the broker has named its cluster. */
+/**
+ * One channel to an address, and the login there. No request is sent before the broker has named its cluster.
+ * Behind a load balancer the calls of one channel may reach different brokers, so one can fail while the others go on.
+ */
 export class Connection {
   readonly #options: ClientOptions;
   readonly #addresses: Addresses;
@@ -29,12 +32,25 @@ export class Connection {
   #cluster?: ClusterName;
   #connecting?: Promise<void>;
   #session?: string;
-  #closed = false;
+  #calls = 0;
+  #retired = false;
 
   constructor(readonly address: string, options: ClientOptions, life: AbortSignal, addresses: Addresses) {
     this.#options = options;
     this.#life = life;
     this.#addresses = addresses;
+  }
+
+  /** The channel has had a connection, and takes no more calls. */
+  get isLost(): boolean {
+    return this.#channel?.established === true && !this.#channel.isUsable;
+  }
+
+  /** Returns a connection with a new channel, which continues this one's login. */
+  successor(): Connection {
+    const next = new Connection(this.address, this.#options, this.#life, this.#addresses);
+    next.#session = this.#session;
+    return next;
   }
 
   async call<M extends Method>(method: M, request: Request<M>, limits: Limits): Promise<Response<M>> {
@@ -52,10 +68,19 @@ export class Connection {
     }
   }
 
-  /** Calls in flight continue. */
-  close(): void {
-    this.#closed = true;
-    this.#channel?.close();
+  /** Closes the channel after the last of the program's calls. */
+  retire(): void {
+    this.#retired = true;
+    if (this.#calls === 0 || !this.#channel?.established) this.#channel?.close();
+  }
+
+  /** Counts a call, and returns the function for its end. */
+  #begin(): () => void {
+    this.#calls++;
+    return () => {
+      this.#calls--;
+      if (this.#retired) this.retire();
+    };
   }
 
   /** Connects before a request is sent, so that a write to an unreachable broker has a certain outcome. */
@@ -74,10 +99,10 @@ export class Connection {
   async #connect(): Promise<void> {
     const limits = () => ({ deadline: performance.now() + CONNECT_MS, signal: this.#life });
     this.#cluster = undefined;
-    if (!this.#channel?.established || !this.#channel.isUsable) {
+    if (!this.#channel?.established) {
       this.#channel?.close();
       this.#channel = await Channel.open(this.address, this.#options.tls, this.#life);
-      if (this.#closed) this.#channel.close();
+      if (this.#retired) this.#channel.close();
     }
     const expected = this.#addresses.expectedAt(this.address);
     if (this.#options.user !== undefined && this.#session === undefined) {
@@ -111,19 +136,22 @@ export class Connection {
     return new Promise<Response<M>>((resolve, reject) => {
       const call = this.#client.makeUnaryRequest(...codec(method), request, headers, options, (error, response) => {
         forget();
+        ended();
         if (!error) return resolve(response!);
         if (error.code === grpc.status.CANCELLED && performance.now() > deadline - DEADLINE_SLACK_MS) {
           error.code = grpc.status.DEADLINE_EXCEEDED;
         }
         reject(signal.aborted ? amended(signal.reason, { outcome: 'UNKNOWN' }) : this.#explain(error, method));
       });
+      const ended = this.#begin();
       const forget = onAbort(signal, () => call.cancel());
     });
   }
 
   #stream<M extends Method>(method: M, headers: grpc.Metadata): Stream<M> {
     const call = this.#client.makeBidiStreamRequest(...codec(method), headers);
-    const stream = new Stream<M>(this.address, call, (end) => this.#explain(end, method));
+    const stream = new Stream<M>(this, call, (end) => this.#explain(end, method));
+    void stream.ended.then(this.#begin());
     void stream.ended.then(onAbort(this.#life, () => stream.cancel(asFailure(this.#life.reason))));
     return stream;
   }

@@ -1,4 +1,5 @@
 import type { Cluster } from './cluster';
+import type { Connection } from './connection';
 import { type Arrival, type ConsumeCall, ConsumeStream, toRequest } from './consume-stream';
 import { type Settings, toInitial } from './consumer-options';
 import type { ConsumeResponse, Leader, PreferredReplica } from './contract';
@@ -17,6 +18,7 @@ const UPDATE_MS_MAX = 5000;
 
 /** The stream to a source, from the moment that it is asked for. */
 interface Link {
+  readonly connection: Connection;
   readonly life: AbortController;
   readonly expectedBy: number;
   stream?: ConsumeStream;
@@ -197,21 +199,22 @@ export class Routes {
   #linkFor({ reading, source, follower, needsHome, retryAt }: Route, now: number): Link | undefined {
     const address = follower ?? source;
     if (!address || needsHome || now < retryAt || now >= this.#leaseEnd) return undefined;
-    if (!this.#links.has(address) && this.cluster.usable(address)) {
-      const link = { life: lifetime(), expectedBy: now + CONNECT_MS };
+    const connection = this.#links.has(address) ? undefined : this.cluster.direct(address);
+    if (connection) {
+      const link = { connection, life: lifetime(), expectedBy: now + CONNECT_MS };
       this.#links.set(address, link);
-      void this.#serve(address, link, reading).catch((error) => this.#broken(address, link, asFailure(error)));
+      void this.#serve(link, reading).catch((error) => this.#broken(address, link, asFailure(error)));
     }
     return this.#links.get(address);
   }
 
   /** Opens a link's stream, and throws the cause of its end. */
-  async #serve(address: string, link: Link, first: Reading): Promise<void> {
+  async #serve(link: Link, first: Reading): Promise<void> {
     const { signal } = link.life;
     const partitions = { partitions: [toRequest(first)] };
     const initial = { ...toInitial(this.cluster.clientId, this.settings), partitions, routing: 'ROUTING_LEADER_ONLY' } as const;
     const limits = { deadline: performance.now() + this.cluster.timeoutMs, signal };
-    const [call] = await this.cluster.direct(address)!.open('ConsumerService/Consume', { initial }, limits);
+    const [call] = await link.connection.open('ConsumerService/Consume', { initial }, limits);
     if (signal.aborted) return call.cancel();
     const stream = (link.stream = new ConsumeStream(call, false));
     this.#streams.add(stream);
@@ -221,7 +224,7 @@ export class Routes {
 
   #broken(address: string, link: Link, error: WeirlogError): void {
     if (link.life.signal.aborted) return;
-    this.cluster.failed(address, error);
+    this.cluster.failed(link.connection, error);
     this.cluster.counters.retries++;
     this.#unlink(address);
     for (const route of this.#routes.values()) {

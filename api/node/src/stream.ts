@@ -1,4 +1,5 @@
 import type { ClientDuplexStream, StatusObject } from '@grpc/grpc-js';
+import type { Connection } from './connection';
 import { failure, type WeirlogError } from './errors';
 import { Condition, within } from './waiting';
 import type { Method, Request, Response } from './wire';
@@ -20,11 +21,11 @@ export class Stream<M extends Method> {
   readonly #changed = new Condition();
   // The watchdog counts ticks instead of time, so a program that blocks the event loop keeps its stream.
   readonly #watchdog = setInterval(() => {
-    if (++this.#silentSeconds > SILENT_SECONDS_MAX) this.cancel(failure('UNREACHABLE', `${this.address} is silent`));
+    if (++this.#silentSeconds > SILENT_SECONDS_MAX) this.cancel(failure('UNREACHABLE', `${this.connection.address} is silent`));
   }, 1000).unref();
 
   constructor(
-    readonly address: string,
+    readonly connection: Connection,
     call: ClientDuplexStream<Request<M>, Response<M>>,
     explain: (end: StatusObject) => WeirlogError,
   ) {
@@ -66,7 +67,7 @@ export class Stream<M extends Method> {
     await within(this.ended, FINISH_MS, 'ending a stream').catch(() => this.cancel());
   }
 
-  cancel(error = failure('UNREACHABLE', `the stream to ${this.address} has ended`)): void {
+  cancel(error = failure('UNREACHABLE', `the stream to ${this.connection.address} has ended`)): void {
     if (this.#error) return;
     this.#error = error;
     clearInterval(this.#watchdog);

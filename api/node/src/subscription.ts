@@ -222,7 +222,7 @@ export class Subscription {
     // The ended stream stays, so that each further poll or commit throws the error too.
     if (!mayPass) throw error;
     this.cluster.counters.retries++;
-    this.cluster.failed(routes.call.address, error);
+    this.cluster.failed(routes.call.connection, error);
     this.#routes = undefined;
     this.#reopen(backoffMs(++this.#losses, error));
   }

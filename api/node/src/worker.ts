@@ -118,7 +118,7 @@ export class Worker {
     this.#flushSoon();
     const error = await stream.ended.finally(onAbort(signal, () => stream.cancel(closed('worker'))));
     this.#stream = undefined;
-    this.cluster.failed(stream.address, error);
+    this.cluster.failed(stream.connection, error);
     return error;
   }
 

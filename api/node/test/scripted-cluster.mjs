@@ -34,6 +34,8 @@ class ScriptedCluster {
   addresses = [];
   servers = [];
   streams = new Set();
+  /** The `id` and the `call` of each `Work` stream so far. */
+  workers = [];
 
   /** Sets fields, and lets the streams react. */
   change(fields = {}) {
@@ -85,6 +87,10 @@ class ScriptedCluster {
       call.on('data', (request) => this.#receive(stream, request));
       call.on('end', () => this.streams.delete(stream) && call.end()).on('cancelled', () => this.streams.delete(stream));
     });
+    serve('QueueService', 'Work', 'bidi', (call) => call.once('data', () => {
+      this.workers.push({ id, call });
+      call.write({ initial: {} });
+    }));
     const port = await promisify(server.bindAsync).call(server, '127.0.0.1:0', grpc.ServerCredentials.createInsecure());
     this.addresses[id] = `127.0.0.1:${port}`;
   }
