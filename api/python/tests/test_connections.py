@@ -155,6 +155,25 @@ class TlsTest(FakeBrokerTest):
         self.broker.start(credentials)
         self.assertEqual(2, sent.result().offset)
 
+    def test_renewed_files_end_no_call_beside_a_failed_one(self) -> None:
+        folder = Path(self.enterContext(tempfile.TemporaryDirectory()))
+        tls, credentials = certify(folder)
+        self.broker = self.start_broker(credentials=credentials)
+        client, release = self.client(tls=tls), threading.Event()
+        self.addCleanup(release.set)
+        self.broker.before["Append"] = lambda _: release.wait(DEADLINE)
+        self.broker.before["Put"] = lambda call: (
+            self.broker.before.pop("Put"),
+            call.abort(grpc.StatusCode.UNAVAILABLE, "a balancer has lost one broker"),
+        )
+        with ThreadPoolExecutor(1) as threads:
+            appended = threads.submit(client.append, "t", 0, ["a"])
+            until(lambda: "Append" in self.broker.calls)
+            (folder / "crt").write_text((folder / "crt").read_text() + "\n")
+            client.put("q", "b")
+            release.set()
+            self.assertEqual(0, appended.result().offset)
+
     def test_a_process_without_other_calls_reconnects_after_an_outage(self) -> None:
         folder = Path(self.enterContext(tempfile.TemporaryDirectory()))
         _, credentials = certify(folder)

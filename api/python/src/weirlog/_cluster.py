@@ -73,6 +73,8 @@ class Cluster:
         self._same_cluster = same_cluster
         self._login = login
         self._connections: dict[str, Connection] = {}
+        # These include the retired connections that still have calls.
+        self._open: set[Connection] = set()
         self._failed_at: dict[str, float] = {}
         self._foreign_at: dict[str, float] = {}
         self._warned_at: dict[str, float] = {}
@@ -175,8 +177,9 @@ class Cluster:
     def close(self) -> None:
         self._closed.set()
         self._login.close()
-        while self._connections:
-            self._connections.popitem()[1].close()
+        self._connections.clear()
+        for connection in list(self._open):
+            connection.close()
 
     async def _may_be_visible(self, topic: str, deadline: float) -> bool:
         """Returns whether another lookup may find a topic that the metadata has left out.
@@ -241,7 +244,7 @@ class Cluster:
         # A channel reconnects by itself, but always with its first certificate.
         broken = failure.reason in ("UNAVAILABLE", "TLS_FAILED", "LOGIN_EXPIRED")
         if broken and self._connections.get(to.address) is to and to.tls_files != self.transport.tls_files():
-            self._connections.pop(to.address).close()
+            self._connections.pop(to.address).retire()
 
     def _on_mismatch(self, to: Connection, failure: Failure) -> None:
         """Has every broker asked again for its cluster, which may have been made anew."""
@@ -269,7 +272,7 @@ class Cluster:
         if not self.bootstrap_only:
             self._addresses = list(dict.fromkeys(self._bootstrap + [broker.address for broker in found.brokers]))
         for gone in self._connections.keys() - {to.address, *self._addresses}:
-            self._connections.pop(gone).close()
+            self._connections.pop(gone).retire()
             self._failed_at.pop(gone, None)
             self._foreign_at.pop(gone, None)
         return found
@@ -300,5 +303,6 @@ class Cluster:
             own = [one for one in self._addresses if monotonic() - self._foreign_at.get(one, -inf) >= _AVOID_SECONDS]
             address = min(own, key=lambda one: self._failed_at.get(one, -inf))
         if address not in self._connections:
-            self._connections[address] = Connection(address, self.transport)
+            self._connections[address] = Connection(address, self.transport, self._open.discard)
+            self._open.add(self._connections[address])
         return self._connections[address]

@@ -7,7 +7,7 @@ import asyncio
 import queue
 import sys
 import threading
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from math import inf
 from typing import Generic, TypeVar
 
@@ -38,6 +38,7 @@ class Stream(Generic[R]):
         self._outbox: queue.SimpleQueue[bytes | None] = queue.SimpleQueue()
         self._inbox: asyncio.Queue[R | Failure] = asyncio.Queue()
         self._deliver = from_any_thread(self._inbox.put_nowait)
+        self._ended = from_any_thread(connection.end_call)
         self._call = method(self._requests(), metadata=connection.metadata())
         self._call.add_callback(self._transport.note_thread)
         threading.Thread(target=self._read, name="weirlog-stream", daemon=True).start()
@@ -78,12 +79,13 @@ class Stream(Generic[R]):
         finally:
             self.send(None)  # gRPC's thread would wait for further requests.
             self._deliver(end)
+            self._ended(self)
 
 
 class Connection:
     """Methods are named as in "AdminService/CreateTopic"."""
 
-    def __init__(self, address: str, transport: Transport) -> None:
+    def __init__(self, address: str, transport: Transport, on_close: Callable[["Connection"], object]) -> None:
         self.address = address
         self.transport = transport
         self.token: str | None = None
@@ -94,7 +96,9 @@ class Connection:
         self.tls_files = transport.tls_files()
         self._channel, self.route = transport.open(address, self.tls_files)
         self._probe: grpc.Future | None = None
-        self._closed = False
+        self._calls: set[object] = set()
+        self._on_close = on_close
+        self._retired = self._closed = False
 
     @property
     def cluster_id(self) -> str:
@@ -113,10 +117,12 @@ class Connection:
         ended = asyncio.Event()
         call.add_callback(self.transport.note_thread)
         call.add_done_callback(from_any_thread(lambda _: ended.set()))
+        self._calls.add(call)
         try:
             await ended.wait()
         finally:
             call.cancel()
+            self.end_call(call)
         if call.code() != grpc.StatusCode.OK:
             raise of_call(call, self.route)
         return response.FromString(call.result())
@@ -127,7 +133,13 @@ class Connection:
             advice = "call grpc.experimental.gevent.init_gevent() after patching, and before creating a client"
             raise Failure("UNSUPPORTED", f"gevent has patched this process: {advice}")
         opener = self._channel.stream_stream(f"/weirlog.v1.{method}", response_deserializer=response.FromString)
-        return Stream(opener, self)
+        self._calls.add(stream := Stream[R](opener, self))
+        return stream
+
+    def end_call(self, call: object) -> None:
+        self._calls.discard(call)
+        if self._retired:
+            self.retire()
 
     def keep_connecting(self) -> None:
         """Starts a call that waits for the broker, and ignores its answer.
@@ -144,10 +156,17 @@ class Connection:
         headers = [("weirlog-client-id", self.transport.client_id), *(self.expected.headers() if self.expected else ())]
         return [*headers, ("authorization", f"Bearer {self.token}")] if self.token else headers
 
+    def retire(self) -> None:
+        """Closes the channel after its last call. Behind a load balancer the others outlive one that has failed."""
+        self._retired = True
+        if not (self._calls or self._closed):
+            self.close()
+
     def close(self) -> None:
         self._closed = True
         self._channel.close()
         self._probe = None
+        self._on_close(self)
 
     def _check_open(self) -> None:
         if self._closed:
