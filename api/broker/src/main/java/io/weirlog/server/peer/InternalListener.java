@@ -12,6 +12,7 @@ import io.grpc.ServerServiceDefinition;
 import io.grpc.netty.NettyServerBuilder;
 import io.netty.channel.Channel;
 import io.weirlog.internal.v1.ControllerServiceGrpc;
+import io.weirlog.internal.v1.LinkServiceGrpc;
 import io.weirlog.internal.v1.ReplicationServiceGrpc;
 import io.weirlog.memory.FixedPool;
 import io.weirlog.server.network.InboundRequestLimiter;
@@ -86,13 +87,14 @@ public final class InternalListener implements AutoCloseable {
         server = builder.build().start();
     }
 
-    /// Runs replication, appends and heartbeats on the network threads. They only pass messages on. This saves one
-    /// thread handoff per batch, and heartbeats never wait behind the work of clients.
+    /// Runs replication, appends, heartbeats and probes on the network threads. They only pass messages on. This saves
+    /// one thread handoff per batch, and heartbeats and probes never wait behind the work of clients.
     private record ByService(Executor others) implements ServerCallExecutorSupplier {
         @Override
         public <Q, R> @Nullable Executor getExecutor(ServerCall<Q, R> call, Metadata metadata) {
             var service = call.getMethodDescriptor().getServiceName();
             return ReplicationServiceGrpc.SERVICE_NAME.equals(service)
+                            || LinkServiceGrpc.SERVICE_NAME.equals(service)
                             || ProducerServiceGrpc.SERVICE_NAME.equals(service)
                             || ControllerServiceGrpc.getHeartbeatMethod()
                                     .getFullMethodName()

@@ -15,6 +15,7 @@ import io.weirlog.server.partition.BrokerMetadataPublisher;
 import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.server.partition.TopicSettings;
 import io.weirlog.server.peer.BrokerFanOut;
+import io.weirlog.server.peer.BrokerLinks;
 import io.weirlog.server.peer.NodeIdentity;
 import io.weirlog.server.peer.TopicOpenings;
 import io.weirlog.server.peer.Verdicts;
@@ -47,6 +48,7 @@ final class BrokerContext {
     final Relay relay;
     final TopicOpenings openings;
     final BrokerFanOut fanOut;
+    final BrokerLinks links;
     final RecentMetrics history = new RecentMetrics(InstantSource.system());
 
     BrokerContext(
@@ -83,5 +85,6 @@ final class BrokerContext {
                 registry));
         openings = new TopicOpenings(identity, metadata.feed(), publisher, metadata.connections(), executor);
         fanOut = new BrokerFanOut(identity, metadata.connections(), executor);
+        links = resources.opened(new BrokerLinks(identity, metadata.connections(), relay.timers()));
     }
 }

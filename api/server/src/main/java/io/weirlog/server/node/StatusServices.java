@@ -20,6 +20,7 @@ import io.weirlog.server.health.FlappingReplicas;
 import io.weirlog.server.memory.Pool;
 import io.weirlog.server.metrics.TopicRates;
 import io.weirlog.server.network.ClientConnections;
+import io.weirlog.server.peer.BrokerLinks;
 import io.weirlog.server.queue.QueueMeters;
 import io.weirlog.server.quota.ConnectionQuotas;
 import io.weirlog.server.quota.Quotas;
@@ -56,11 +57,13 @@ final class StatusServices implements BrokerPart {
     final ExpiringRecords expiring;
     private final FlappingReplicas flapping = new FlappingReplicas(System::nanoTime);
     private final TroubleTimes times = new TroubleTimes(InstantSource.system());
+    private final BrokerLinks links;
     private final BrokerApi forNodes;
     private final List<ServerServiceDefinition> forClients;
 
     StatusServices(BrokerContext broker, DataServices data, CoordinatorServices coordinators, NodeApi node) {
         var metadata = broker.metadata;
+        links = broker.links;
         startMeters(broker, coordinators);
         limits = limits(broker);
         broker.storage.archive().ifPresent(archive -> archive.countAtRisk(broker.topics::image, coordinators.delayed));
@@ -210,11 +213,11 @@ final class StatusServices implements BrokerPart {
 
     @Override
     public List<ServerServiceDefinition> forNodes() {
-        return List.of(forNodes.definition(flushes, downloads, expiring::count));
+        return List.of(forNodes.definition(flushes, downloads, expiring::count), links.definition());
     }
 
     @Override
     public List<MetadataListener> metadataListeners() {
-        return List.of(limits.quotas(), topicQuotas, flapping, times);
+        return List.of(limits.quotas(), topicQuotas, flapping, times, links);
     }
 }

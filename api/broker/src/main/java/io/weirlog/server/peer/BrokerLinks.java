@@ -1,0 +1,185 @@
+package io.weirlog.server.peer;
+
+import com.google.common.base.Ascii;
+import com.google.common.base.Throwables;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.Status;
+import io.grpc.stub.StreamObserver;
+import io.weirlog.common.BrokerEpoch;
+import io.weirlog.common.BrokerId;
+import io.weirlog.internal.v1.LinkServiceGrpc;
+import io.weirlog.internal.v1.ProbeRequest;
+import io.weirlog.internal.v1.ProbeResponse;
+import io.weirlog.metadata.MetadataImage;
+import io.weirlog.metadata.MetadataListener;
+import io.weirlog.metadata.core.Feature;
+import io.weirlog.metadata.image.Endpoint;
+import io.weirlog.scheduler.Scheduler;
+import io.weirlog.server.ListenerNames;
+import io.weirlog.server.request.ServiceBuilder;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.TimeUnit;
+
+/// Probes the other brokers in service as [LinkWatch] decides, and answers their probes. Both run on network threads,
+/// over the connections of the heartbeats, so they never wait behind the work of clients. Thread-safe.
+public final class BrokerLinks implements MetadataListener, AutoCloseable {
+    /// It exceeds the connect timeout, whose error says more than a missed deadline.
+    private static final Duration PROBE_MAX = Duration.ofSeconds(6);
+
+    private static final int ERROR_CHARS_MAX = 300;
+
+    private final NodeIdentity identity;
+    private final NodeConnections connections;
+    private final ScheduledFuture<?> ticks;
+    /// Guarded by this object.
+    private final LinkWatch watch = new LinkWatch(nowMillis());
+
+    private volatile MetadataImage image = MetadataImage.EMPTY;
+
+    /// @param timer runs short tasks
+    public BrokerLinks(NodeIdentity identity, NodeConnections connections, ScheduledExecutorService timer) {
+        this.identity = identity;
+        this.connections = connections;
+        this.ticks = Scheduler.every(Duration.ofMillis(LinkWatch.TICK_MILLIS), timer, "link-probes", this::tick);
+    }
+
+    @Override
+    public void onSnapshot(MetadataImage newest) {
+        image = newest;
+    }
+
+    public ServerServiceDefinition definition() {
+        return new ServiceBuilder(LinkServiceGrpc.getServiceDescriptor())
+                .unary(LinkServiceGrpc.getProbeMethod(), this::answer)
+                .build();
+    }
+
+    private synchronized ProbeResponse answer(ProbeRequest request) {
+        identity.require(request.getCaller());
+        watch.calledBy(nowMillis(), new BrokerId(request.getCaller().getFromNodeId()));
+        return ProbeResponse.getDefaultInstance();
+    }
+
+    private void tick() {
+        var known = image;
+        var others = others(known);
+        List<LinkWatch.Probe> due;
+        synchronized (this) {
+            due = watch.tick(nowMillis(), others);
+        }
+        due.forEach(probe -> send(probe, address(known, probe.to()).orElseThrow()));
+    }
+
+    private Map<BrokerId, BrokerEpoch> others(MetadataImage known) {
+        var others = new TreeMap<BrokerId, BrokerEpoch>();
+        if (Feature.LINKS_ARE_JUDGED.isIn(known.featureLevel())) {
+            for (var broker : known.brokers()) {
+                if (!broker.fenced()
+                        && !broker.id().equals(identity.nodeId())
+                        && broker.endpoints().containsKey(ListenerNames.INTERNAL)) {
+                    others.put(broker.id(), broker.epoch());
+                }
+            }
+        }
+        return others;
+    }
+
+    private static Optional<Endpoint> address(MetadataImage known, BrokerId broker) {
+        return known.broker(broker).map(found -> found.endpoints().get(ListenerNames.INTERNAL));
+    }
+
+    private void send(LinkWatch.Probe probe, Endpoint address) {
+        var answer = new Answer(probe);
+        try {
+            connections.retryNow(address);
+            LinkServiceGrpc.newStub(connections.channel(address))
+                    .withExecutor(Runnable::run)
+                    .withDeadlineAfter(PROBE_MAX.toMillis(), TimeUnit.MILLISECONDS)
+                    .probe(
+                            ProbeRequest.newBuilder()
+                                    .setCaller(identity.callerTo(probe.to()))
+                                    .build(),
+                            answer);
+        } catch (IllegalStateException | IllegalArgumentException e) {
+            // The node stops, or the address is invalid.
+            answer.onError(e);
+        }
+    }
+
+    private final class Answer implements StreamObserver<ProbeResponse> {
+        private final LinkWatch.Probe probe;
+
+        Answer(LinkWatch.Probe probe) {
+            this.probe = probe;
+        }
+
+        @Override
+        public void onNext(ProbeResponse response) {}
+
+        @Override
+        public void onCompleted() {
+            synchronized (BrokerLinks.this) {
+                watch.answered(nowMillis(), probe);
+            }
+        }
+
+        @Override
+        public void onError(Throwable failure) {
+            if (Status.fromThrowable(failure).getCode() == Status.Code.UNIMPLEMENTED) {
+                // The link works. A node opens its port before it has all services.
+                onCompleted();
+                return;
+            }
+            var error = describe(failure);
+            synchronized (BrokerLinks.this) {
+                watch.failed(probe, error);
+            }
+        }
+    }
+
+    private static String describe(Throwable failure) {
+        if (Status.fromThrowable(failure).getCode() == Status.Code.DEADLINE_EXCEEDED) {
+            return "no answer within " + PROBE_MAX.toSeconds() + " s";
+        }
+        var cause = Throwables.getRootCause(failure);
+        return Ascii.truncate(Objects.toString(cause.getMessage(), cause.toString()), ERROR_CHARS_MAX, "...");
+    }
+
+    /// Returns the time since the broker last answered a probe or sent one, without the pauses of this process. It is
+    /// empty if the broker is not measured: it is not in service, or the feature level is too low.
+    public synchronized OptionalLong silenceMillis(BrokerId other) {
+        var millis = watch.silences(nowMillis()).get(other);
+        return millis == null ? OptionalLong.empty() : OptionalLong.of(millis);
+    }
+
+    /// Returns the time since any other broker was heard, as above; empty if none is measured.
+    public synchronized OptionalLong silenceMillis() {
+        return watch.silences(nowMillis()).values().stream()
+                .mapToLong(Long::longValue)
+                .min();
+    }
+
+    /// Whether the broker's host refused the last probe's connection: the network works, but the process is gone.
+    public synchronized boolean refuses(BrokerId other) {
+        return watch.error(other)
+                .filter(error -> error.contains("Connection refused"))
+                .isPresent();
+    }
+
+    private static long nowMillis() {
+        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
+    }
+
+    @Override
+    public void close() {
+        ticks.cancel(false);
+    }
+}

@@ -1,0 +1,172 @@
+package io.weirlog.server.peer;
+
+import io.weirlog.common.BrokerEpoch;
+import io.weirlog.common.BrokerId;
+import io.weirlog.metadata.controller.LinkDelay;
+import java.util.ArrayDeque;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+
+/// Decides when a broker probes the other brokers, and measures the waits. It has no clock, thread or socket.
+///
+/// All times are those of a clock that stands still while this process does, so a broker never blames another for its
+/// own pause. Each link has at most one probe in flight, and a wait goes on over failed probes until one is answered.
+final class LinkWatch {
+    static final long TICK_MILLIS = 100;
+    private static final long INTERVAL_MILLIS = 500;
+    /// A longer time between two ticks is a pause of this process.
+    private static final long STEP_MILLIS_MAX = 250;
+    /// This bounds the traffic. With more than 50 brokers it lengthens the interval.
+    private static final int PROBES_PER_TICK_MAX = 10;
+
+    /// The usual wait is the shortest of the [#USUAL_PROBES] longest waits that ended within this time.
+    private static final long WINDOW_MILLIS = 10_000;
+
+    private static final int USUAL_PROBES = 5;
+    /// After such a wait the link is probed at each tick, so that the probes meet the whole length of further stalls.
+    private static final long SUSPECT_MILLIS = 250;
+
+    private final Map<BrokerId, Link> links = new TreeMap<>();
+    private long tickedMillis;
+    private long pausedMillis;
+
+    /// @param number distinguishes the probe from all others of its link
+    record Probe(BrokerId to, BrokerEpoch epoch, long number) {}
+
+    private record Wait(long endMillis, long millis) {}
+
+    private static final class Link {
+        final BrokerEpoch epoch;
+        /// The noticeable waits of the window, the oldest first. A tick adds at most one.
+        final Deque<Wait> waits = new ArrayDeque<>();
+
+        Optional<Probe> inFlight = Optional.empty();
+        OptionalLong waitingSinceMillis = OptionalLong.empty();
+        Optional<String> error = Optional.empty();
+        long sentMillis;
+        long answeredMillis;
+        long calledMillis;
+
+        Link(BrokerEpoch epoch, long nowMillis) {
+            this.epoch = epoch;
+            this.sentMillis = nowMillis - INTERVAL_MILLIS;
+            this.answeredMillis = nowMillis;
+            this.calledMillis = nowMillis;
+        }
+
+        boolean isDue(long nowMillis) {
+            boolean eager = error.isEmpty() && waits.stream().anyMatch(wait -> wait.millis() >= SUSPECT_MILLIS);
+            return inFlight.isEmpty() && (eager || nowMillis - sentMillis >= INTERVAL_MILLIS);
+        }
+
+        long usualMillis() {
+            return waits.stream()
+                    .map(Wait::millis)
+                    .sorted(Comparator.reverseOrder())
+                    .skip(USUAL_PROBES - 1)
+                    .findFirst()
+                    .orElse(0L);
+        }
+    }
+
+    LinkWatch(long nowMillis) {
+        tickedMillis = nowMillis;
+    }
+
+    private long ownMillis(long nowMillis) {
+        return Math.min(nowMillis, tickedMillis + STEP_MILLIS_MAX) - pausedMillis;
+    }
+
+    /// Returns the probes to send now. Each must end with [#answered] or [#failed].
+    ///
+    /// @param others the brokers to measure. The measurement of a broker begins anew with each epoch
+    List<Probe> tick(long nowMillis, Map<BrokerId, BrokerEpoch> others) {
+        long own = ownMillis(nowMillis);
+        pausedMillis = nowMillis - own;
+        tickedMillis = nowMillis;
+        links.entrySet().removeIf(link -> !link.getValue().epoch.equals(others.get(link.getKey())));
+        others.forEach((broker, epoch) -> links.computeIfAbsent(broker, _ -> new Link(epoch, own)));
+        links.values().forEach(link -> link.waits.removeIf(wait -> own - wait.endMillis() > WINDOW_MILLIS));
+        var due = links.entrySet().stream()
+                .filter(link -> link.getValue().isDue(own))
+                .sorted(Comparator.comparingLong(link -> link.getValue().sentMillis))
+                .limit(PROBES_PER_TICK_MAX)
+                .toList();
+        return due.stream()
+                .map(link -> send(link.getKey(), link.getValue(), own))
+                .toList();
+    }
+
+    private static Probe send(BrokerId to, Link link, long ownMillis) {
+        var probe = new Probe(to, link.epoch, ownMillis);
+        link.inFlight = Optional.of(probe);
+        link.sentMillis = ownMillis;
+        link.waitingSinceMillis = OptionalLong.of(link.waitingSinceMillis.orElse(ownMillis));
+        return probe;
+    }
+
+    void answered(long nowMillis, Probe probe) {
+        awaiting(probe).ifPresent(link -> {
+            long own = ownMillis(nowMillis);
+            long waited = own - link.waitingSinceMillis.orElse(own);
+            if (waited >= LinkDelay.REPORTED_MILLIS_MIN) {
+                link.waits.add(new Wait(own, waited));
+            }
+            link.inFlight = Optional.empty();
+            link.waitingSinceMillis = OptionalLong.empty();
+            link.error = Optional.empty();
+            link.answeredMillis = own;
+        });
+    }
+
+    void failed(Probe probe, String error) {
+        awaiting(probe).ifPresent(link -> {
+            link.inFlight = Optional.empty();
+            link.error = Optional.of(error);
+        });
+    }
+
+    private Optional<Link> awaiting(Probe probe) {
+        return link(probe.to()).filter(link -> link.inFlight.equals(Optional.of(probe)));
+    }
+
+    private Optional<Link> link(BrokerId broker) {
+        return Optional.ofNullable(links.get(broker));
+    }
+
+    /// Records a probe of another broker.
+    void calledBy(long nowMillis, BrokerId broker) {
+        link(broker).ifPresent(link -> link.calledMillis = ownMillis(nowMillis));
+    }
+
+    /// Returns the links whose delay is worth reporting.
+    List<LinkDelay> delays(long nowMillis) {
+        long own = ownMillis(nowMillis);
+        return links.entrySet().stream()
+                .map(link -> new LinkDelay(
+                        link.getKey(),
+                        link.getValue().epoch,
+                        own - link.getValue().waitingSinceMillis.orElse(own),
+                        link.getValue().usualMillis()))
+                .filter(delay -> Math.max(delay.waitMillis(), delay.usualMillis()) >= LinkDelay.REPORTED_MILLIS_MIN)
+                .toList();
+    }
+
+    /// Returns why the last probe failed; empty if a later one was answered.
+    Optional<String> error(BrokerId broker) {
+        return link(broker).flatMap(link -> link.error);
+    }
+
+    /// Returns the time since each measured broker last answered a probe or sent one.
+    Map<BrokerId, Long> silences(long nowMillis) {
+        long own = ownMillis(nowMillis);
+        var silences = new TreeMap<BrokerId, Long>();
+        links.forEach((broker, link) -> silences.put(broker, own - Math.max(link.answeredMillis, link.calledMillis)));
+        return silences;
+    }
+}
