@@ -36,6 +36,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.UUID;
 import java.util.regex.Pattern;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /// One log with a trash, on the caller's thread. Each record has its offset in its value.
@@ -80,6 +81,10 @@ final class TrashedLog implements ReplicationClock {
         var created = new TrashedLog(storage, ROOT).open();
         created.fill(3);
         return created;
+    }
+
+    static List<Long> offsets(long from, long to) {
+        return LongStream.range(from, to).boxed().toList();
     }
 
     void fill(int segments) throws IOException {

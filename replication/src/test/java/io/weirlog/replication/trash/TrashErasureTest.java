@@ -1,0 +1,67 @@
+package io.weirlog.replication.trash;
+
+import static io.weirlog.replication.trash.TrashedLog.UNLIMITED;
+import static io.weirlog.replication.trash.TrashedLog.offsets;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.weirlog.common.Offset;
+import io.weirlog.log.fault.FaultyStorage;
+import io.weirlog.log.inspect.LogFiles;
+import io.weirlog.log.inspect.LogVerifier;
+import io.weirlog.log.storage.FileStorage;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class TrashErasureTest {
+    private final FaultyStorage disk = FaultyStorage.ofOneThread(1);
+
+    @Test
+    void erasedRecordsLeaveAllFilesAndLaterOnesStayInTheTrash() throws Exception {
+        var one = TrashedLog.ofThreeSegments(disk);
+        one.deleteBefore(27);
+
+        for (var before : List.of(13, 23, 27)) {
+            one.follow(UNLIMITED, before);
+            assertFalse(one.log().erasure().isDone(new Offset(before)));
+            one.erase(before);
+
+            assertTrue(one.log().erasure().isDone(new Offset(before)));
+            assertFalse(one.upkeep.isErasing(_ -> true));
+            assertEquals(offsets(before, 30), one.onDisk());
+            assertEquals(offsets(before, 27), one.read());
+        }
+    }
+
+    @Test
+    void anErasedLogPassesTheOfflineCheck(@TempDir Path root) throws Exception {
+        var one = new TrashedLog(new FileStorage(), root).open();
+        one.fill(2);
+        one.deleteBefore(15);
+        one.follow(UNLIMITED, 13);
+        one.erase(13);
+        one.log().close();
+
+        var logs = LogFiles.find(root);
+
+        assertEquals(
+                List.of(one.log().directory()),
+                logs.stream().map(LogFiles::directory).toList());
+        assertEquals(List.of(), LogVerifier.verify(logs.getFirst(), false, _ -> {}));
+    }
+
+    @Test
+    void erasingNeverTouchesRecordsThatReadersCanSee() throws Exception {
+        var one = TrashedLog.ofThreeSegments(disk);
+        one.deleteBefore(4);
+        one.follow(UNLIMITED, 20);
+
+        one.erase(20);
+
+        assertEquals(offsets(4, 30), one.onDisk());
+        assertFalse(one.log().erasure().isDone(new Offset(20)));
+    }
+}

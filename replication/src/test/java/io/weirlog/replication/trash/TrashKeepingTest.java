@@ -1,0 +1,272 @@
+package io.weirlog.replication.trash;
+
+import static io.weirlog.replication.trash.TrashedLog.DAY;
+import static io.weirlog.replication.trash.TrashedLog.DELETED;
+import static io.weirlog.replication.trash.TrashedLog.ID;
+import static io.weirlog.replication.trash.TrashedLog.ROOT;
+import static io.weirlog.replication.trash.TrashedLog.UNLIMITED;
+import static io.weirlog.replication.trash.TrashedLog.offsets;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.weirlog.common.ArchiveHead;
+import io.weirlog.common.Offset;
+import io.weirlog.log.CorruptLogException;
+import io.weirlog.log.TrashReader;
+import io.weirlog.log.fault.FaultyStorage;
+import io.weirlog.log.fault.Operation;
+import io.weirlog.log.storage.FileStorage;
+import io.weirlog.replication.directory.ForwardingStorage;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class TrashKeepingTest {
+    private static final Path TRASH = ROOT.resolve("trash");
+
+    private final FaultyStorage disk = FaultyStorage.ofOneThread(1);
+
+    @Test
+    void deletedRecordsAreKeptAlsoInsideASegmentThatStays() throws Exception {
+        var one = TrashedLog.ofThreeSegments(disk);
+
+        one.deleteBefore(15);
+
+        assertEquals(List.of("0-15"), one.held());
+        assertEquals(offsets(0, 15), one.read());
+        assertEquals(OptionalLong.of(one.nowMillis), one.ranges().getFirst().oldestSegmentMillis());
+        assertThrows(TrashReader.NotHeldException.class, () -> one.holdings.read(ID, 15, 20, 1, OptionalLong.empty()));
+    }
+
+    @Test
+    void aClientThatDeletesEachRecordCausesNoMoreWrites() throws Exception {
+        var calls = new ArrayList<Integer>();
+        for (var topic : List.of(UNLIMITED, new TrashPolicy.Internal())) {
+            var own = FaultyStorage.ofOneThread(1);
+            var one = TrashedLog.ofThreeSegments(own);
+            one.follow(topic, 0);
+            one.deleteBefore(1);
+            var before = own.faults().boundaries();
+            for (var offset = 2; offset < 10; offset++) {
+                one.deleteBefore(offset);
+            }
+            calls.add(own.faults().boundaries() - before);
+        }
+        assertEquals(calls.get(1), calls.get(0));
+    }
+
+    @Test
+    void onlySegmentsThatAreOldByTheirTimestampsAndTheirWritesNeedNoTrash(@TempDir Path root) throws Exception {
+        var one = new TrashedLog(new FileStorage(), root).open();
+        one.follow(new TrashPolicy.Live(OptionalLong.of(7 * DAY), OptionalLong.empty(), false), 0);
+        var old = one.nowMillis - 8 * DAY;
+        for (var timestamp : List.of(old, old / 1000, one.nowMillis)) {
+            one.append(timestamp, -1);
+            one.log().roll();
+        }
+        Files.setLastModifiedTime(root.resolve("orders-0/00000000000000000000.log"), FileTime.fromMillis(old));
+        one.nowMillis += 60_000;
+
+        one.deleteBefore(6);
+
+        assertEquals(List.of("2-6"), one.held());
+        assertEquals(OptionalLong.of(old / 1000), one.ranges().getFirst().oldestSegmentMillis());
+        one.log().close();
+    }
+
+    @Test
+    void steadyExpiryBySizeNeedsNoTrashAlsoWhereTheLeadersSegmentsEndElsewhere() throws Exception {
+        var one = TrashedLog.ofThreeSegments(disk);
+        var segmentBytes = one.log().sizeBytes() / 3;
+        one.follow(new TrashPolicy.Live(OptionalLong.empty(), OptionalLong.of(segmentBytes), false), 0);
+        one.leads = false;
+
+        one.deleteBefore(14);
+        assertEquals(List.of(), one.held());
+
+        one.deleteBefore(26);
+        assertEquals(List.of("20-26"), one.held());
+    }
+
+    @Test
+    void localCopiesOfArchivedRecordsNeedNoTrash() throws Exception {
+        var one = TrashedLog.ofThreeSegments(disk);
+        var contents = new ArchiveHead.Contents("manifest", 1, one.nowMillis, new Offset(20), 1, one.nowMillis);
+        one.log()
+                .tier()
+                .setHead(Optional.of(
+                        new ArchiveHead(Offset.ZERO, new Offset(20), Optional.empty(), 1, Optional.of(contents))));
+
+        one.deleteBefore(10);
+        one.deleteBefore(24);
+
+        assertEquals(List.of("20-24"), one.held());
+    }
+
+    @Test
+    void finishedJobsNeedNoTrashButThoseThatAnOperatorDeletesDo() throws Exception {
+        var one = TrashedLog.ofThreeSegments(disk);
+        one.follow(new TrashPolicy.Live(OptionalLong.empty(), OptionalLong.empty(), true), 0);
+        var ended = one.trash.finished(ID, new Offset(4));
+        one.deleteBefore(4);
+        ended.run();
+        one.deleteBefore(12);
+        one.trash.finished(ID, new Offset(26));
+        one.deleteBefore(26);
+
+        assertEquals(offsets(4, 12), one.read());
+    }
+
+    @Test
+    void aLogThatStartsOverKeepsNoRecordThatMayBeUncommitted() throws Exception {
+        var one = TrashedLog.ofThreeSegments(disk);
+        one.deleteBefore(12);
+
+        one.log().cuts().truncateFullyAndStartAt(new Offset(25));
+
+        assertEquals(offsets(0, 12), one.read());
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {25, 30, 40})
+    void aLogThatStartsOverKeepsTheDeletedRecordsOfItsFirstSegment(long start) throws Exception {
+        var one = TrashedLog.ofThreeSegments(disk);
+        one.deleteBefore(Math.min(start, 30));
+
+        one.log().cuts().truncateFullyAndStartAt(new Offset(start));
+
+        assertEquals(offsets(0, Math.min(start, 30)), one.read());
+    }
+
+    @Test
+    void aReplicaThatMovesAwayLeavesOnlyItsDeletedRecords() throws Exception {
+        var one = TrashedLog.ofThreeSegments(disk);
+        one.deleteBefore(15);
+
+        one.deleteLog();
+
+        assertEquals(List.of("trash"), disk.list(ROOT));
+        assertEquals(offsets(0, 15), new TrashedLog(disk, ROOT).read());
+    }
+
+    @Test
+    void rangesContinueOnTheDiskToWhichALogHasMoved() throws Exception {
+        var other = Path.of("/other");
+        var one = new TrashedLog(disk, ROOT, other).open();
+        one.fill(3);
+        one.deleteBefore(15);
+        one.log().close();
+        disk.rename(ROOT.resolve("orders-0"), other.resolve("orders-0"));
+
+        one.open(other).deleteBefore(22);
+        one.follow(new TrashPolicy.Internal(), 0);
+        one.deleteBefore(28);
+        one.log().close();
+
+        assertEquals(
+                offsets(0, 22), new TrashedLog(disk, ROOT, other).open(other).read());
+        assertEquals(List.of("15-22"), new TrashedLog(disk, other).open().held(), "the first disk was taken out");
+    }
+
+    @Test
+    void aFollowerKeepsWrongTimestampsInAnOldSegmentThatStays() throws Exception {
+        var hour = DAY / 24;
+        var one = new TrashedLog(
+                        new ForwardingStorage(disk) {
+                            @Override
+                            public OptionalLong createdMillis(Path file) {
+                                return OptionalLong.of(System.currentTimeMillis() - 2 * hour);
+                            }
+                        },
+                        ROOT)
+                .open();
+        one.follow(new TrashPolicy.Live(OptionalLong.of(hour), OptionalLong.empty(), false), 0);
+        one.leads = false;
+        one.append(one.nowMillis - 3 * hour / 2, -1);
+        one.append(one.nowMillis - hour, -1);
+        one.append(one.nowMillis / 1000, -1);
+
+        one.deleteBefore(2);
+        one.deleteBefore(6);
+
+        assertEquals(List.of("2-6"), one.held());
+    }
+
+    @Test
+    void steadyExpiryNeedsNoTrashOnAFollowerThatHasJustCopiedTheLog(@TempDir Path root) throws Exception {
+        var one = new TrashedLog(new FileStorage(), root).open();
+        one.follow(new TrashPolicy.Live(OptionalLong.of(7 * DAY), OptionalLong.empty(), false), 0);
+        one.leads = false;
+        one.append(one.nowMillis - 8 * DAY, -1);
+        one.append(one.nowMillis - 7 * DAY, -1);
+        one.log().roll();
+        one.append(one.nowMillis - 30 * DAY, -1);
+
+        one.deleteBefore(4);
+        assertEquals(List.of(), one.held());
+
+        one.deleteBefore(6);
+        assertEquals(List.of("4-6"), one.held(), "these have arrived expired");
+        one.log().close();
+    }
+
+    @Test
+    void aReplicaThatReturnsKeepsWhatItsFormerLogHasLeft() throws Exception {
+        var one = TrashedLog.ofThreeSegments(disk);
+        one.deleteBefore(15);
+        one.deleteLog();
+
+        one.open().log().cuts().truncateFullyAndStartAt(new Offset(15));
+
+        assertEquals(offsets(0, 15), one.read());
+    }
+
+    @Test
+    void aDamagedOrShortenedSegmentFailsTheRead() throws Exception {
+        var one = TrashedLog.ofThreeSegments(disk);
+        one.deleteBefore(20);
+        var files = disk.files(TRASH).stream()
+                .filter(file -> file.toString().endsWith(".segment"))
+                .toList();
+        disk.flipBit(files.get(0), 8 * 70);
+        try (var out = disk.openForWrite(files.get(1))) {
+            out.truncate(out.sizeBytes() / 5 * 4);
+        }
+        var restarted = new TrashedLog(disk, ROOT);
+
+        for (var from : List.of(0, 10)) {
+            assertThrows(
+                    CorruptLogException.class,
+                    () -> restarted.holdings.read(ID, from, from + 10, 1 << 20, OptionalLong.empty()));
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"CREATE_DIRECTORY", "SYNC_DIRECTORY", "RENAME"})
+    void aTrashThatFailsDoesNotFailTheDeletion(Operation operation) throws Exception {
+        var one = TrashedLog.ofThreeSegments(disk);
+        // The log's own files are renamed first: its start, and its epochs.
+        disk.faults().failNth(operation, operation == Operation.RENAME ? 3 : 1);
+
+        one.deleteBefore(10);
+
+        assertTrue(disk.faults().hasFailed(operation));
+        assertEquals(List.of(), one.held());
+        assertEquals(new Offset(10), one.log().logStartOffset());
+        one.append(one.nowMillis, -1);
+        one.follow(DELETED, 0);
+        disk.faults().failNth(Operation.RENAME, 1);
+        one.deleteLog();
+        assertEquals(List.of(), one.onDisk());
+    }
+}

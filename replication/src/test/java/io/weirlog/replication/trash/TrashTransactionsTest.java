@@ -1,0 +1,78 @@
+package io.weirlog.replication.trash;
+
+import static io.weirlog.record.TransactionMarker.Outcome.ABORT;
+import static io.weirlog.record.TransactionMarker.Outcome.COMMIT;
+import static io.weirlog.replication.trash.TrashedLog.DAY;
+import static io.weirlog.replication.trash.TrashedLog.DELETED;
+import static io.weirlog.replication.trash.TrashedLog.ID;
+import static io.weirlog.replication.trash.TrashedLog.ROOT;
+import static io.weirlog.replication.trash.TrashedLog.offsets;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import io.weirlog.log.TrashReader;
+import io.weirlog.log.fault.FaultyStorage;
+import java.util.List;
+import java.util.OptionalLong;
+import org.junit.jupiter.api.Test;
+
+class TrashTransactionsTest {
+    private final FaultyStorage disk = FaultyStorage.ofOneThread(1);
+
+    @Test
+    void onlyCommittedTransactionsAreReadWhereverTheirMarkersLie() throws Exception {
+        var one = new TrashedLog(disk, ROOT).open();
+        for (var producer = 1; producer <= 4; producer++) {
+            one.append(one.nowMillis, producer);
+        }
+        one.end(1, ABORT);
+        one.log().roll();
+        one.append(one.nowMillis, -1);
+        one.end(2, COMMIT);
+        one.end(3, ABORT);
+
+        one.deleteBefore(11);
+        assertThrows(TrashReader.UndecidedException.class, one::read, "producer 4 may still commit");
+
+        one.follow(DELETED, 0);
+        one.deleteLog();
+        assertEquals(List.of(2L, 3L, 9L, 10L), one.read());
+        var beforeTheCommit = one.holdings.read(ID, 0, 8, 1 << 20, OptionalLong.of(11));
+        assertEquals(List.of(), beforeTheCommit.batches());
+    }
+
+    @Test
+    void deletedRecordsOfAnOpenTransactionAreReadOnceItHasEnded() throws Exception {
+        var one = new TrashedLog(disk, ROOT).open();
+        one.append(one.nowMillis, 1);
+        one.append(one.nowMillis, 2);
+        one.log().roll();
+        one.deleteBefore(4);
+        one.end(1, ABORT);
+        assertThrows(TrashReader.UndecidedException.class, one::read);
+
+        one.end(2, COMMIT);
+
+        assertEquals(offsets(2, 4), one.read());
+    }
+
+    @Test
+    void compactionKeepsTheMarkerOfATransactionInTheTrash() throws Exception {
+        var one = new TrashedLog(disk, ROOT);
+        one.config.compacted(true);
+        one.open().append(one.nowMillis, 1);
+        one.log().roll();
+        one.end(1, ABORT);
+        one.deleteBefore(2);
+
+        for (var days = 0; days < 6; days += 2) {
+            one.append(one.nowMillis, 1);
+            one.end(1, COMMIT);
+            one.log().roll();
+            one.compactAt(one.nowMillis + days * DAY);
+        }
+
+        assertEquals(List.of("0-2"), one.held());
+        assertEquals(List.of(), one.read());
+    }
+}
