@@ -75,7 +75,12 @@ public final class RestoreOutput {
             }
         }
         var lines = more + missing(plan) + notes(plan.notes().stream());
-        return table + (lines.isEmpty() ? "" : "\n" + lines);
+        return shown(table, plan) + (lines.isEmpty() ? "" : "\n" + lines);
+    }
+
+    /// Only a backup knows the times of its latest records, and the trash names no backup.
+    private static TextTable shown(TextTable table, RestoreReport report) {
+        return report.overview().getBackup().isEmpty() ? table.withoutLastColumn() : table;
     }
 
     private static String schemas(RestoreOverview overview) {
@@ -111,7 +116,8 @@ public final class RestoreOutput {
                             latest(List.of(one)).orElse("-")));
         }
         long failed = count(result, RestoreState.RESTORE_STATE_FAILED);
-        return table + "\n\nrestored " + Quantities.count(count(result, RestoreState.RESTORE_STATE_RESTORED), "topic")
+        return shown(table, plan) + "\n\nrestored "
+                + Quantities.count(count(result, RestoreState.RESTORE_STATE_RESTORED), "topic")
                 + schemas(result.overview()) + delayed(result)
                 + "; new records begin at END"
                 + (failed == 0

@@ -25,6 +25,12 @@ public final class TextTable {
         return this;
     }
 
+    public TextTable withoutLastColumn() {
+        var table = new TextTable(headings.subList(0, headings.size() - 1).toArray(String[]::new));
+        rows.forEach(row -> table.rows.add(row.subList(0, headings.size() - 1)));
+        return table;
+    }
+
     @Override
     public String toString() {
         var widths = new int[headings.size()];
