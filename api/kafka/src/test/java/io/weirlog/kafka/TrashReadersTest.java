@@ -2,6 +2,7 @@ package io.weirlog.kafka;
 
 import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.client.GroupPosition;
 import io.weirlog.client.PartitionRef;
@@ -16,6 +17,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
@@ -87,6 +89,20 @@ class TrashReadersTest {
             var restored = CompletableFuture.runAsync(() -> restore(TrashRestore.of(protocol)));
             assertEquals("4", KafkaClients.poll(consumer, 6).getFirst().value());
             restored.join();
+        }
+    }
+
+    @Test
+    void aRestoredTopicThatImportsForAnotherReasonIsShown() {
+        fill("copied");
+        node.client().admin().alterTopic("copied", Map.of("importing", "true"), Set.of());
+        node.client().admin().deleteTopic("copied");
+        restore(TrashRestore.of("copied"));
+        try (var consumer =
+                KafkaClients.consumer(node, Map.of("group.id", "copied", "auto.offset.reset", "earliest"))) {
+            assertTrue(consumer.listTopics().containsKey("copied"));
+            consumer.subscribe(List.of("copied"));
+            assertEquals("0", KafkaClients.poll(consumer, 10).getFirst().value());
         }
     }
 

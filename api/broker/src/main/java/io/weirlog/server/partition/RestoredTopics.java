@@ -67,8 +67,8 @@ public final class RestoredTopics {
     }
 
     /// Returns whether a restore from the trash still fills the topic. Groups and queues must not read it yet.
-    public static boolean isLeavingTrash(TopicImage topic) {
-        return isFromTrash(topic.id()) && isImporting(topic);
+    public static boolean isLeavingTrash(MetadataImage image, TopicId id) {
+        return image.trash().sourceOf(id).isPresent();
     }
 
     public static long fingerprint(ByteString sourceId) {
@@ -131,8 +131,8 @@ public final class RestoredTopics {
     }
 
     /// Returns whether a restore from the archive or the trash has yet to set the positions of the topic's readers.
-    public static boolean awaitsReaders(TopicImage topic) {
-        return isRestoring(topic) || isLeavingTrash(topic);
+    public static boolean awaitsReaders(MetadataImage image, TopicImage topic) {
+        return isRestoring(topic) || isLeavingTrash(image, topic.id());
     }
 
     /// Returns the topic that continues a deleted one: its restore under the same name, or else the topic that has

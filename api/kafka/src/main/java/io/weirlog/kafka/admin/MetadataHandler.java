@@ -144,7 +144,7 @@ public final class MetadataHandler extends BrokerHandler<MetadataRequestData, Me
             return Reply.now(metadata(
                     image,
                     image.topics().stream()
-                            .filter(MetadataHandler::isShown)
+                            .filter(topic -> isShown(image, topic))
                             .map(topic -> topic(image, topic, version))
                             .toList()));
         }
@@ -193,7 +193,7 @@ public final class MetadataHandler extends BrokerHandler<MetadataRequestData, Me
 
     private MetadataResponseTopic find(MetadataImage image, MetadataRequestTopic wanted, int version) {
         var found = isById(wanted) ? image.topic(ClusterView.id(wanted.topicId())) : image.topic(wanted.name());
-        return found.filter(MetadataHandler::isShown)
+        return found.filter(topic -> isShown(image, topic))
                 .map(topic -> topic(image, topic, version))
                 .orElseGet(() -> new MetadataResponseTopic()
                         .setName(isById(wanted) ? null : wanted.name())
@@ -202,8 +202,8 @@ public final class MetadataHandler extends BrokerHandler<MetadataRequestData, Me
     }
 
     /// A topic appears when its restore from the trash is complete, so that classic groups do not assign it earlier.
-    private static boolean isShown(TopicImage topic) {
-        return !RestoredTopics.isLeavingTrash(topic);
+    private static boolean isShown(MetadataImage image, TopicImage topic) {
+        return !RestoredTopics.isLeavingTrash(image, topic.id());
     }
 
     private static Errors unknown(MetadataRequestTopic wanted) {

@@ -47,11 +47,7 @@ public final class PartitionLookup {
     ///
     /// @param clientEpoch negative if the client does not say
     public Errors epochError(TopicPartition id, int clientEpoch) {
-        if (RestoredTopics.isFromTrash(id.topicId())
-                && topics.image()
-                        .topic(id.topicId())
-                        .filter(RestoredTopics::isLeavingTrash)
-                        .isPresent()) {
+        if (RestoredTopics.isLeavingTrash(topics.image(), id.topicId())) {
             return Errors.NOT_LEADER_OR_FOLLOWER;
         }
         if (clientEpoch < 0

@@ -10,7 +10,6 @@ import io.weirlog.metadata.command.MetadataEvent;
 import io.weirlog.replication.execution.ReplicationClock;
 import io.weirlog.scheduler.Scheduler;
 import io.weirlog.server.Timers;
-import io.weirlog.server.partition.RestoredTopics;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -120,18 +119,20 @@ public final class Coordinators<Q, R> implements MetadataListener, AutoCloseable
 
     @Override
     public synchronized void onEvents(MetadataImage now, List<MetadataEvent> events) {
-        follow(now, events.stream().anyMatch(Coordinators::concernsTopics) || hasOtherDeletedTopics(now));
+        follow(now, events.stream().anyMatch(Coordinators::concernsTopics) || hasOtherTrash(now));
         if (events.stream().anyMatch(Coordinators::concernsLeaders)) {
             followLeaders();
         }
     }
 
-    /// A change of the setting can empty the trash without an event of its own.
+    /// Deleted topics and unfinished restores also leave the trash as a side effect of other events.
     @SuppressWarnings("ReferenceEquality") // An unchanged table is the same instance.
-    private boolean hasOtherDeletedTopics(MetadataImage now) {
-        var before = image.trash().deleted();
-        return now.trash().deleted() != before
-                && !now.trash().deleted().keySet().equals(before.keySet());
+    private boolean hasOtherTrash(MetadataImage now) {
+        var before = image.trash();
+        var after = now.trash();
+        return after != before
+                && !(after.sources().equals(before.sources())
+                        && after.deleted().keySet().equals(before.deleted().keySet()));
     }
 
     private static boolean concernsTopics(MetadataEvent event) {
@@ -141,9 +142,8 @@ public final class Coordinators<Q, R> implements MetadataListener, AutoCloseable
                     MetadataEvent.PartitionsCreated _,
                     MetadataEvent.FeatureLevelFinalized _,
                     MetadataEvent.HistoryChanged _ -> true;
-            // A change of its configs opens a restored topic.
-            case MetadataEvent.TopicConfigsChanged changed -> RestoredTopics.isFromTrash(changed.topicId());
             case MetadataEvent.PartitionChanged _,
+                    MetadataEvent.TopicConfigsChanged _,
                     MetadataEvent.ProducerIdsAllocated _,
                     MetadataEvent.SchemaIdsReserved _,
                     MetadataEvent.RebalanceChanged _,

@@ -10,10 +10,10 @@ import io.weirlog.metadata.core.SafeDefaults;
 import io.weirlog.metadata.image.PartitionImage;
 import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.server.InternalTopics;
-import io.weirlog.server.partition.RestoredTopics;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /// The cluster's topics in the form that machines take, built once for all machines of a kind. One thread updates them;
@@ -87,10 +87,7 @@ public final class FollowedTopics {
                                 new TrashedTopics.Deleted(
                                         deletion.topic().name(),
                                         deletion.stamp().index()))));
-        var restoring = image.topics().stream()
-                .filter(RestoredTopics::isLeavingTrash)
-                .map(TopicImage::id)
-                .collect(Collectors.toSet());
+        var restoring = Set.copyOf(image.trash().sources().keySet());
         return new TrashedTopics(Feature.TRASH.isIn(image.featureLevel()), deleted, restoring);
     }
 }

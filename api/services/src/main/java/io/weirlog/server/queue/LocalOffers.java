@@ -54,12 +54,13 @@ public final class LocalOffers {
     /// Fails with a [ProblemException].
     public CompletableFuture<OfferRecordsResponse> offer(OfferRecordsRequest request) {
         var id = LeaseMessages.decode(request.getPartition());
-        var topic = topics.image().topic(id.topicId());
+        var image = topics.image();
+        var topic = image.topic(id.topicId());
         if (topic.isEmpty()) {
             return CompletableFuture.failedFuture(failure(id, new ReadRefusal.NotLeader()));
         }
         // Offer nothing during a restore: it sets queue positions last, so a queue would repeat finished jobs.
-        if (RestoredTopics.awaitsReaders(topic.get())) {
+        if (RestoredTopics.awaitsReaders(image, topic.get())) {
             return ProblemException.failed(QueueProblems.restoring());
         }
         // A start offset that was just looked up is returned without waiting, so that the coordinator stores it.

@@ -163,7 +163,7 @@ public final class QueuePositions {
         if (Feature.QUEUE_CONTROLS.isIn(image.featureLevel())
                 && seeks.stream()
                         .allMatch(seek -> image.topic(seek.getTopic())
-                                .filter(RestoredTopics::awaitsReaders)
+                                .filter(topic -> RestoredTopics.awaitsReaders(image, topic))
                                 .isPresent())) {
             change.setRestores(true);
             seeks.stream()
