@@ -75,6 +75,7 @@ public final class LocalQuotaUse {
     }
 
     /// Delayed records count for the name of their topic while they take room, even after the topic is deleted.
+    /// Those that the trash keeps have a bound of their own.
     private Map<String, Long> delayedBytes(MetadataImage image) {
         int replicas = DelayedTopic.TOPIC
                 .in(image)

@@ -33,7 +33,7 @@ final class CoordinatorServices implements BrokerPart {
     CoordinatorServices(BrokerContext broker, DataServices data) {
         this.data = data;
         var topics = broker.topics;
-        delayed = new DelayedCounts(topics::image);
+        delayed = new DelayedCounts(topics::image, broker.storage::freeBytes);
         var metadata = broker.metadata.requests();
         var open = data.transactions.open();
         groups = broker.resources.opened(new GroupServices(

@@ -7,19 +7,21 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.client.CapacityKey;
 import io.weirlog.client.CapacitySubject;
+import io.weirlog.client.TrashRestore;
 import io.weirlog.server.Uuids;
 import io.weirlog.server.config.NodeKeys;
-import io.weirlog.server.config.TopicKeys;
 import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.v1.CreateTopicRequest;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.JobOutcome;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -34,11 +36,7 @@ class MoversClusterTest extends MoverScenarios {
 
     @BeforeAll
     static void start(@TempDir Path folder) {
-        // Without a trash, the delayed jobs of a deleted topic are dropped at once.
-        cluster = new TestCluster(folder, 3, 3)
-                .with(NodeKeys.HTTP_PORT, "0")
-                .with(TopicKeys.TRASH_KEEP_MS, "0")
-                .startAll();
+        cluster = new TestCluster(folder, 3, 3).with(NodeKeys.HTTP_PORT, "0").startAll();
         // The internal topics get their replicas while all nodes run.
         var queue = SomeQueue.create(cluster.node(1), "first");
         queue.put(queue.request(1, "a"));
@@ -97,6 +95,34 @@ class MoversClusterTest extends MoverScenarios {
         queue.awaitValues("away", "d", "e");
         await(() -> metric("weirlog_delayed_dropped_jobs", 1, 2, 3) == 3);
         assertEquals(List.of(), queue.node().values("deleted", 0));
+    }
+
+    @Test
+    void theTrashKeepsDelayedRecordsOutsideTheirQuota() {
+        var queue = queue("trashed");
+        var client = queue.node().client();
+        var access = client.admin().access();
+        var subject = new CapacitySubject.Topics("trashed");
+        access.alterCapacityQuota(subject, Map.of(CapacityKey.STORED_BYTES, 1L << 30), Set.of(), Optional.empty());
+        LongSupplier used =
+                () -> access.listCapacityQuotas().getLast().used().getOrDefault(CapacityKey.STORED_BYTES, -1L);
+        var jobs = "weirlog_delayed_jobs{topic=\"trashed\"";
+        try {
+            queue.put(queue.request(MONTH_MILLIS, "a", "b"));
+            await(() -> used.getAsLong() > 0 && metric(jobs, 1, 2, 3) == 2);
+
+            client.admin().deleteTopic("trashed");
+            await(() -> used.getAsLong() == 0 && metric(jobs, 1, 2, 3) == 0);
+
+            assertEquals(
+                    List.of(),
+                    client.trash()
+                            .restore(TrashRestore.of("trashed"), Duration.ofMinutes(1), _ -> {})
+                            .problems());
+            await(() -> used.getAsLong() > 0 && metric(jobs, 1, 2, 3) == 2);
+        } finally {
+            access.alterCapacityQuota(subject, Map.of(), Set.of(CapacityKey.STORED_BYTES), Optional.empty());
+        }
     }
 
     /// A large batch is older than a millisecond when it reaches a leader on another node.

@@ -1,5 +1,7 @@
 package io.weirlog.server.delay;
 
+import com.google.common.base.Suppliers;
+import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.coordinator.delay.StepLog;
 import io.weirlog.coordinator.delay.StepMover;
@@ -9,21 +11,28 @@ import io.weirlog.metadata.MetadataImage;
 import io.weirlog.server.coordinator.Leadership;
 import io.weirlog.server.partition.RestoredTopics;
 import java.io.UncheckedIOException;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// Counts the records in the `__delayed` partitions that this broker leads, from their movers' reports. Thread-safe.
 public final class DelayedCounts {
+    /// Dividing the deleted topics scans all live ones, which is too slow to repeat for each parcel.
+    private static final long TRASHED_FRESH_MILLIS = 500;
+
     private final Map<Leadership, Step> steps = new ConcurrentHashMap<>();
 
     private final Supplier<MetadataImage> images;
+    private final Supplier<TrashedJobs> trashed;
 
     private record Step(
             List<Tally.Count> counts,
@@ -46,8 +55,12 @@ public final class DelayedCounts {
     /// @param isCounted whether the mover has counted the records that it found at its start
     public record Backlog(TopicPartition step, List<Tally.Count> counts, boolean isCounted, Arrivals arrivals) {}
 
-    public DelayedCounts(Supplier<MetadataImage> images) {
+    /// @param freeBytes returns the room on this broker's disks
+    public DelayedCounts(Supplier<MetadataImage> images, LongSupplier freeBytes) {
         this.images = images;
+        this.trashed = Suppliers.memoizeWithExpiration(
+                () -> TrashedJobs.of(images.get(), counts().toList(), freeBytes.getAsLong()),
+                Duration.ofMillis(TRASHED_FRESH_MILLIS));
     }
 
     public void report(Leadership step, StepMover mover, StepLog log) {
@@ -103,27 +116,41 @@ public final class DelayedCounts {
         steps.remove(step);
     }
 
-    /// Sums one figure over this broker's `__delayed` partitions, grouped by topic name or id.
+    private Stream<Tally.Count> counts() {
+        return steps.values().stream().flatMap(step -> step.counts().stream());
+    }
+
+    /// Returns whether the trash has no room for the records of a deleted topic.
+    public boolean isEvicted(TopicId deleted) {
+        return trashed.get().evicted().contains(deleted);
+    }
+
+    /// Sums one figure over this broker's `__delayed` partitions, grouped by topic name or id. It leaves out the
+    /// records that only the trash keeps.
     public <K> Map<K, Long> sum(Function<Tally.Count, K> key, ToLongFunction<Tally.Count> figure) {
-        return steps.values().stream()
-                .flatMap(step -> step.counts().stream())
+        var hidden = trashed.get().hidden();
+        return counts().filter(count -> !hidden.contains(count.topicId()))
                 .collect(Collectors.groupingBy(key, Collectors.summingLong(figure)));
     }
 
     /// Counts the overdue records, except those of deleted topics: they wait for a restore that may never happen.
     long overdueRecords() {
         var image = images.get();
-        return steps.values().stream()
-                .flatMap(step -> step.counts().stream())
-                .filter(count -> image.topic(count.topicId()).isPresent())
+        return counts().filter(count -> image.topic(count.topicId()).isPresent())
                 .mapToLong(Tally.Count::overdueRecords)
                 .sum();
     }
 
     /// Returns how many records this broker's `__delayed` partitions have ever dropped, under any leader.
+    /// Those that only the trash keeps are included.
     long droppedRecords() {
+        var hidden = trashed.get().hidden();
         return steps.values().stream()
-                .mapToLong(step -> step.checkpoint().droppedRecords())
+                .mapToLong(step -> step.checkpoint().droppedRecords()
+                        + step.counts().stream()
+                                .filter(count -> hidden.contains(count.topicId()))
+                                .mapToLong(Tally.Count::records)
+                                .sum())
                 .sum();
     }
 }

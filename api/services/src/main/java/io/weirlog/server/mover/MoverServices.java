@@ -46,7 +46,7 @@ public final class MoverServices implements AutoCloseable {
     public MoverServices(Dependencies broker, MetadataClient metadata, TopicOpenings openings, DelayedCounts counts) {
         var topics = broker.topics();
         this.broker = broker;
-        this.targets = new Targets(topics, broker.settings(), broker.writes()::admits);
+        this.targets = new Targets(topics, broker.settings(), broker.writes()::admits, counts::isEvicted);
         this.writes = new MoverWrites(broker.writes(), broker.brokerLogs(), targets);
         this.puts = new Puts(
                 broker,

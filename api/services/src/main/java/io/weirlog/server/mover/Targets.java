@@ -43,6 +43,7 @@ final class Targets {
     private final TopicLookup topics;
     private final TopicSettings settings;
     private final Predicate<TopicPartition> admitted;
+    private final Predicate<TopicId> evicted;
     private final Cache<TopicPartition, Failure> failures =
             CacheBuilder.newBuilder().expireAfterWrite(REMEMBERED_MAX).build();
 
@@ -50,12 +51,18 @@ final class Targets {
     private final Cache<Lookup, Target> deleted =
             CacheBuilder.newBuilder().maximumSize(1_000).build();
 
-    private record Lookup(long metadataIndex, TopicPartition partition) {}
+    private record Lookup(long metadataIndex, TopicPartition partition, boolean isEvicted) {}
 
     private record Failure(LeaderEpoch epoch, long firstNanos, long untilNanos) {}
 
     /// @param admitted whether a Write to the partition could begin
-    Targets(TopicLookup topics, TopicSettings settings, Predicate<TopicPartition> admitted) {
+    /// @param evicted whether the trash has no room for the delayed records of a deleted topic
+    Targets(
+            TopicLookup topics,
+            TopicSettings settings,
+            Predicate<TopicPartition> admitted,
+            Predicate<TopicId> evicted) {
+        this.evicted = evicted;
         this.topics = topics;
         this.settings = settings;
         this.admitted = admitted;
@@ -68,7 +75,10 @@ final class Targets {
             var id = address.partition();
             return image.index() < address.metadataIndex() || image.mayAdopt(id.topicId())
                     ? new Target.Unavailable()
-                    : deleted.asMap().computeIfAbsent(new Lookup(image.index(), id), _ -> ofDeleted(image, address));
+                    : deleted.asMap()
+                            .computeIfAbsent(
+                                    new Lookup(image.index(), id, evicted.test(id.topicId())),
+                                    lookup -> ofDeleted(image, address, lookup.isEvicted()));
         }
         return isAvailable(topic.get(), address.partition().partition())
                 ? limits(topic.get())
@@ -77,10 +87,10 @@ final class Targets {
 
     /// Delayed records wait while their deleted topic can be restored. They go to the restored topic only when the
     /// restore has finished, because an unfinished one may be deleted and begun again.
-    private static Target ofDeleted(MetadataImage image, DelayedBatch.Address address) {
+    private static Target ofDeleted(MetadataImage image, DelayedBatch.Address address, boolean isEvicted) {
         var id = address.partition();
         var successor = RestoredTopics.successor(image, id.topicId(), address.topic());
-        if (successor.isEmpty() && !RestoredTopics.isRestorable(image, id.topicId(), address.topic())) {
+        if (successor.isEmpty() && (isEvicted || !RestoredTopics.isRestorable(image, id.topicId(), address.topic()))) {
             return new Target.Deleted(Feature.QUEUE_CONTROLS.isIn(image.featureLevel()));
         }
         if (successor.isEmpty() || RestoredTopics.isImporting(successor.get())) {
