@@ -335,6 +335,13 @@ public final class ReplicaManager implements AutoCloseable {
                 : CompletableFuture.completedFuture(new DeletionResult.NotLeader());
     }
 
+    /// Starts a sync of the replica's log whatever its durability, and does not wait for it.
+    ///
+    /// @return the offset before which the log is durable already; empty unless it is open
+    public Optional<Offset> flush(TopicPartition id) {
+        return hosted.find(id).flatMap(PartitionHost::flush);
+    }
+
     /// Returns the replica's producer state, by producer id; empty unless its log is open. Completes on the
     /// owner thread, or before this returns.
     public CompletableFuture<Optional<List<ProducerTable.Entry>>> producers(TopicPartition id) {

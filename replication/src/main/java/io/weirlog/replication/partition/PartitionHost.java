@@ -134,6 +134,15 @@ public final class PartitionHost implements Shard.Member, PartitionContext {
         return published.highWatermark();
     }
 
+    /// See `ReplicaManager.flush`.
+    public Optional<Offset> flush() {
+        var open = soundLog();
+        if (open.filter(one -> one.syncedOffset().isBefore(one.logEndOffset())).isPresent()) {
+            later(log::requestSync);
+        }
+        return open.map(PartitionLog::syncedOffset);
+    }
+
     public boolean isInSync() {
         return assignment.metadata().inSync().contains(services.self());
     }

@@ -13,6 +13,8 @@ import io.weirlog.internal.v1.ListHoldingsRequest;
 import io.weirlog.internal.v1.ListHoldingsResponse;
 import io.weirlog.internal.v1.ReadTrashRequest;
 import io.weirlog.internal.v1.ReadTrashResponse;
+import io.weirlog.internal.v1.SyncTopicRequest;
+import io.weirlog.internal.v1.SyncTopicResponse;
 import io.weirlog.log.DamagedLogException;
 import io.weirlog.log.TrashReader;
 import io.weirlog.replication.ReplicaManager;
@@ -60,6 +62,7 @@ public final class TrashHoldings {
         return new ServiceBuilder(BrokerTrashServiceGrpc.getServiceDescriptor())
                 .unary(BrokerTrashServiceGrpc.getListHoldingsMethod(), this::list)
                 .unary(BrokerTrashServiceGrpc.getReadTrashMethod(), this::read)
+                .unary(BrokerTrashServiceGrpc.getSyncTopicMethod(), this::sync)
                 .build();
     }
 
@@ -149,6 +152,17 @@ public final class TrashHoldings {
             holding.setLog(log);
         });
         return holding.build();
+    }
+
+    private SyncTopicResponse sync(SyncTopicRequest request) {
+        identity.require(request.getCaller());
+        var response = SyncTopicResponse.newBuilder();
+        for (int number : request.getPartitionsList()) {
+            partitions
+                    .flush(partition(request.getTopicId(), number))
+                    .ifPresent(synced -> response.putSyncedOffsets(number, synced.value()));
+        }
+        return response.build();
     }
 
     private ReadTrashResponse read(ReadTrashRequest request) {

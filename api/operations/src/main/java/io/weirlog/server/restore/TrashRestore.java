@@ -1,5 +1,6 @@
 package io.weirlog.server.restore;
 
+import io.weirlog.common.Durability;
 import io.weirlog.common.TopicId;
 import io.weirlog.internal.v1.ReadTrashRequest;
 import io.weirlog.metadata.access.Operation;
@@ -26,6 +27,7 @@ import io.weirlog.server.security.RequiredPermission;
 import io.weirlog.server.trash.PieceReader;
 import io.weirlog.server.trash.TrashedPartition;
 import io.weirlog.server.trash.TrashedTopic;
+import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.MissingCause;
 import io.weirlog.v1.MissingRange;
 import io.weirlog.v1.RestoreProgress;
@@ -74,6 +76,8 @@ final class TrashRestore {
     private NewTopic topic;
     /// The log ends of the new topic before this attempt, by partition.
     private List<Long> positions = List.of();
+    /// The partitions of a live source whose latest deleted records may be only on an absent broker.
+    private List<Integer> doubtful = List.of();
 
     // The run's monitor guards these three fields and the responses.
     private final Set<String> notes = new HashSet<>();
@@ -240,8 +244,18 @@ final class TrashRestore {
                                     ? "have left the trash of all brokers. Look for a backup"
                                     : "may be only on brokers " + absent + ". Start those"));
         }
+        var silent = source.holdings().absent();
+        doubtful = source.isDeleted() || silent.isEmpty()
+                ? List.of()
+                : source.mayHaveLater(TrashApi.logStarts(calls, source.topic()));
+        if (!doubtful.isEmpty()) {
+            note("the copy may lack deleted records of partitions %s. Restore the entry again when brokers %s are back"
+                    .formatted(
+                            BackupFolder.some(
+                                    doubtful.stream().map(Object::toString).toList()),
+                            silent));
+        }
         if (lacksRecords()) {
-            var silent = source.holdings().absent();
             note("the entry stays in the trash, because "
                     + (silent.isEmpty() ? "the copy lacks records" : "brokers " + silent + " may have more records"));
         }
@@ -250,6 +264,7 @@ final class TrashRestore {
     private boolean lacksRecords() {
         // The source may have got more partitions, and been deleted, since the copy was created.
         return (source.isDeleted() && topic.partitions() < source.partitions().size())
+                || !doubtful.isEmpty()
                 || numbers()
                         .anyMatch(one ->
                                 partition(one).mayHaveMore() || partition(one).losesFrom(position(one)));
@@ -296,6 +311,7 @@ final class TrashRestore {
         numbers()
                 .gather(Gatherers.mapConcurrent(PARTITIONS_AT_ONCE, partition -> copy(target, partition)))
                 .forEach(_ -> advance(0));
+        awaitDurable();
         if (!request.getWithoutOffsets()) {
             new TrashReaders(calls, parts::image, source, target).run(this::note);
         }
@@ -315,6 +331,26 @@ final class TrashRestore {
         }
         parts.openings().await(target());
         LOG.info("topic {} is restored from the trash", name);
+    }
+
+    /// The end of a restore erases its source, and with `durability=page-cache` no append has waited for a sync.
+    private void awaitDurable() {
+        if (TopicConfigs.effective(target().configs()).durability() == Durability.FSYNC) {
+            return;
+        }
+        var ends = new TreeMap<Integer, Long>();
+        numbers()
+                .filter(one -> partition(one).end() > 0)
+                .forEach(one -> ends.put(one, partition(one).end()));
+        calls.retry(() -> {
+            var pending = parts.holders().sync(parts.image(), target(), ends);
+            if (!pending.isEmpty()) {
+                throw new ProblemException(ServerProblems.unavailable(
+                        ErrorReason.ERROR_REASON_TIMED_OUT,
+                        "brokers " + pending + " have not synced the copy to their disks: repeat the restore"));
+            }
+            return pending;
+        });
     }
 
     /// Creates the topic, or joins the restore that has just created it.

@@ -1,6 +1,7 @@
 package io.weirlog.server.trash;
 
 import io.grpc.Status;
+import io.grpc.stub.AbstractStub;
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.TopicId;
 import io.weirlog.internal.v1.BrokerTrashServiceGrpc;
@@ -8,13 +9,21 @@ import io.weirlog.internal.v1.ListHoldingsRequest;
 import io.weirlog.internal.v1.ListHoldingsResponse;
 import io.weirlog.internal.v1.ReadTrashRequest;
 import io.weirlog.internal.v1.ReadTrashResponse;
+import io.weirlog.internal.v1.SyncTopicRequest;
 import io.weirlog.metadata.MetadataImage;
+import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.server.ListenerNames;
 import io.weirlog.server.Uuids;
 import io.weirlog.server.peer.BrokerFanOut;
 import io.weirlog.server.peer.NodeConnections;
 import io.weirlog.server.peer.NodeIdentity;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 
 /// Makes blocking calls to the trash of the brokers, this one included.
@@ -26,9 +35,7 @@ public record TrashHolders(NodeIdentity identity, BrokerFanOut fanOut, NodeConne
     /// Asks all brokers in service. Each answers once it has applied `image`, or counts as absent.
     public Holdings list(MetadataImage image, Optional<TopicId> topic) {
         var answers = fanOut.ask(image, _ -> true, (service, broker) -> {
-            var trash = BrokerTrashServiceGrpc.newBlockingStub(service.getChannel())
-                    .withWaitForReady()
-                    .withDeadline(service.getCallOptions().getDeadline());
+            var trash = stub(service);
             var request = ListHoldingsRequest.newBuilder()
                     .setCaller(identity.callerTo(broker))
                     .setMetadataIndex(image.index());
@@ -42,6 +49,42 @@ public record TrashHolders(NodeIdentity identity, BrokerFanOut fanOut, NodeConne
             return all.build();
         });
         return Holdings.of(image, answers.join().given(), System.currentTimeMillis());
+    }
+
+    /// Asks the in-sync replicas of some partitions to sync their logs, and does not wait for that.
+    ///
+    /// @param ends by partition, the offset before which its records must become durable
+    /// @return the brokers that have not confirmed that yet
+    public SortedSet<BrokerId> sync(MetadataImage image, TopicImage topic, Map<Integer, Long> ends) {
+        var asked = new TreeMap<BrokerId, List<Integer>>();
+        ends.keySet().forEach(number -> {
+            var partition = topic.partitions().get(number);
+            // A partition without an in-sync replica has nobody who could confirm it.
+            (partition.inSyncReplicas().isEmpty() ? partition.replicas() : partition.inSyncReplicas())
+                    .forEach(broker -> asked.computeIfAbsent(broker, _ -> new ArrayList<>())
+                            .add(number));
+        });
+        var answers = fanOut.ask(image, asked::containsKey, (service, broker) -> {
+            var numbers = asked.getOrDefault(broker, List.of());
+            var synced = stub(service)
+                    .syncTopic(SyncTopicRequest.newBuilder()
+                            .setCaller(identity.callerTo(broker))
+                            .setTopicId(Uuids.bytes(topic.id()))
+                            .addAllPartitions(numbers)
+                            .build());
+            return numbers.stream()
+                    .allMatch(one -> synced.getSyncedOffsetsOrDefault(one, 0) >= ends.getOrDefault(one, 0L));
+        });
+        var confirmed = answers.join().given();
+        var pending = new TreeSet<>(asked.keySet());
+        pending.removeIf(broker -> confirmed.getOrDefault(broker, false));
+        return pending;
+    }
+
+    private static BrokerTrashServiceGrpc.BrokerTrashServiceBlockingStub stub(AbstractStub<?> service) {
+        return BrokerTrashServiceGrpc.newBlockingStub(service.getChannel())
+                .withWaitForReady()
+                .withDeadline(service.getCallOptions().getDeadline());
     }
 
     /// @throws io.grpc.StatusRuntimeException if the broker cannot answer

@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /// A deleted topic, or a live one with its deleted records. It decides the name and the configs of a restore. Pure.
@@ -45,8 +46,7 @@ public record TrashedTopic(
     }
 
     /// Returns the live and the deleted topics that may have a trash, by name and then newest first. The deleted copy
-    /// of an
-    /// unfinished restore comes last, so that its name still means the whole topic.
+    /// of an unfinished restore comes last, so that its name still means the whole topic.
     ///
     /// @param selector an id, a name, or empty for all
     public static List<TopicImage> candidates(MetadataImage image, String selector) {
@@ -60,8 +60,13 @@ public record TrashedTopic(
                 .orElseGet(() -> Stream.concat(live, deleted)
                         .filter(topic -> selector.isEmpty() || topic.name().equals(selector)))
                 .filter(topic -> !ReservedTopics.contains(topic.name()))
-                .sorted(Comparator.comparing(TopicImage::name).thenComparing(RestoredTopics::isLeavingTrash))
+                .sorted(Comparator.comparing(TopicImage::name).thenComparing(TrashedTopic::mayBeUnfinishedCopy))
                 .toList();
+    }
+
+    /// The table forgets a restore when its copy is deleted.
+    private static boolean mayBeUnfinishedCopy(TopicImage topic) {
+        return RestoredTopics.isFromTrash(topic.id()) && RestoredTopics.isImporting(topic);
     }
 
     /// Returns the name whose rights a request for this id or name needs.
@@ -107,6 +112,22 @@ public record TrashedTopic(
                 .filter(holdings.absent()::contains)
                 .distinct()
                 .sorted()
+                .toList();
+    }
+
+    /// Returns the partitions of a live topic that may have deleted records after all those that are held. Only an
+    /// absent broker can have them.
+    ///
+    /// @param logStarts the log starts of the partitions whose leaders have answered
+    public List<Integer> mayHaveLater(Map<Integer, Long> logStarts) {
+        return IntStream.range(0, partitions.size())
+                .filter(number -> {
+                    var erasedBefore = image.trash().erasedBefore(new TopicPartition(topic.id(), number));
+                    return logStarts.getOrDefault(number, Long.MAX_VALUE)
+                            > Math.max(
+                                    erasedBefore.value(), partitions.get(number).end());
+                })
+                .boxed()
                 .toList();
     }
 

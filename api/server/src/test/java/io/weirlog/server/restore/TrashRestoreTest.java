@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.ByteString;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.weirlog.client.CapacityKey;
@@ -24,13 +25,19 @@ import io.weirlog.client.TrashRestore;
 import io.weirlog.client.WeirlogClient;
 import io.weirlog.client.WeirlogException;
 import io.weirlog.common.LeaderEpoch;
+import io.weirlog.internal.v1.BrokerServiceGrpc;
+import io.weirlog.internal.v1.DescribeBrokerRequest;
+import io.weirlog.internal.v1.LogRef;
 import io.weirlog.log.EmptyBatch;
 import io.weirlog.record.Compression;
 import io.weirlog.record.RecordBatch;
+import io.weirlog.server.fixture.Loopback;
 import io.weirlog.server.fixture.Shared;
 import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.server.fixture.TestNode;
+import io.weirlog.server.peer.NodeIdentity;
 import io.weirlog.v1.ConfigEntry;
+import io.weirlog.v1.CreateTopicRequest;
 import io.weirlog.v1.RestoreState;
 import io.weirlog.v1.TrashEntry;
 import java.io.IOException;
@@ -272,6 +279,56 @@ class TrashRestoreTest {
         await(() -> entries("single").getFirst().getComplete());
         restored(TrashRestore.of("single"));
         assertEquals(3, records(client, "single.restored").size());
+    }
+
+    @Test
+    void aPartitionWhoseOnlyHolderIsAwayIsNamedAndKeepsItsTrash() {
+        var request = CreateTopicRequest.newBuilder().setName("split");
+        List.of(1, 3, 2).forEach(broker -> request.addReplicasBuilder().addBrokerIds(broker));
+        node.admin().createTopic(request.build());
+        IntStream.range(0, 3).forEach(partition -> node.append("split", partition, "a", "b"));
+        client.admin().deleteRecords(Map.of(new PartitionRef("split", 0), 2L, new PartitionRef("split", 1), 2L));
+        CLUSTER.get().stop(3);
+        try {
+            var notes = restore(TrashRestore.of("split")).notes().toString();
+            assertTrue(notes.contains("may lack deleted records of partitions 1. "), notes);
+            assertEquals(2, records(client, "split.restored").size());
+        } finally {
+            CLUSTER.get().start(3);
+        }
+        await(() -> entries("split").stream().anyMatch(entry -> entry.getRecords() == 4));
+        restored(TrashRestore.of("split"));
+        assertEquals(4, records(client, "split.restored-2").size());
+    }
+
+    @Test
+    void aCopyInThePageCacheIsSyncedBeforeItsSourceIsErased() {
+        create("cached", 1, Map.of("durability", "page-cache"));
+        write("cached", 10, 1);
+        client.admin().deleteTopic("cached");
+
+        restored(TrashRestore.of("cached"));
+
+        var copy = node.describe("cached");
+        for (int broker : copy.getPartitions(0).getInSyncReplicasList()) {
+            assertEquals(10, syncedOffset(broker, copy.getTopicId()), "broker " + broker);
+        }
+    }
+
+    private static long syncedOffset(int broker, ByteString topicId) {
+        var own = CLUSTER.get().node(broker).node;
+        var request = DescribeBrokerRequest.newBuilder()
+                .setCaller(new NodeIdentity(own.clusterId(), own.nodeId()).callerTo(own.nodeId()))
+                .addLogs(LogRef.newBuilder().setTopicId(topicId));
+        var channel = Loopback.channel(CLUSTER.get().config(broker).network().internalPort());
+        try {
+            return BrokerServiceGrpc.newBlockingStub(channel)
+                    .describeBroker(request.build())
+                    .getLogs(0)
+                    .getSyncedOffset();
+        } finally {
+            channel.shutdownNow();
+        }
     }
 
     @Test
