@@ -24,6 +24,7 @@ import io.weirlog.testing.Folders;
 import io.weirlog.v1.AlterReassignmentsRequest;
 import io.weirlog.v1.CommitOffsetsRequest;
 import io.weirlog.v1.CreateTopicRequest;
+import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.FetchOffsetsRequest;
 import io.weirlog.v1.OffsetCommit;
 import io.weirlog.v1.PartitionMove;
@@ -37,6 +38,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -47,6 +49,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// The metadata go back. Node 1 is the only controller, and both nodes are brokers.
 @Tag("slow")
@@ -144,19 +148,25 @@ class OlderMetadataTest {
         assertTrue(Files.size(log(1, "both-0.stray/00000000000000000000.log")) > 0);
     }
 
-    @Test
-    void groupsAndQueuesOfTheLostHistoryGoBackToTheFork() throws Exception {
+    /// With `retention.queue` the lost log is empty, so the recovery finds no conflict.
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void groupsAndQueuesOfTheLostHistoryGoBackToTheFork(boolean deletesFinishedJobs) throws Exception {
         cluster.start(2);
         create("jobs", 1, 2);
+        if (deletesFinishedJobs) {
+            cluster.node(1).client().admin().alterTopic("jobs", Map.of("retention.queue", "jobs"), Set.of());
+        }
         cluster.stop(2);
         copyAndRestart("node-1");
         cluster.start(2);
         awaitInSync("jobs");
         cluster.node(1).client().queues().create("jobs");
         cluster.node(1).write("jobs", 0, 0, 100);
+        int lostEpoch = cluster.node(1).fetch("jobs", 0, 99).getLastLeaderEpoch();
         assertEquals(numbers(0, 100), workUntil("99"));
         commit("jobs", 100);
-        int lostEpoch = cluster.node(1).fetch("jobs", 0, 99).getLastLeaderEpoch();
+        await(() -> !deletesFinishedJobs || isDeleted(99));
         cluster.stop(2);
         putBack("node-1");
         cluster.start(1);
@@ -165,14 +175,26 @@ class OlderMetadataTest {
 
         cluster.start(2);
 
-        await(() -> RecoveryStatus.of(image()).conflicts().equals(List.of(id("jobs"))));
         var recoveries = cluster.node(1).client().recoveries();
-        await(() -> recoveries.choose(Recoveries.History.CURRENT).equals(List.of(new PartitionRef("jobs", 0))));
+        var chosen = new HashSet<PartitionRef>();
+        await(() -> {
+            chosen.addAll(recoveries.choose(Recoveries.History.CURRENT));
+            return !partition("jobs").lineage().forks().isEmpty()
+                    && image().partitions(each -> each.review().isPending()).isEmpty();
+        });
+        assertTrue(deletesFinishedJobs || chosen.equals(Set.of(new PartitionRef("jobs", 0))), chosen::toString);
         awaitInSync("jobs");
+        propose(new HistoryRequest.End());
         assertEquals(numbers(1_000, 1_120), workUntil("1119"));
         var offsets = FetchOffsetsRequest.newBuilder().setGroupId("g").build();
         await(() -> cluster.node(1).groups().fetchOffsets(offsets).getOffsets(0).getNextOffset() == 0);
         assertNotEquals(lostEpoch, currentEpoch);
+        await(() -> !deletesFinishedJobs || isDeleted(119));
+    }
+
+    private boolean isDeleted(long offset) {
+        var answer = cluster.node(1).fetch("jobs", 0, offset);
+        return answer.getProblem().getReason() == ErrorReason.ERROR_REASON_OFFSET_OUT_OF_RANGE;
     }
 
     private static Set<String> numbers(int from, int to) {
