@@ -32,8 +32,6 @@ import java.util.function.BooleanSupplier;
 final class QueueSequel {
     private static final String BURIED = "buried";
     private static final String DELAYED = "delayed";
-    /// The time that a checkpoint usually needs to scan the delayed records.
-    private static final long SCAN_MILLIS = 100;
 
     private final Aftermath scene;
     private final SimQueues lost;
@@ -110,19 +108,26 @@ final class QueueSequel {
         return owed;
     }
 
-    /// A10: returns the jobs that still waited after a scan, and whose delivery the checkpoint's uploads lack.
+    /// A10: returns the jobs that still waited after a complete scan, and whose delivery the checkpoint's uploads lack.
     /// A job that was delivered before any scan is an ordinary record, which only an upload saves.
+    /// A broker whose clock has stepped may deliver a job before it is due.
     private List<String> owedDelayed() {
         var origin = site.topic(NAME).archive().origin().orElseThrow();
         var checkpoints = new CheckpointPort(site.store.ever, origin.backup());
-        if (!checkpoints.hasAllDelays(origin.checkpoint())) {
+        if (!checkpoints.hasAllDelays(origin.checkpoint())
+                || scene.first().nodes().stream().anyMatch(SimNode::hasSteppedClock)) {
             return List.of();
         }
         var image = checkpoints.of(origin.checkpoint());
         var topic = image.topic(origin.source()).orElseThrow();
+        var scans = checkpoints.completeScans();
+        scans.values().removeIf(index -> index > image.index());
         return lost.oracle.jobs().stream()
-                .filter(job -> job.delayedIndex < image.index() && !job.lives.isEmpty())
-                .filter(job -> job.dueWallMillis > checkpoints.firstMillisAfter(job.delayedIndex) + SCAN_MILLIS)
+                .filter(job -> !job.lives.isEmpty())
+                .filter(job -> scans.entrySet().stream()
+                        .anyMatch(scan -> job.delayedIndex < scan.getValue()
+                                && job.dueWallMillis
+                                        > site.store.sentMillis.getOrDefault(scan.getKey(), Long.MAX_VALUE)))
                 .filter(job -> !lost.oracle.operator.mayBeCompacted(
                         job.lives.firstEntry().getValue()))
                 .filter(job -> !job.lives.firstKey().isLetter())

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.util.Arrays;
 import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -30,6 +31,9 @@ final class SimStore implements ObjectStore {
 
     /// Every object that was ever stored.
     final FaultyStore ever = new FaultyStore();
+
+    /// The wall time by which each key's content was complete.
+    final Map<String, Long> sentMillis = new HashMap<>();
 
     final NeededObjects needed = new NeededObjects();
     final LivingHistories living = new LivingHistories(this);
@@ -54,6 +58,7 @@ final class SimStore implements ObjectStore {
         var copy = new SimStore(world);
         copy.sound.objects().putAll(sound.objects());
         copy.ever.objects().putAll(ever.objects());
+        copy.sentMillis.putAll(sentMillis);
         return copy;
     }
 
@@ -102,6 +107,7 @@ final class SimStore implements ObjectStore {
     @Override
     public void put(String key, Body body) throws IOException {
         check(attempted.add(key) || isMark(key), "A3: %s is written twice", key);
+        sentMillis.put(key, SimNode.FIRST_WALL_MILLIS + world.nowMillis());
         world.note(key, body.sizeBytes(), 0, 0);
         faulty(() -> {
             try {

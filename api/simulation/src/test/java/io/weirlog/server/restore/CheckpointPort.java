@@ -7,7 +7,9 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// Reads the checkpoints of a backup for the simulator's oracles.
@@ -28,20 +30,20 @@ public record CheckpointPort(ObjectStore store, String backup) {
         return newest(keys().stream().filter(key -> key.id().equals(id)).toList());
     }
 
-    /// Returns the time of the first checkpoint with later metadata than this index. There must be one.
-    public long firstMillisAfter(long metadataIndex) {
+    /// Returns the metadata index of each checkpoint with a complete scan of the delayed records (A10), by its key.
+    public Map<String, Long> completeScans() {
         return keys().stream()
-                .filter(key -> key.id().metadataIndex() > metadataIndex)
-                .mapToLong(key -> key.time().toEpochMilli())
-                .min()
-                .orElseThrow();
+                .filter(key -> isComplete(read(List.of(key))))
+                .collect(Collectors.toMap(CheckpointKey::text, key -> key.id().metadataIndex()));
     }
 
-    /// Whether a checkpoint has a complete scan of the delayed records (A10).
     public boolean hasAllDelays(CheckpointId id) {
-        var delays = read(keys().stream().filter(key -> key.id().equals(id)).toList())
-                .body()
-                .getDelays();
+        return isComplete(
+                read(keys().stream().filter(key -> key.id().equals(id)).toList()));
+    }
+
+    private static boolean isComplete(Checkpoint checkpoint) {
+        var delays = checkpoint.body().getDelays();
         return delays.getStepsCount() > 0 && delays.getProblem().isEmpty();
     }
 
