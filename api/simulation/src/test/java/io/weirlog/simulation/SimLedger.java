@@ -20,7 +20,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -118,18 +117,23 @@ final class SimLedger {
                 cluster.metadata.latest().topics().byId(topic.id()).stream().toList());
     }
 
-    /// Reads the topic to its end, and requires each acknowledged record from its start on.
-    ///
-    /// @return the start; empty if a call failed
-    OptionalLong readAll() {
-        var served = read(topic).orElse(null);
-        if (served == null) {
-            return OptionalLong.empty();
-        }
+    /// Reads the topic to its end, requires each acknowledged record from its start on, and returns that start.
+    long readAll() {
+        var served = readAtRest(topic);
         var missing = new TreeSet<>(acknowledged.tailMap(served.start()).keySet());
         missing.removeAll(served.offsets());
         check(missing.isEmpty(), "lost: %s does not serve the offsets %s", topic.name(), missing);
-        return OptionalLong.of(served.start());
+        return served.start();
+    }
+
+    Served readAtRest(SimInternalTopic from) {
+        var served = read(from);
+        for (var attempts = 1; served.isEmpty() && attempts < 10; attempts++) {
+            caller.pause(500_000);
+            served = read(from);
+        }
+        check(served.isPresent(), "liveness: %s cannot be read at rest", from.name());
+        return served.orElseThrow();
     }
 
     /// Reads the topic or a copy of it to its end, and compares each record. Returns empty if a call failed.

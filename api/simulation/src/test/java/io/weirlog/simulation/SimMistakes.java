@@ -284,4 +284,20 @@ final class SimMistakes implements Activity {
                                 topic -> new SimInternalTopic(cluster, topic.name(), topic.id()).unrest().stream())
                         .findFirst());
     }
+
+    /// A copy that inherited the mistaken retention would lose its records again, soon after the first comparison.
+    @Override
+    public void check() {
+        var kept = new HashSet<Long>();
+        for (var topic : isLost() ? List.<TopicImage>of() : copies()) {
+            var copy = new SimInternalTopic(cluster, topic.name(), topic.id());
+            kept.addAll(ledger.readAtRest(copy).offsets());
+        }
+        ClusterOracle.check(
+                isLost() || kept.containsAll(restored),
+                "lost: after %s, %s of the restored offsets %s are left",
+                kind,
+                kept,
+                restored);
+    }
 }

@@ -161,13 +161,7 @@ final class SimRetention implements Activity {
     @Override
     public void check() {
         if (!ledger.isForked() && !cluster.isLeftWithoutReplicas(ledger.id)) {
-            var start = ledger.readAll();
-            for (var attempts = 1; start.isEmpty() && attempts < 10; attempts++) {
-                caller.pause(500_000);
-                start = ledger.readAll();
-            }
-            ClusterOracle.check(start.isPresent(), "liveness: the retained topic cannot be read at rest");
-            judge(ledger.replicas().getFirst(), start.getAsLong());
+            judge(ledger.replicas().getFirst(), ledger.readAll());
         }
     }
 }

@@ -130,6 +130,13 @@ final class TrashOperations {
 
     /// Reads a topic, and removes the offsets of its records from `missing`.
     private void compare(String name, Set<Long> missing) throws IOException {
+        // Retention runs once a minute, so a copy with the mistaken config would still have its records.
+        assertTrue(
+                name.equals(topic.name)
+                        || operator.admin().describeTopic(name).configs().stream()
+                                .noneMatch(config -> config.key().equals("retention.ms")
+                                        && config.value().equals("30")),
+                name + " has the mistaken retention");
         var read = new OwnTopic(stage, name);
         long next = read.offsetOf(StartAt.earliest());
         long end = read.offsetOf(StartAt.latest());
