@@ -85,6 +85,9 @@ final class BugPatches {
             case HISTORIES_JOINED ->
                 List.of(new Patch.Returns("io.weirlog.metadata.image.MetadataLineage$Relation", "isPast", true));
             case RETENTION_IN_RECOVERY -> List.of(new Patch.Returns("io.weirlog.log.LogConfig", "keepsAll", false));
+            case GROUP_STAYS_BEYOND_FORK ->
+                List.of(new Patch.Returns("io.weirlog.coordinator.group.ForkedOffsets", "isInDoubt", false));
+            case QUEUE_STAYS_BEYOND_FORK -> List.of(new Patch.Skip("io.weirlog.coordinator.queue.Feed", "forked"));
             case REMOVED_LOG_KEPT -> List.of(new Patch.Skip("io.weirlog.replication.LeftoverLogs", "deleteRemoved"));
             case SNAPSHOT_TAKES_NOTHING_AWAY ->
                 List.of(new Patch.Skip("io.weirlog.server.partition.FormerLogs", "afterSnapshot"));

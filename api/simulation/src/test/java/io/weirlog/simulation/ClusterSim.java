@@ -153,6 +153,10 @@ public final class ClusterSim {
         return activities;
     }
 
+    Stream<SimForkedTopic> forkedTopics() {
+        return activities.stream().filter(SimForkedTopic.class::isInstance).map(SimForkedTopic.class::cast);
+    }
+
     TopicPartition anyPartition(Random random) {
         return partitionIds.get(random.nextInt(partitionIds.size()));
     }

@@ -7,6 +7,7 @@ import io.weirlog.v1.CommitPosition;
 import io.weirlog.v1.ConsumeRequest;
 import io.weirlog.v1.ConsumeResponse;
 import io.weirlog.v1.ConsumerServiceGrpc;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
@@ -17,6 +18,9 @@ final class SimForkedGroup extends SimForkedTopic {
 
     private final boolean knowsEpochs;
     private Optional<CommitPosition> uncommitted = Optional.empty();
+    /// The positions of the stream's commits, by their ids.
+    private final Map<Long, Long> commits = new HashMap<>();
+
     private boolean hasLostPartition;
 
     SimForkedGroup(ClusterSim cluster) {
@@ -45,11 +49,12 @@ final class SimForkedGroup extends SimForkedTopic {
         uncommitted = Optional.empty();
         var stream = new SimStream<>(
                 caller.channel(), ConsumerServiceGrpc.getConsumeMethod(), initial.build(), this::received);
-        for (var id = 0; id < COMMITS_PER_STREAM_MAX && stream.isOpen() && !hasLostPartition; id++) {
+        for (var id = 0; id < COMMITS_PER_STREAM_MAX && stream.isOpen() && !hasLostPartition && !mustLeave(); id++) {
             caller.pause(300_000);
             if (uncommitted.isPresent()) {
                 var request = ConsumeRequest.newBuilder();
                 request.getCommitBuilder().setCommitId(id).addPositions(uncommitted.get());
+                commits.put((long) id, uncommitted.get().getNextOffset());
                 stream.send(request.build());
                 uncommitted = Optional.empty();
             }
@@ -61,6 +66,10 @@ final class SimForkedGroup extends SimForkedTopic {
         hasLostPartition |= response.hasProblem() || response.hasRevoking();
         if (response.hasBatch()) {
             received(response.getBatch());
+        }
+        var committed = response.getCommitted();
+        if (response.hasCommitted() && !committed.hasProblem() && committed.getProblemsCount() == 0) {
+            stored(commits.getOrDefault(committed.getCommitId(), 0L));
         }
     }
 

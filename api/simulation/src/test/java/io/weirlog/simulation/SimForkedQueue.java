@@ -6,12 +6,18 @@ import io.weirlog.v1.CreateQueueRequest;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.JobOutcome;
 import io.weirlog.v1.QueueServiceGrpc;
+import io.weirlog.v1.SeekQueueRequest;
 import io.weirlog.v1.TakeRequest;
+import java.util.BitSet;
 import java.util.Map;
 
 /// A queue under two histories. In half of the runs `retention.queue` deletes its finished jobs.
+///
+/// A queue finds a fork by the leader epochs that it has read. A seek forgets these, so before a staged rollback the
+/// queue is moved to its first unfinished job. Only the recovery's fork can then take it back.
 final class SimForkedQueue extends SimForkedTopic {
     private final TakeRequest.Builder take;
+    private final BitSet taken = new BitSet();
     private boolean exists;
 
     SimForkedQueue(ClusterSim cluster) {
@@ -46,14 +52,24 @@ final class SimForkedQueue extends SimForkedTopic {
                         QueueServiceGrpc.getTakeMethod(),
                         take.build(),
                         problem -> exists = problem.getReason() != ErrorReason.ERROR_REASON_UNKNOWN_QUEUE)
-                .ifPresent(taken -> {
+                .ifPresent(answer -> {
                     take.clearSettlements();
-                    for (var job : taken.getJobsList()) {
+                    for (var job : answer.getJobsList()) {
+                        taken.set(Math.toIntExact(job.getRecord().getOffset()));
                         handle(job.getRecord());
                         take.addSettlementsBuilder()
                                 .setReceipt(job.getReceipt())
                                 .setOutcome(JobOutcome.JOB_OUTCOME_DONE);
                     }
                 });
+        if (isBeyondCopy(taken.nextClearBit(0))) {
+            seek(taken.nextClearBit(0));
+        }
+    }
+
+    private void seek(long offset) {
+        var request = SeekQueueRequest.newBuilder().setQueue(topic.name());
+        request.addSeeksBuilder().setTopic(topic.name()).getPositionBuilder().setOffset(offset);
+        caller.call(QueueServiceGrpc.getSeekQueueMethod(), request.build()).ifPresent(_ -> stored(offset));
     }
 }

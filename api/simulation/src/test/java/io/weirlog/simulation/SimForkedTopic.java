@@ -1,8 +1,10 @@
 package io.weirlog.simulation;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.util.Timestamps;
 import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
+import io.weirlog.log.PartitionLog;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.core.Feature;
 import io.weirlog.metadata.core.TopicConfigs;
@@ -26,7 +28,12 @@ import java.util.stream.Stream;
 ///
 /// A fork is known only from the lost history's log. So the reader is not judged if no complete replica remembers
 /// that history.
+///
+/// A reader can skip only if its stored position is beyond the fork, the other log grows beyond that position, and the
+/// reader sees none of it. Chance rarely does all that, so a [staged][SimRollback#isStaged] rollback waits for it.
 abstract class SimForkedTopic implements Activity {
+    private static final long RETURN_MICROS_MAX = 2_000_000;
+
     final ClusterSim cluster;
     final SimCaller caller;
     final SimQueueCalls calls;
@@ -35,12 +42,18 @@ abstract class SimForkedTopic implements Activity {
     final List<SimInternalTopic> topics = new ArrayList<>();
 
     private final Workload workload;
-    private final Set<ByteString> handled = new HashSet<>();
-    private final Set<ByteString> acknowledgedSinceRollback = new LinkedHashSet<>();
-    private final Set<ByteString> owed = new LinkedHashSet<>();
+    private final Set<Long> handled = new HashSet<>();
+    private final Set<Long> acknowledgedSinceRollback = new LinkedHashSet<>();
+    private final Set<Long> owed = new LinkedHashSet<>();
     private Optional<String> unfinished = Optional.of("the writer has not ended");
     private boolean stopped;
-    private int written;
+    /// The number of the next record, which is also its time.
+    private long written = SimNode.FIRST_WALL_MILLIS;
+
+    private long acknowledgedEnd;
+    private long copiedEnd = Long.MAX_VALUE;
+    private long storedPosition;
+    private boolean isAway;
 
     SimForkedTopic(ClusterSim cluster, Workload workload, String name) {
         this.cluster = cluster;
@@ -48,6 +61,10 @@ abstract class SimForkedTopic implements Activity {
         this.caller = new SimCaller(cluster, cluster.world.random(name));
         this.calls = new SimQueueCalls(cluster, caller.random());
         this.topic = new SimInternalTopic(cluster, name, new TopicId(new UUID(23, name.hashCode())));
+    }
+
+    TopicPartition id() {
+        return new TopicPartition(topic.id(), 0);
     }
 
     /// Reads for a short time, and passes each record to [#handle].
@@ -77,10 +94,13 @@ abstract class SimForkedTopic implements Activity {
         cluster.clients.spawn(() -> {
             while (unfinished.isPresent()) {
                 read();
+                if (mustLeave()) {
+                    stayAway();
+                }
             }
         });
         cluster.clients.spawn(() -> {
-            for (; !stopped; caller.pause(300_000)) {
+            for (; !stopped; caller.pause(isAway && !isOvertaken() ? 60_000 : 300_000)) {
                 write();
             }
             for (; unfinished.isPresent(); caller.pause(500_000)) {
@@ -89,27 +109,101 @@ abstract class SimForkedTopic implements Activity {
         });
     }
 
+    /// Notes the moment of the copy that a staged rollback puts back.
+    void copied() {
+        copiedEnd = acknowledgedEnd;
+    }
+
+    /// Whether a position is one that a staged rollback waits for. The copy may have one unacknowledged record.
+    boolean isBeyondCopy(long position) {
+        return !isAway && position - 1 > copiedEnd;
+    }
+
+    void stored(long position) {
+        storedPosition = position;
+    }
+
+    boolean mustLeave() {
+        return copiedEnd != Long.MAX_VALUE
+                && (isBeyondCopy(storedPosition) || cluster.world.nowMicros() > cluster.plan.calmMicros() / 2);
+    }
+
+    /// The reader returns at some time during the recovery.
+    private void stayAway() {
+        isAway = true;
+        copiedEnd = Long.MAX_VALUE;
+        while (!stopped && !cluster.metadata.latest().history().hasHadRecovery()) {
+            caller.pause(200_000);
+        }
+        isAway = false;
+        caller.pause(RETURN_MICROS_MAX);
+    }
+
+    boolean isAway() {
+        return isAway;
+    }
+
+    /// Whether the other history's log has grown beyond the reader's position.
+    boolean isOvertaken() {
+        return !acknowledgedSinceRollback.isEmpty() && acknowledgedEnd > storedPosition;
+    }
+
     private void write() {
-        var value = ByteString.copyFromUtf8("record " + written++);
+        var value = written++;
         var request = AppendRequest.newBuilder().setTopic(topic.name());
-        request.getRecordsBuilder().addRecordsBuilder().setValue(value);
+        request.getRecordsBuilder()
+                .addRecordsBuilder()
+                .setTimestamp(Timestamps.fromMillis(value))
+                .setValue(ByteString.copyFromUtf8("record"));
         var isAfterRollback = cluster.metadata.lost().isPresent();
         var isAfterRecovery = cluster.rollback.isOver();
         caller.call(ProducerServiceGrpc.getAppendMethod(), request.build())
-                .filter(answer -> isAfterRollback && answer.getResults(0).hasAppended())
-                .ifPresent(_ -> (isAfterRecovery ? owed : acknowledgedSinceRollback).add(value));
+                .filter(answer -> answer.getResults(0).hasAppended())
+                .ifPresent(answer -> {
+                    acknowledgedEnd = answer.getResults(0).getAppended().getBaseOffset() + 1;
+                    if (isAfterRollback) {
+                        (isAfterRecovery ? owed : acknowledgedSinceRollback).add(value);
+                    }
+                });
     }
 
     void handle(ConsumedRecord record) {
-        cluster.world.say(() -> topic.name() + ": " + record.getValue().toStringUtf8() + " at " + record.getOffset());
-        handled.add(record.getValue());
+        cluster.world.say(() -> topic.name() + ": record " + valueOf(record) + " at " + record.getOffset());
+        handled.add(valueOf(record));
         cluster.world.tookEffect(workload);
+    }
+
+    private static long valueOf(ConsumedRecord record) {
+        return Timestamps.toMillis(record.getTimestamp());
+    }
+
+    /// Judges a deletion by `retention.queue`, whose records the final audit cannot see. A recovery that went on
+    /// without a broker may not know the fork yet.
+    void deletes(SimLife life, PartitionLog log, long end) {
+        if (cluster.oracle.recovery.hasExcused() || !cluster.rollback.isWitnessed(id())) {
+            return;
+        }
+        var start = log.logStartOffset().value();
+        life.forEachBatch(
+                log,
+                start,
+                end,
+                batch -> LogContent.visit(
+                        batch,
+                        start,
+                        end,
+                        (offset, entry) -> ClusterOracle.check(
+                                handled.contains(entry.value()),
+                                "M7: %s deletes offset %s of %s, which has not run",
+                                life,
+                                offset,
+                                topic.name())));
+        cluster.world.count("fork: finished jobs are deleted");
     }
 
     /// Names a record that the reader has not handled yet.
     private Optional<String> audit() {
-        var id = new TopicPartition(topic.id(), 0);
-        if (!cluster.rollback.isWitnessed(id)) {
+        if (!cluster.rollback.isWitnessed(id())) {
             cluster.world.count("fork: no replica remembers the lost history");
             return Optional.empty();
         }
@@ -117,9 +211,9 @@ abstract class SimForkedTopic implements Activity {
         if (log.isEmpty()) {
             return Optional.of(topic.name() + " cannot be read to its end");
         }
-        log.get().values().forEach(record -> owed.add(record.getValue()));
+        log.get().values().forEach(record -> owed.add(valueOf(record)));
         var forks = MetadataImage.of(cluster.metadata.latest())
-                .partition(id)
+                .partition(id())
                 .orElseThrow()
                 .lineage()
                 .forks();
@@ -130,7 +224,7 @@ abstract class SimForkedTopic implements Activity {
         }
         return owed.stream()
                 .filter(value -> !handled.contains(value))
-                .map(value -> "M7: the reader of " + topic.name() + " has skipped " + value.toStringUtf8())
+                .map(value -> "M7: the reader of " + topic.name() + " has skipped record " + value)
                 .findFirst();
     }
 

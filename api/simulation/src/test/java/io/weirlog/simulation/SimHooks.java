@@ -10,8 +10,11 @@ import io.weirlog.log.PartitionLog;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.image.Endpoint;
 import io.weirlog.record.TransactionMarker;
+import io.weirlog.replication.ReplicaManager;
 import io.weirlog.replication.append.MarkerAppendResult;
 import io.weirlog.replication.directory.KeptTails;
+import io.weirlog.replication.partition.DeletionResult;
+import io.weirlog.replication.partition.PartitionView;
 import io.weirlog.scheduler.Scheduler;
 import io.weirlog.server.archive.ArchiveSweeper;
 import io.weirlog.server.peer.NodeConnections;
@@ -24,6 +27,7 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
@@ -93,6 +97,20 @@ public final class SimHooks {
         if (life.cluster.isFirst() && topic.equals(ClusterSim.TOPIC)) {
             life.cluster.oracle.replicas.keptAside(life, log, from);
         }
+    }
+
+    @Replaces(ReplicaManager.class)
+    public static CompletableFuture<DeletionResult> deleteRecords(
+            ReplicaManager partitions, TopicPartition id, Optional<Offset> before) {
+        var life = (SimLife) SimHost.running();
+        life.cluster
+                .forkedTopics()
+                .filter(topic -> topic.id().equals(id))
+                .forEach(topic -> life.view(id)
+                        .flatMap(PartitionView::openLog)
+                        .ifPresent(log ->
+                                topic.deletes(life, log, before.orElseThrow().value())));
+        return partitions.deleteRecords(id, before);
     }
 
     @Replaces(LocalMarkers.Log.class)

@@ -5,11 +5,13 @@ import io.weirlog.common.TopicPartition;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.command.TopicRef;
+import io.weirlog.server.InternalTopics;
 import io.weirlog.v1.AdminServiceGrpc;
 import io.weirlog.v1.BackupServiceGrpc;
 import io.weirlog.v1.BrokerArchiveStatus;
 import io.weirlog.v1.ChooseLogRequest;
 import io.weirlog.v1.ClusterServiceGrpc;
+import io.weirlog.v1.ConflictingLog;
 import io.weirlog.v1.ContinueRecoveryRequest;
 import io.weirlog.v1.DeleteRecordsRequest;
 import io.weirlog.v1.DescribeArchiveRequest;
@@ -23,6 +25,7 @@ import io.weirlog.v1.ResumeArchiveRequest;
 import io.weirlog.v1.StopReason;
 import io.weirlog.v1.StoppedPartition;
 import java.util.List;
+import java.util.Optional;
 
 /// Leads a recovery through the public services: goes on without absent brokers, chooses logs at random, and ends it.
 ///
@@ -98,7 +101,8 @@ record SimRecoveryOperator(ClusterSim cluster, SimCaller caller, boolean isImpat
         ClusterOracle.check(
                 cluster.plan.has(Fault.OLDER_NODES), "M6: one history has caused the conflict %s", partition);
         cluster.oracle.recovery.decides(partition.getTopic(), partition.getPartition());
-        var log = partition.getLogs(caller.random().nextInt(partition.getLogsCount()));
+        var log = worstLog(partition)
+                .orElseGet(() -> partition.getLogs(caller.random().nextInt(partition.getLogsCount())));
         if (!log.hasLogStartOffset() && hasMovedWithoutBroker()) {
             return;
         }
@@ -115,6 +119,15 @@ record SimRecoveryOperator(ClusterSim cluster, SimCaller caller, boolean isImpat
                         .setPartition(partition.getPartition())
                         .setBrokerId(log.getBrokerId())
                         .build());
+    }
+
+    /// A staged run pairs the stored positions of the lost history with the records of the current one.
+    private Optional<ConflictingLog> worstLog(StoppedPartition partition) {
+        var topic = partition.getTopic();
+        return partition.getLogsList().stream()
+                .filter(_ -> cluster.rollback.isStaged() && !topic.equals(ClusterSim.TOPIC_NAME))
+                .filter(log -> log.getLostHistory() == InternalTopics.isReserved(topic))
+                .findFirst();
     }
 
     private boolean hasMovedWithoutBroker() {

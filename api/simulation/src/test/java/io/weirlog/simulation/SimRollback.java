@@ -32,6 +32,9 @@ import java.util.stream.Stream;
 /// least one disk remembers later metadata. Records that were uncommitted in a copy may be cut.
 ///
 /// The first three nodes are also voters. Each compares its history when it returns, but Raft itself is left out.
+///
+/// Two thirds of the runs with a [SimForkedTopic] are *staged*. The copied brokers can write that topic alone, the
+/// rollback waits for its reader, and the other brokers stay away until its log has forked far enough.
 final class SimRollback implements Activity {
     private static final long LOOK_MICROS = 100_000;
     private static final long RECOVERY_MICROS_MAX = 60_000_000;
@@ -45,6 +48,9 @@ final class SimRollback implements Activity {
     private final Random random;
     private final boolean forks;
     private List<TopicPartition> unwitnessed = List.of();
+    /// Empty unless the rollback is staged.
+    private List<SimForkedTopic> staged = List.of();
+
     private boolean hasUniqueEpochs;
     private boolean isOver;
 
@@ -66,6 +72,10 @@ final class SimRollback implements Activity {
 
     @Override
     public void start() {
+        if (cluster.plan.inSyncMin() < cluster.plan.replicas()
+                && world.random("staging").nextInt(3) > 0) {
+            staged = cluster.forkedTopics().toList();
+        }
         later(300_000 + random.nextLong(cluster.plan.calmMicros() / 5), this::copy);
     }
 
@@ -78,19 +88,32 @@ final class SimRollback implements Activity {
         Collections.shuffle(nodes, random);
         var copy = new Copy(metadata.length() - 1, new LinkedHashMap<>(), new HashMap<>());
         cluster.partitionIds().forEach(id -> copy.committed().put(id, cluster.oracle.committedEnd(id)));
-        for (var node : nodes.subList(0, forks ? random.nextInt(nodes.size()) : 0)) {
+        staged.forEach(SimForkedTopic::copied);
+        for (var node : isStaged() ? writersOfFork() : nodes.subList(0, forks ? random.nextInt(nodes.size()) : 0)) {
             copy.disks().put(node, node.disk().recoverAs(LossMode.ALL_KEPT, random.nextLong()));
         }
         world.say(() -> "copy of the metadata and of " + copy.disks().keySet());
         SimExpiringTopic.keepForEver(cluster);
         cluster.clients.spawn(() -> new SimCaller(cluster, random)
                 .call(ProducerServiceGrpc.getInitProducerMethod(), InitProducerRequest.getDefaultInstance()));
-        var isForced = !forks || random.nextInt(3) == 0;
+        var isForced = !forks || (!isStaged() && random.nextInt(3) == 0);
         later(LOOK_MICROS + random.nextLong(cluster.plan.calmMicros() / 3), () -> strike(copy, isForced));
     }
 
+    boolean isStaged() {
+        return !staged.isEmpty();
+    }
+
+    private List<SimNode> writersOfFork() {
+        return cluster.latestPartition(staged.getFirst().id()).inSyncReplicas().stream()
+                .limit(cluster.plan.inSyncMin())
+                .map(broker -> cluster.node(broker.value()))
+                .toList();
+    }
+
     private void strike(Copy copy, boolean isForced) {
-        if (!isForced && cluster.nodes().stream().noneMatch(node -> isWitness(node, copy))) {
+        if (!staged.stream().allMatch(SimForkedTopic::isAway)
+                || (!isForced && cluster.nodes().stream().noneMatch(node -> isWitness(node, copy)))) {
             later(LOOK_MICROS, () -> strike(copy, false));
             return;
         }
@@ -118,10 +141,10 @@ final class SimRollback implements Activity {
                 ? new HistoryRequest.Open(Optional.empty(), cluster.clients.wallMillis())
                 : new HistoryRequest.BeginEra(true);
         metadata.rollBack(copy.position(), new MetadataCommand.AlterHistory(metadata.newRequest(), first));
-        var areAllLate = forks && random.nextBoolean();
+        var areAllLate = forks && (isStaged() || random.nextBoolean());
         cluster.nodes().stream()
                 .filter(node -> !copy.disks().containsKey(node) && (areAllLate || random.nextBoolean()))
-                .forEach(this::delay);
+                .forEach(isStaged() ? this::keepAway : this::delay);
         new SimRecoveryOperator(cluster, new SimCaller(cluster, random), forks && random.nextBoolean()).start();
     }
 
@@ -159,12 +182,29 @@ final class SimRollback implements Activity {
         }
         node.stayAway(true);
         cluster.losses.end(node);
-        later(micros, () -> {
-            node.stayAway(false);
-            if (!node.isRunning()) {
-                node.start();
-            }
-        });
+        later(micros, () -> bringBack(node));
+    }
+
+    private void keepAway(SimNode node) {
+        node.stayAway(true);
+        cluster.losses.end(node);
+        returnAfterFork(node);
+    }
+
+    private void returnAfterFork(SimNode node) {
+        if (!staged.getFirst().isOvertaken()) {
+            later(LOOK_MICROS, () -> returnAfterFork(node));
+            return;
+        }
+        world.count("fork: a log has overtaken its reader");
+        later(random.nextLong(500_000), () -> bringBack(node));
+    }
+
+    private static void bringBack(SimNode node) {
+        node.stayAway(false);
+        if (!node.isRunning()) {
+            node.start();
+        }
     }
 
     /// M5: a returning voter gives up its metadata exactly if the cluster has left their history, or has been forced to

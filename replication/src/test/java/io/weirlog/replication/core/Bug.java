@@ -117,6 +117,10 @@ public enum Bug {
     HISTORIES_JOINED,
     /// M6: the retention of older metadata applies during a recovery.
     RETENTION_IN_RECOVERY,
+    /// M7: a group keeps its offset of the lost history in the log that a recovery has kept.
+    GROUP_STAYS_BEYOND_FORK,
+    /// M7: the same for a queue.
+    QUEUE_STAYS_BEYOND_FORK,
     /// M3: the log of a replica that was removed in its broker's absence stays as a stray.
     REMOVED_LOG_KEPT,
     /// KIP-890: a batch that comes after the end of its transaction begins one that nobody ends.
