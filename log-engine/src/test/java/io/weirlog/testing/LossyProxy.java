@@ -52,6 +52,19 @@ public final class LossyProxy implements AutoCloseable {
         return lostBytes.get();
     }
 
+    /// As [#deafen], but new connections are silent too, until [#endSilence].
+    public void silence() {
+        deaf = Integer.MAX_VALUE;
+    }
+
+    /// Breaks the connections if they were silent; new ones lose nothing.
+    public void endSilence() {
+        if (deaf == Integer.MAX_VALUE) {
+            deaf = 0;
+            cut();
+        }
+    }
+
     /// Breaks all connections; new ones lose nothing.
     public void cut() {
         open.forEach(LossyProxy::close);

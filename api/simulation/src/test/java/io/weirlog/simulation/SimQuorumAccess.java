@@ -41,6 +41,7 @@ final class SimQuorumAccess implements BrokerMetadata {
         this.config = new LiveConfig(config);
         this.controllers = new Controllers(life.id(), Map.of(), Optional.empty());
         var _ = this.config.follow(life.feed());
+        var _ = connections.follow(life.feed());
     }
 
     @Override

@@ -221,6 +221,11 @@ public final class MetadataQuorum implements AutoCloseable {
         return node.port();
     }
 
+    /// The newest state that this member has applied. The feed may be ahead of it, and then lacks the ids of requests.
+    public MetadataState state() {
+        return node.state();
+    }
+
     /// The hash of the newest state, which all voters share at the same log index (M2).
     public String stateHash() {
         return SnapshotCodec.hash(node.state());

@@ -7,7 +7,6 @@ import io.weirlog.metadata.QuorumRole;
 import io.weirlog.metadata.command.MetadataEvent;
 import io.weirlog.metadata.image.Endpoint;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -176,14 +175,24 @@ public final class Controllers implements MetadataListener {
 
     /// Returns the next controller in round-robin order. Skips this node unless it is the only one.
     synchronized BrokerId next() {
+        var all = others();
+        turn = (turn + 1) % all.size();
+        return all.get(turn);
+    }
+
+    private List<BrokerId> others() {
         var ids = new TreeSet<>(configured.keySet());
         ids.addAll(registered.keySet());
         if (ids.size() > 1) {
             ids.remove(self);
         }
-        List<BrokerId> all = new ArrayList<>(ids);
-        turn = (turn + 1) % all.size();
-        return all.get(turn);
+        return List.copyOf(ids);
+    }
+
+    /// Returns the controller after `last` in round-robin order. Unlike [#next], it does not depend on other callers.
+    synchronized BrokerId after(BrokerId last) {
+        var all = others();
+        return all.get((all.indexOf(last) + 1) % all.size());
     }
 
     /// Records this node's own internal address, if it is a controller.

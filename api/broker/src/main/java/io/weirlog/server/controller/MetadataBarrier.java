@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 public final class MetadataBarrier {
     private static final Duration CALL_MAX = Duration.ofSeconds(2);
     private static final Duration FEED_MAX = Duration.ofSeconds(1);
-    /// A second call is needed if the first controller is not the active one, and only names it.
+    /// A second call is needed if the first controller is not the active one, or has failed.
     private static final int CALLS_MAX = 2;
 
     private static final Duration ANSWER_MAX = CALL_MAX.multipliedBy(CALLS_MAX);
@@ -94,7 +94,7 @@ public final class MetadataBarrier {
         if (own.isPresent() && controllers.active().equals(Optional.of(identity.nodeId()))) {
             return own.get().get();
         }
-        return call(controllers.candidate()).thenCompose(answer -> {
+        return callOrForget(controllers.candidate()).thenCompose(answer -> {
             if (answer.hasIndex()) {
                 return CompletableFuture.completedFuture(answer.getIndex());
             }
@@ -108,12 +108,17 @@ public final class MetadataBarrier {
         });
     }
 
+    /// A failed call counts as an answer that names no active controller, so the next call goes to another one.
+    private CompletableFuture<MetadataIndexResponse> callOrForget(BrokerId node) {
+        return call(node).exceptionally(_ -> MetadataIndexResponse.getDefaultInstance());
+    }
+
     private CompletableFuture<MetadataIndexResponse> call(BrokerId node) {
         var request = MetadataIndexRequest.newBuilder()
                 .setCaller(identity.callerTo(node))
                 .build();
         try {
-            var stub = ControllerServiceGrpc.newStub(connections.channel(controllers.address(node)))
+            var stub = ControllerServiceGrpc.newStub(connections.toBroker(node, controllers.address(node)))
                     .withDeadlineAfter(CALL_MAX.toMillis(), TimeUnit.MILLISECONDS);
             // Use the root context: the current client call may end early, and other callers share this answer.
             return ServiceBuilder.responseOf(answer -> Context.ROOT.run(() -> stub.metadataIndex(request, answer)));

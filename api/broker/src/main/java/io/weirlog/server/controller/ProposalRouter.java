@@ -72,7 +72,7 @@ public final class ProposalRouter implements Submitter {
                 .build();
         try {
             var address = controllers.address(node);
-            var stub = ControllerServiceGrpc.newStub(connections.channel(address))
+            var stub = ControllerServiceGrpc.newStub(connections.toBroker(node, address))
                     .withDeadlineAfter(ATTEMPT_MAX.toMillis(), TimeUnit.MILLISECONDS);
             return ServiceBuilder.<ProposeResponse>responseOf(answer -> stub.propose(request, answer))
                     .handle((response, failure) -> {

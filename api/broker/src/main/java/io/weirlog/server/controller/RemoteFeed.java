@@ -28,6 +28,7 @@ import java.io.ByteArrayOutputStream;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
@@ -35,11 +36,15 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The metadata feed of a non-voter. It follows one controller, and switches to another when that one falls silent. It
-/// resumes from its current index where possible.
+/// The metadata feed of a node that gets no metadata from Raft. It follows one controller, and switches to another when
+/// that one falls silent. It resumes from its current index where possible.
 public final class RemoteFeed implements MetadataFeed, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RemoteFeed.class);
-    private static final Duration SILENCE_MAX = FeedServer.HEARTBEAT_INTERVAL.multipliedBy(5);
+    /// A controller skips the heartbeat after a change, so a sound stream is silent for up to two intervals.
+    private static final Duration SILENCE_MAX = FeedServer.HEARTBEAT_INTERVAL.multipliedBy(3);
+    /// A stream's first message may take longer, because it may need a connection and a large snapshot.
+    private static final Duration FIRST_SILENCE_MAX = FeedServer.HEARTBEAT_INTERVAL.multipliedBy(5);
+
     private static final Duration CHECK_INTERVAL = Duration.ofMillis(100);
     private static final Backoff BACKOFF = new Backoff(50, 2_000);
     private static final Duration REPORT_INTERVAL = Duration.ofMinutes(1);
@@ -51,9 +56,10 @@ public final class RemoteFeed implements MetadataFeed, AutoCloseable {
     private final LocalFeed feed;
     private final ScheduledExecutorService watch = Timers.named("weirlog-follow");
 
-    /// The stream in use. Messages from earlier streams are ignored. Guarded by `this`.
-    private @Nullable Following current;
+    /// The stream in use. Messages from earlier streams are ignored. It changes only in this object's monitor.
+    private volatile @Nullable Following current;
 
+    private Optional<BrokerId> last;
     private MetadataState state;
     private int failures;
     private long lostNanos = System.nanoTime();
@@ -63,6 +69,17 @@ public final class RemoteFeed implements MetadataFeed, AutoCloseable {
 
     /// @param feed receives the updates, starting from its current image; it is closed with this object
     public RemoteFeed(NodeIdentity identity, Controllers controllers, NodeConnections connections, LocalFeed feed) {
+        this(identity, controllers, connections, feed, Optional.empty());
+    }
+
+    /// @param silent a controller to try after all others
+    public RemoteFeed(
+            NodeIdentity identity,
+            Controllers controllers,
+            NodeConnections connections,
+            LocalFeed feed,
+            Optional<BrokerId> silent) {
+        this.last = silent;
         this.identity = identity;
         this.controllers = controllers;
         this.connections = connections;
@@ -81,6 +98,12 @@ public final class RemoteFeed implements MetadataFeed, AutoCloseable {
         return feed.image();
     }
 
+    /// Returns whether a controller keeps this feed up to date, which it does only while it knows an active one.
+    public boolean isInformed() {
+        var following = current;
+        return following != null && following.heard && !following.isSilent(System.nanoTime());
+    }
+
     /// Connects if nothing is connected, and gives up a stream that has been silent for too long.
     private synchronized void check() {
         long now = System.nanoTime();
@@ -90,14 +113,15 @@ public final class RemoteFeed implements MetadataFeed, AutoCloseable {
         }
         if (following == null) {
             connect();
-        } else if (now - following.heardNanos > SILENCE_MAX.toNanos()) {
-            following.cancel("it was silent for " + SILENCE_MAX);
+        } else if (following.isSilent(now)) {
+            following.cancel("the controller is silent");
             failed(following, "it fell silent");
         }
     }
 
     private void connect() {
-        var node = controllers.next();
+        var node = last.map(controllers::after).orElseGet(controllers::next);
+        last = Optional.of(node);
         var address = controllers.address(node);
         var following = new Following(node);
         current = following;
@@ -159,6 +183,7 @@ public final class RemoteFeed implements MetadataFeed, AutoCloseable {
         private final ByteArrayOutputStream snapshot = new ByteArrayOutputStream();
         private final List<MetadataEvent> events = new ArrayList<>();
         private volatile long heardNanos = System.nanoTime();
+        private volatile boolean heard;
         private volatile @Nullable ClientCallStreamObserver<FollowMetadataRequest> call;
 
         Following(BrokerId node) {
@@ -168,6 +193,10 @@ public final class RemoteFeed implements MetadataFeed, AutoCloseable {
         @Override
         public void beforeStart(ClientCallStreamObserver<FollowMetadataRequest> started) {
             call = started;
+        }
+
+        boolean isSilent(long nowNanos) {
+            return nowNanos - heardNanos > (heard ? SILENCE_MAX : FIRST_SILENCE_MAX).toNanos();
         }
 
         void cancel(String reason) {
@@ -180,6 +209,7 @@ public final class RemoteFeed implements MetadataFeed, AutoCloseable {
         @Override
         public void onNext(FollowMetadataResponse response) {
             heardNanos = System.nanoTime();
+            heard = true;
             synchronized (RemoteFeed.this) {
                 if (current != this) {
                     return;

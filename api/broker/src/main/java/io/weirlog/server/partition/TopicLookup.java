@@ -215,6 +215,15 @@ public final class TopicLookup {
         return image().partition(id).flatMap(PartitionImage::leader).filter(leader -> !leader.equals(self));
     }
 
+    /// Returns whether the partition's leader is `other`, which is not this broker.
+    public boolean isLedBy(BrokerId other, TopicPartition id) {
+        return ledElsewhere(id).equals(Optional.of(other));
+    }
+
+    public boolean isLedBy(BrokerId other, String topic, int partition) {
+        return ledElsewhere(topic, partition).equals(Optional.of(other));
+    }
+
     public Optional<Leader> leader(TopicPartition id) {
         return image().partition(id).flatMap(this::leader);
     }

@@ -127,7 +127,8 @@ public final class BrokerFanOut {
             return new Answer.Silence<>();
         }
         try {
-            return new Answer.Given<>(question.ask(connections.brokerService(address, answerMax), broker.id()));
+            return new Answer.Given<>(
+                    question.ask(connections.brokerService(broker.id(), address, answerMax), broker.id()));
         } catch (StatusRuntimeException e) {
             if (e.getStatus().getCode() == Status.Code.UNIMPLEMENTED) {
                 return new Answer.Older<>();

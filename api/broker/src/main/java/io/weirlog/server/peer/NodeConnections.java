@@ -1,18 +1,33 @@
 package io.weirlog.server.peer;
 
+import io.grpc.Channel;
+import io.grpc.ClientInterceptors;
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.netty.channel.ChannelOption;
+import io.weirlog.common.BrokerId;
 import io.weirlog.internal.v1.BrokerServiceGrpc;
+import io.weirlog.metadata.MetadataFeed;
+import io.weirlog.metadata.MetadataImage;
+import io.weirlog.metadata.MetadataListener;
+import io.weirlog.metadata.command.MetadataEvent;
+import io.weirlog.metadata.image.BrokerImage;
 import io.weirlog.metadata.image.Endpoint;
+import io.weirlog.server.ListenerNames;
 import io.weirlog.server.tls.NodeTls;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 
-/// Keeps one connection to each node that this node calls. Thread-safe.
+/// Keeps one connection to each node that this node calls. When the cluster fences a broker, the calls to it end at
+/// once, as if its process had been killed. Thread-safe.
 public final class NodeConnections implements AutoCloseable {
     static final int MESSAGE_BYTES_MAX = 16 << 20;
 
@@ -27,6 +42,8 @@ public final class NodeConnections implements AutoCloseable {
     private final NodeTls tls;
     private final Executor executor;
     private final Map<Endpoint, ManagedChannel> channels = new ConcurrentHashMap<>();
+    private final PendingCalls pending = new PendingCalls();
+    private volatile Supplier<MetadataImage> metadata = () -> MetadataImage.EMPTY;
     private volatile boolean closed;
 
     /// @param executor runs response callbacks
@@ -35,6 +52,70 @@ public final class NodeConnections implements AutoCloseable {
         this.executor = executor;
     }
 
+    /// Follows the fencings and leader changes in the metadata, until the result is closed.
+    public MetadataFeed.Subscription follow(MetadataFeed feed) {
+        metadata = feed::image;
+        return feed.subscribe(new Changes());
+    }
+
+    private final class Changes implements MetadataListener {
+        private List<BrokerImage> inService = List.of();
+
+        @Override
+        public void onSnapshot(MetadataImage image) {
+            // A fenced broker's connection may lead nowhere, and would delay the calls after the broker's return.
+            inService.stream()
+                    .filter(broker -> !isInService(broker, image))
+                    .flatMap(broker -> Stream.ofNullable(broker.endpoints().get(ListenerNames.INTERNAL)))
+                    .forEach(NodeConnections.this::connectAnew);
+            inService =
+                    image.brokers().stream().filter(broker -> !broker.fenced()).toList();
+            pending.check();
+        }
+
+        @Override
+        public void onEvents(MetadataImage image, List<MetadataEvent> events) {
+            if (events.stream().anyMatch(Changes::concernsCalls)) {
+                onSnapshot(image);
+            }
+        }
+
+        private static boolean concernsCalls(MetadataEvent event) {
+            return event instanceof MetadataEvent.BrokerChanged
+                    || event instanceof MetadataEvent.BrokerRegistered
+                    || event instanceof MetadataEvent.BrokerUnregistered
+                    || event instanceof MetadataEvent.PartitionChanged;
+        }
+    }
+
+    /// Returns whether this incarnation of the broker is in service.
+    private static boolean isInService(BrokerImage broker, MetadataImage image) {
+        return image.broker(broker.id())
+                .filter(now -> !now.fenced() && now.epoch().equals(broker.epoch()))
+                .isPresent();
+    }
+
+    /// Returns a channel for one request or stream, whose calls end when the broker is fenced. A node that is not in
+    /// service now is called like any other, because a starting broker is asked for its logs.
+    public Channel toBroker(BrokerId id, Endpoint address) {
+        return toLeader(id, address, () -> true);
+    }
+
+    /// As [#toBroker], but the calls also end when the broker loses the partitions that they are about. It cannot say
+    /// so itself if its link to this node is broken.
+    ///
+    /// @param leads whether the newest metadata still name this broker as the leader; must not block
+    public Channel toLeader(BrokerId id, Endpoint address, BooleanSupplier leads) {
+        var serving = metadata.get().broker(id).filter(broker -> !broker.fenced());
+        return ClientInterceptors.intercept(channel(address), pending.until(() -> {
+            if (serving.isPresent() && !isInService(serving.get(), metadata.get())) {
+                return Optional.of("broker " + id + " was fenced");
+            }
+            return leads.getAsBoolean() ? Optional.empty() : Optional.of("broker " + id + " is no longer the leader");
+        }));
+    }
+
+    /// Returns a channel whose calls do not depend on the metadata, as heartbeats and the controllers' own calls need.
     public ManagedChannel channel(Endpoint node) {
         if (closed) {
             throw new IllegalStateException("the node's connections are closed");
@@ -66,10 +147,15 @@ public final class NodeConnections implements AutoCloseable {
 
     /// Returns a stub for an unfenced broker. If an earlier call could not connect, for example during the broker's
     /// start, the stub waits for a new connection instead of failing fast.
-    public BrokerServiceGrpc.BrokerServiceBlockingStub brokerService(Endpoint broker, Duration waitMax) {
-        var channel = channel(broker);
-        channel.resetConnectBackoff();
-        return BrokerServiceGrpc.newBlockingStub(channel)
+    public BrokerServiceGrpc.BrokerServiceBlockingStub brokerService(BrokerId id, Endpoint address, Duration waitMax) {
+        return leaderService(id, address, () -> true, waitMax);
+    }
+
+    /// As [#brokerService], over a channel of [#toLeader].
+    BrokerServiceGrpc.BrokerServiceBlockingStub leaderService(
+            BrokerId id, Endpoint address, BooleanSupplier leads, Duration waitMax) {
+        channel(address).resetConnectBackoff();
+        return BrokerServiceGrpc.newBlockingStub(toLeader(id, address, leads))
                 .withWaitForReady()
                 .withDeadlineAfter(waitMax.toMillis(), TimeUnit.MILLISECONDS);
     }

@@ -11,6 +11,7 @@ import io.weirlog.server.partition.BrokerMetadataPublisher;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
@@ -20,7 +21,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Waits until a new topic can be written to, wherever its leaders are: one call to each broker that leads a partition
-/// of it.
+/// of it. If a leader is replaced meanwhile, its successor is asked.
 public final class TopicOpenings {
     private static final Logger LOG = LoggerFactory.getLogger(TopicOpenings.class);
 
@@ -51,17 +52,35 @@ public final class TopicOpenings {
     /// @param topic as this node's image shows it
     public void await(TopicImage topic) {
         try {
-            await(topic, feed.image().index(), OPEN_MAX);
+            long deadlineNanos = System.nanoTime() + OPEN_MAX.toNanos();
+            var asked = topic;
+            while (!await(asked, feed.image().index(), Duration.ofNanos(deadlineNanos - System.nanoTime()))) {
+                var now = feed.image().topic(topic.id()).orElse(asked);
+                if (leaders(now).equals(leaders(asked)) || System.nanoTime() - deadlineNanos >= 0) {
+                    LOG.warn("topic {} exists, but its partitions are not all open after {}", topic.name(), OPEN_MAX);
+                    return;
+                }
+                asked = now;
+            }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
     }
 
-    private void await(TopicImage topic, long metadataIndex, Duration wait) throws InterruptedException {
+    private static Set<BrokerId> leaders(TopicImage topic) {
         var leaders = new TreeSet<BrokerId>();
         topic.partitions().forEach(partition -> partition.leader().ifPresent(leaders::add));
+        return leaders;
+    }
+
+    private boolean leads(BrokerId leader, TopicImage topic) {
+        return leaders(feed.image().topic(topic.id()).orElse(topic)).contains(leader);
+    }
+
+    /// Returns whether all leaders are ready.
+    private boolean await(TopicImage topic, long metadataIndex, Duration wait) throws InterruptedException {
         List<Callable<Boolean>> waits = new ArrayList<>();
-        for (var leader : leaders) {
+        for (var leader : leaders(topic)) {
             waits.add(
                     leader.equals(identity.nodeId())
                             ? () -> broker.awaitOpen(List.of(topic), metadataIndex, wait)
@@ -69,10 +88,10 @@ public final class TopicOpenings {
         }
         for (var ended : executor.invokeAll(waits, wait.toMillis(), TimeUnit.MILLISECONDS)) {
             if (ended.isCancelled() || ended.state() == Future.State.FAILED || !ended.resultNow()) {
-                LOG.warn("topic {} exists, but its partitions are not all open after {}", topic.name(), wait);
-                return;
+                return false;
             }
         }
+        return true;
     }
 
     private boolean awaitElsewhere(BrokerId leader, TopicImage topic, long metadataIndex, Duration wait) {
@@ -82,7 +101,7 @@ public final class TopicOpenings {
         }
         try {
             return connections
-                    .brokerService(address.get(), wait)
+                    .leaderService(leader, address.get(), () -> leads(leader, topic), wait)
                     .awaitTopic(AwaitTopicRequest.newBuilder()
                             .setCaller(identity.callerTo(leader))
                             .setTopicId(Uuids.bytes(topic.id()))

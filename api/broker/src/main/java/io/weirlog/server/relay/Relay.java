@@ -10,6 +10,7 @@ import io.grpc.stub.StreamObserver;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.Futures;
+import io.weirlog.metadata.MetadataFeed;
 import io.weirlog.metadata.image.Endpoint;
 import io.weirlog.server.ServerProblems;
 import io.weirlog.server.Timers;
@@ -25,12 +26,14 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
 /// Forwards client requests that only another broker can answer.
 ///
 /// Forwarded calls go to the internal port. Its services have no relay, so no request is forwarded twice. The relay has
-/// its own connections, so that records cannot delay heartbeats. Thread-safe.
+/// its own connections, so that records cannot delay heartbeats. Calls to a broker end when it is fenced.
+/// Thread-safe.
 public final class Relay implements AutoCloseable {
     private final NodeIdentity identity;
     private final Function<BrokerId, Optional<Endpoint>> addresses;
@@ -56,6 +59,11 @@ public final class Relay implements AutoCloseable {
         this.messageBytesMax = messageBytesMax;
         this.inFlight = new InFlight(inFlightMax);
         this.meters = new RelayMeters(registry, inFlight);
+    }
+
+    /// See [NodeConnections#follow].
+    public MetadataFeed.Subscription follow(MetadataFeed feed) {
+        return connections.follow(feed);
     }
 
     /// Takes an in-flight slot for this kind of request; returns false if none is free. [#leave] releases the slot.
@@ -97,22 +105,24 @@ public final class Relay implements AutoCloseable {
     public <Q, R> Optional<ClientCall<Q, R>> newCall(Context context, BrokerId broker, MethodDescriptor<Q, R> method) {
         var previous = context.attach();
         try {
-            return newCall(broker, method, CallOptions.DEFAULT);
+            return newCall(broker, () -> true, method, CallOptions.DEFAULT);
         } finally {
             context.detach(previous);
         }
     }
 
     private <Q, R> Optional<ClientCall<Q, R>> newCall(
-            BrokerId broker, MethodDescriptor<Q, R> method, CallOptions with) {
-        return channel(broker).map(channel -> channel.newCall(method, with.withMaxInboundMessageSize(messageBytesMax)));
+            BrokerId broker, BooleanSupplier leads, MethodDescriptor<Q, R> method, CallOptions with) {
+        return channel(broker, leads)
+                .map(channel -> channel.newCall(method, with.withMaxInboundMessageSize(messageBytesMax)));
     }
 
-    private Optional<Channel> channel(BrokerId broker) {
+    private Optional<Channel> channel(BrokerId broker, BooleanSupplier leads) {
         try {
             return addresses
                     .apply(broker)
-                    .map(address -> CallerHeader.attached(connections.channel(address), identity, broker));
+                    .map(address ->
+                            CallerHeader.attached(connections.toLeader(broker, address, leads), identity, broker));
         } catch (IllegalStateException e) {
             // The node is stopping.
             return Optional.empty();
@@ -141,8 +151,21 @@ public final class Relay implements AutoCloseable {
     /// future cancels the call.
     public <Q, R> CompletableFuture<R> ask(
             RelayedRpc rpc, BrokerId broker, MethodDescriptor<Q, R> method, Q request, long waitMillisMax) {
+        return askLeader(rpc, broker, () -> true, method, request, waitMillisMax);
+    }
+
+    /// As [#ask], but the request also fails once the metadata name another leader, so that it can be repeated there.
+    ///
+    /// @param leads whether the broker still leads the partitions of the request; must not block
+    public <Q, R> CompletableFuture<R> askLeader(
+            RelayedRpc rpc,
+            BrokerId broker,
+            BooleanSupplier leads,
+            MethodDescriptor<Q, R> method,
+            Q request,
+            long waitMillisMax) {
         var options = CallOptions.DEFAULT.withDeadlineAfter(waitMillisMax, TimeUnit.MILLISECONDS);
-        var call = newCall(broker, method, options);
+        var call = newCall(broker, leads, method, options);
         if (call.isEmpty()) {
             return ProblemException.failed(ServerProblems.leaderSilent(broker, "its address is not known"));
         }

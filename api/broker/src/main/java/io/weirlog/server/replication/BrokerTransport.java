@@ -7,6 +7,7 @@ import io.weirlog.internal.v1.FollowRequest;
 import io.weirlog.log.DelayedTasks;
 import io.weirlog.log.RepairAnswer;
 import io.weirlog.log.RepairRequest;
+import io.weirlog.metadata.MetadataFeed;
 import io.weirlog.metadata.image.BrokerImage;
 import io.weirlog.metadata.image.Endpoint;
 import io.weirlog.replication.link.Outbound;
@@ -65,6 +66,11 @@ public final class BrokerTransport implements ReplicaTransport, AutoCloseable {
         this.calls = new GrpcStreams(tls, messageBytesMax, buffers);
         this.repairs = new RepairCalls(identity, tls, messageBytesMax);
         this.frames = new FrameStreams(tls, threads, messageBytesMax);
+    }
+
+    /// Ends the repairs from a broker when it is fenced. Streams to a leader end with its epoch.
+    public MetadataFeed.Subscription follow(MetadataFeed feed) {
+        return repairs.follow(feed);
     }
 
     @Override

@@ -7,6 +7,7 @@ import io.weirlog.internal.v1.BrokerServiceGrpc;
 import io.weirlog.internal.v1.ReadForRepairResponse;
 import io.weirlog.log.RepairAnswer;
 import io.weirlog.log.RepairRequest;
+import io.weirlog.metadata.MetadataFeed;
 import io.weirlog.metadata.image.Endpoint;
 import io.weirlog.server.peer.NodeConnections;
 import io.weirlog.server.peer.NodeIdentity;
@@ -32,6 +33,11 @@ public final class RepairCalls implements AutoCloseable {
         this.messageBytesMax = messageBytesMax + BYTES_BEFORE_LAST_BATCH;
     }
 
+    /// See [NodeConnections#follow].
+    public MetadataFeed.Subscription follow(MetadataFeed feed) {
+        return connections.follow(feed);
+    }
+
     /// Always completes normally. Callbacks may run on a thread of the network.
     public CompletableFuture<RepairAnswer> fetch(
             BrokerId replica, Endpoint address, TopicPartition id, RepairRequest request) {
@@ -40,7 +46,7 @@ public final class RepairCalls implements AutoCloseable {
                 .build();
         try {
             connections.retryNow(address);
-            var stub = BrokerServiceGrpc.newStub(connections.channel(address))
+            var stub = BrokerServiceGrpc.newStub(connections.toBroker(replica, address))
                     .withDeadlineAfter(ANSWER_SECONDS_MAX, TimeUnit.SECONDS)
                     .withMaxInboundMessageSize(messageBytesMax);
             return ServiceBuilder.<ReadForRepairResponse>responseOf(answer -> stub.readForRepair(message, answer))

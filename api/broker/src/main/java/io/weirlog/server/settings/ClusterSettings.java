@@ -107,7 +107,7 @@ public final class ClusterSettings {
                 .map(endpoints -> endpoints.get(ListenerNames.INTERNAL))
                 .orElseThrow(() -> new ProblemException(ServerProblems.unknownBroker(node.value())));
         connections.retryNow(address);
-        return NodeSettingsServiceGrpc.newBlockingStub(connections.channel(address))
+        return NodeSettingsServiceGrpc.newBlockingStub(connections.toBroker(node, address))
                 .withDeadlineAfter(ANSWER_MILLIS_MAX, TimeUnit.MILLISECONDS);
     }
 }

@@ -44,6 +44,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(60)
 class NodeConnectionsTest {
     private static final Duration WAIT = Duration.ofSeconds(20);
+    private static final BrokerId BROKER = new BrokerId(2);
 
     private static Server serve(BindableService service, int port) throws IOException {
         return NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), port))
@@ -71,7 +72,7 @@ class NodeConnectionsTest {
             assertThrows(StatusRuntimeException.class, () -> earlier.describeBroker(question));
             var server = serve(new Answering(), port);
             try {
-                var answer = connections.brokerService(address, WAIT).describeBroker(question);
+                var answer = connections.brokerService(BROKER, address, WAIT).describeBroker(question);
                 assertEquals(7, answer.getLoadingMillis());
             } finally {
                 server.shutdownNow().awaitTermination();
@@ -125,7 +126,7 @@ class NodeConnectionsTest {
         try (var connections = new NodeConnections(NodeTls.off(new SimpleMeterRegistry()), Runnable::run)) {
             var idling = new Idling();
             var answer = connections
-                    .brokerService(new Endpoint("127.0.0.1", server.getPort()), WAIT)
+                    .brokerService(BROKER, new Endpoint("127.0.0.1", server.getPort()), WAIT)
                     .withInterceptors(idling, new IdleRaceRetry())
                     .describeBroker(DescribeBrokerRequest.getDefaultInstance());
             assertEquals(7, answer.getLoadingMillis());
@@ -171,12 +172,12 @@ class NodeConnectionsTest {
                 var connections = new NodeConnections(NodeTls.off(new SimpleMeterRegistry()), Runnable::run)) {
             var refusal = assertThrows(
                     StatusRuntimeException.class,
-                    () -> connections.brokerService(address, WAIT).describeBroker(toNode2));
+                    () -> connections.brokerService(BROKER, address, WAIT).describeBroker(toNode2));
             assertEquals(
                     ErrorReason.ERROR_REASON_NODE_MISMATCH,
                     Problems.fromThrowable(refusal).getReason());
             name.leadTo(new InetSocketAddress(InetAddress.getLoopbackAddress(), node2.getPort()));
-            connections.brokerService(address, WAIT).describeBroker(toNode2);
+            connections.brokerService(BROKER, address, WAIT).describeBroker(toNode2);
         } finally {
             node1.shutdownNow().awaitTermination();
             node2.shutdownNow().awaitTermination();
@@ -192,7 +193,7 @@ class NodeConnectionsTest {
                 .build();
         try (var connections = new NodeConnections(NodeTls.off(new SimpleMeterRegistry()), Runnable::run)) {
             connections
-                    .brokerService(new Endpoint("127.1", node.getPort()), WAIT)
+                    .brokerService(BROKER, new Endpoint("127.1", node.getPort()), WAIT)
                     .describeBroker(toNode2);
         } finally {
             node.shutdownNow().awaitTermination();

@@ -29,7 +29,10 @@ public record LogReports(NodeIdentity identity, NodeConnections connections, Exe
         }
         return CompletableFuture.supplyAsync(
                         () -> BrokerReports.describe(
-                                        identity, connections.brokerService(address, waitMax), broker.id(), partitions)
+                                        identity,
+                                        connections.brokerService(broker.id(), address, waitMax),
+                                        broker.id(),
+                                        partitions)
                                 .logs(),
                         executor)
                 .exceptionally(failure -> {

@@ -96,7 +96,7 @@ public final class NodeReports {
                 .build();
         try {
             connections.retryNow(address);
-            return Optional.of(report(NodeServiceGrpc.newBlockingStub(connections.channel(address))
+            return Optional.of(report(NodeServiceGrpc.newBlockingStub(connections.toBroker(node, address))
                     .withDeadlineAfter(ANSWER_MAX.toMillis(), TimeUnit.MILLISECONDS)
                     .describeNode(request)));
         } catch (StatusRuntimeException e) {

@@ -94,7 +94,7 @@ public record TrashHolders(NodeIdentity identity, BrokerFanOut fanOut, NodeConne
                 .orElseThrow(() -> Status.NOT_FOUND
                         .withDescription("there is no broker " + broker)
                         .asRuntimeException());
-        return BrokerTrashServiceGrpc.newBlockingStub(connections.channel(address))
+        return BrokerTrashServiceGrpc.newBlockingStub(connections.toBroker(broker, address))
                 .withMaxInboundMessageSize(RESPONSE_BYTES_MAX)
                 .withDeadlineAfter(READ_SECONDS_MAX, TimeUnit.SECONDS)
                 .readTrash(request.setCaller(identity.callerTo(broker)).build());

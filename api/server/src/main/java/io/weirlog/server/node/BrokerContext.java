@@ -83,6 +83,7 @@ final class BrokerContext {
                 NodeBroker.answerBytesMax(config.limits()),
                 config.limits().relayMaxInFlight(),
                 registry));
+        resources.opened(relay.follow(metadata.feed()));
         openings = new TopicOpenings(identity, metadata.feed(), publisher, metadata.connections(), executor);
         fanOut = new BrokerFanOut(identity, metadata.connections(), executor);
         links = resources.opened(new BrokerLinks(identity, metadata.connections(), relay.timers()));

@@ -13,6 +13,7 @@ import io.weirlog.server.controller.VoterCalls;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledExecutorService;
 import org.slf4j.Logger;
@@ -30,6 +31,9 @@ final class HistoryWatch implements AutoCloseable {
     private final Controllers controllers;
     private final VoterCalls calls;
     private final VoterFindings findings;
+    /// The quorum keeps each copy of this future until it fails, so one copy serves all checks.
+    private final CompletableFuture<Throwable> failure;
+
     private final Set<BrokerId> apart;
     private final long logEndAtStart;
     private final Set<BrokerId> asked = ConcurrentHashMap.newKeySet();
@@ -43,6 +47,7 @@ final class HistoryWatch implements AutoCloseable {
         this.quorum = quorum;
         this.controllers = controllers;
         this.calls = calls;
+        this.failure = quorum.failure();
         this.findings = findings;
         this.apart = findings.apart();
         this.logEndAtStart = quorum.describe().logEnd();
@@ -51,7 +56,7 @@ final class HistoryWatch implements AutoCloseable {
 
     private synchronized void look() {
         var role = quorum.role();
-        if (timer.isShutdown() || quorum.failure().isDone() || role instanceof QuorumRole.NotVoter) {
+        if (timer.isShutdown() || failure.isDone() || role instanceof QuorumRole.NotVoter) {
             return;
         }
         var seen = quorum.describe();

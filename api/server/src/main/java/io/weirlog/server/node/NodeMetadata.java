@@ -131,13 +131,14 @@ final class NodeMetadata implements BrokerMetadata, AutoCloseable {
                 .map(resources::opened);
         disks = resources.opened(new DiskWatchdog(config.cluster().liveness().diskTimeoutMillis(), meters));
         connections = resources.opened(new NodeConnections(tls, executor));
-        var ownMember = quorum.map(own ->
-                resources.opened(new LocalQuorumMember(own, disks.watch(directory, directory, own::flushWaitMillis))));
+        var ownMember = quorum.map(own -> resources.opened(
+                new LocalQuorumMember(config.nodeId(), own, disks.watch(directory, directory, own::flushWaitMillis))));
         controllers = new Controllers(
                 config.nodeId(), internalAddresses(config), ownMember.map(own -> (Supplier<QuorumRole>) own::role));
         feed = quorum.map(own -> (MetadataFeed) own.feed())
                 .orElseGet(() -> resources.opened(new RemoteFeed(identity, controllers, connections, new LocalFeed())));
         resources.opened(liveConfig.follow(feed));
+        resources.opened(connections.follow(feed));
         var own = new CompletableFuture<Submitter>();
         var router = new ProposalRouter(
                 identity,
@@ -181,8 +182,8 @@ final class NodeMetadata implements BrokerMetadata, AutoCloseable {
             resources.opened(new Rebalancer(quorum.get()::role, gate, feed, brokers, liveConfig));
             var member = ownMember.orElseThrow();
             var feeds = resources.opened(new FeedServer(feed, () -> hearsFromActive(member.role())));
-            resources.opened(disks.afterEachLook(() -> member.look(() -> new RemoteFeed(
-                    identity, controllers, connections, quorum.get().feed()))));
+            resources.opened(disks.afterEachLook(() -> member.look(silent -> new RemoteFeed(
+                    identity, controllers, connections, quorum.get().feed(), silent))));
             var _ = quorum.get().removed().thenRunAsync(() -> followOthers(quorum.get(), feeds), executor);
             services.add(
                     new ControllerApi(identity, controllers, controller, router, feeds, quorum.get()::newestIndex));

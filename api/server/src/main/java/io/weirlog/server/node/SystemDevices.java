@@ -76,6 +76,7 @@ final class SystemDevices implements BrokerDevices, AutoCloseable {
                     streamThreads,
                     NodeBroker.STORED_MESSAGE_BYTES_MAX,
                     buffers));
+            resources.opened(transport.follow(metadata.feed()));
         } catch (NodeStartException | RuntimeException | Error e) {
             resources.close();
             throw e;

@@ -7,7 +7,6 @@ import io.weirlog.common.TopicPartition;
 import io.weirlog.server.ServerProblems;
 import io.weirlog.server.Timers;
 import io.weirlog.server.partition.TopicLookup;
-import io.weirlog.server.relay.LeaderWatch;
 import io.weirlog.server.relay.Relay;
 import io.weirlog.server.relay.RelayedRpc;
 import io.weirlog.server.request.ProblemException;
@@ -42,7 +41,6 @@ public final class CoordinatorCalls<Q, R> {
     private final Relay relay;
     private final Executor executor;
     private Function<Object, RelayedRpc> relayed;
-    private Optional<LeaderWatch> leaders = Optional.empty();
 
     /// @param relayed selects the in-flight limit for calls that are forwarded to other brokers
     /// @param executor runs blocking tasks
@@ -60,12 +58,6 @@ public final class CoordinatorCalls<Q, R> {
         this.relay = relay;
         this.relayed = _ -> relayed;
         this.executor = executor;
-    }
-
-    /// Lets calls that wait at another broker move to a new coordinator at once. Must precede the first call.
-    public CoordinatorCalls<Q, R> watchedBy(LeaderWatch watch) {
-        leaders = Optional.of(watch);
-        return this;
     }
 
     /// Selects the in-flight limit of each forwarded call by its message. Must precede the first call.
@@ -199,18 +191,16 @@ public final class CoordinatorCalls<Q, R> {
                 answer.completeExceptionally(new ProblemException(notCoordinator(id, leader)));
                 return;
             }
+            var broker = new BrokerId(leader.get().getBrokerId());
             var asked = elsewhere
-                    ? relay.ask(
+                    ? relay.askLeader(
                             relayed.apply(message),
-                            new BrokerId(leader.get().getBrokerId()),
+                            broker,
+                            () -> topics.isLedBy(broker, partition),
                             call.rpc(),
                             message,
                             Math.max(1, millisLeft()))
                     : here(call, message, partition).orTimeout(Math.max(1, millisLeft()), TimeUnit.MILLISECONDS);
-            if (elsewhere && leaders.isPresent()) {
-                var _ = leaders.get()
-                        .whileLeading(partition, new BrokerId(leader.get().getBrokerId()), asked);
-            }
             var _ = asked.whenComplete((response, failure) -> {
                 if (failure == null) {
                     answer.complete(response);
@@ -218,7 +208,7 @@ public final class CoordinatorCalls<Q, R> {
                     // The local coordinator may wait indefinitely for replicas that are down.
                     unanswered(ServerProblems.leaderSilent(topics.self(), "the request timed out"));
                 } else {
-                    unanswered(Relay.problem(new BrokerId(leader.get().getBrokerId()), failure));
+                    unanswered(Relay.problem(broker, failure));
                 }
             });
         }

@@ -10,7 +10,6 @@ import io.weirlog.internal.v1.OfferRecordsRequest;
 import io.weirlog.internal.v1.OfferRecordsResponse;
 import io.weirlog.internal.v1.QueueCoordinatorServiceGrpc;
 import io.weirlog.server.partition.TopicLookup;
-import io.weirlog.server.relay.LeaderWatch;
 import io.weirlog.server.relay.Relay;
 import io.weirlog.server.relay.RelayedRpc;
 import io.weirlog.v1.ErrorReason;
@@ -24,13 +23,11 @@ public final class Offers {
     private final TopicLookup topics;
     private final LocalOffers local;
     private final Relay relay;
-    private final LeaderWatch leaders;
 
-    public Offers(TopicLookup topics, LocalOffers local, Relay relay, LeaderWatch leaders) {
+    public Offers(TopicLookup topics, LocalOffers local, Relay relay) {
         this.topics = topics;
         this.local = local;
         this.relay = relay;
-        this.leaders = leaders;
     }
 
     /// Asks the partition's leader for an offer. It never blocks, and the future never fails.
@@ -39,10 +36,13 @@ public final class Offers {
         var elsewhere = topics.ledElsewhere(demand.partition());
         var method = QueueCoordinatorServiceGrpc.getOfferRecordsMethod();
         return elsewhere
-                .map(leader -> leaders.whileLeading(
-                        demand.partition(),
+                .map(leader -> relay.askLeader(
+                        RelayedRpc.QUEUE_OFFERS,
                         leader,
-                        relay.ask(RelayedRpc.QUEUE_OFFERS, leader, method, request, ANSWER_MILLIS_MAX)))
+                        () -> topics.isLedBy(leader, demand.partition()),
+                        method,
+                        request,
+                        ANSWER_MILLIS_MAX))
                 .orElseGet(() -> local.offer(request))
                 .thenApply(Offers::offer)
                 .exceptionally(failure -> {

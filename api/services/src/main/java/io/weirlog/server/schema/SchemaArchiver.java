@@ -2,6 +2,7 @@ package io.weirlog.server.schema;
 
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.grpc.MethodDescriptor;
+import io.weirlog.common.BrokerId;
 import io.weirlog.coordinator.schemas.SchemaMachine;
 import io.weirlog.coordinator.schemas.SchemaRefusal;
 import io.weirlog.internal.v1.AskRegistryRequest;
@@ -136,14 +137,23 @@ public final class SchemaArchiver {
         return SchemaKind.TOPIC.in(ports.topics().image());
     }
 
+    private Optional<BrokerId> coordinator() {
+        return topic().flatMap(topic -> topic.partitions().getFirst().leader());
+    }
+
     private <Q, R> R atCoordinator(MethodDescriptor<Q, R> method, Q request, Work<Q, R> here, long waitMillisMax) {
-        var leader = topic().flatMap(topic -> topic.partitions().getFirst().leader())
-                .orElseThrow(() -> unavailable(InternalTopics.SCHEMAS + " has no leader"));
+        var leader = coordinator().orElseThrow(() -> unavailable(InternalTopics.SCHEMAS + " has no leader"));
         if (leader.equals(ports.topics().self())) {
             return within(inTurn(request, here), waitMillisMax);
         }
         return SchemaCalls.await(ports.relay()
-                .ask(RelayedRpc.SCHEMAS, leader, method, request, waitMillisMax)
+                .askLeader(
+                        RelayedRpc.SCHEMAS,
+                        leader,
+                        () -> coordinator().equals(Optional.of(leader)),
+                        method,
+                        request,
+                        waitMillisMax)
                 .exceptionallyCompose(failure -> ProblemException.failed(Relay.problem(leader, failure))));
     }
 

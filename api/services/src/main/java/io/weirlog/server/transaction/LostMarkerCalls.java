@@ -82,7 +82,13 @@ public final class LostMarkerCalls implements LostMarkers.Calls {
         }
         return leader.get().equals(topics.self())
                 ? here.apply(request)
-                : relay.ask(RelayedRpc.TRANSACTIONS, leader.get(), rpc, request, WAIT_MILLIS_MAX);
+                : relay.askLeader(
+                        RelayedRpc.TRANSACTIONS,
+                        leader.get(),
+                        () -> topics.isLedBy(leader.get(), partition),
+                        rpc,
+                        request,
+                        WAIT_MILLIS_MAX);
     }
 
     public CompletableFuture<FindOpenTransactionResponse> findHere(FindOpenTransactionRequest request) {

@@ -68,9 +68,10 @@ public final class RelayedMarkers implements MarkerLeaders {
                 .addAllMarkers(markers.stream().map(RelayedMarkers::message).toList())
                 .setWaitMillisMax(WAIT_MILLIS_MAX)
                 .build();
-        return relay.ask(
+        return relay.askLeader(
                         RelayedRpc.TRANSACTION_MARKERS,
                         leader,
+                        () -> markers.stream().allMatch(marker -> topics.isLedBy(leader, marker.partition())),
                         TransactionCoordinatorServiceGrpc.getWriteMarkersMethod(),
                         request,
                         WAIT_MILLIS_MAX + TRAVEL_MILLIS)

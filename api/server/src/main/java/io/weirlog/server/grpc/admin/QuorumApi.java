@@ -296,7 +296,7 @@ public final class QuorumApi {
                     elsewhere().orElseThrow(() -> new ProblemException(noneActive("no active controller is known")));
             return ServiceBuilder.responseOf(response -> other.hashMetadata(request, response));
         }
-        var state = image.get().state();
+        var state = quorum.orElseThrow().state();
         return CompletableFuture.completedFuture(HashMetadataResponse.newBuilder()
                 .setNodeId(self.value())
                 .setMetadataIndex(state.logIndex())

@@ -119,9 +119,11 @@ final class OffsetLookups {
                     .setIsolation(isolation)
                     .setRouting(Routing.ROUTING_LEADER_ONLY)
                     .build();
-            return way.ask(
+            return way.askLeader(
                             RelayedRpc.LIST_OFFSETS,
                             broker,
+                            () -> queries.stream()
+                                    .anyMatch(query -> elsewhere(query).equals(Optional.of(broker))),
                             ConsumerServiceGrpc.getListOffsetsMethod(),
                             request,
                             ANSWER_MILLIS_MAX)

@@ -226,12 +226,24 @@ final class RelayedFetch {
     private CompletableFuture<Framed<FetchResponse>> ask(BrokerId broker, FetchRequest request, long waitMillis) {
         var previous = task.context().attach();
         try {
-            var answer = relay.ask(RelayedRpc.FETCH, broker, methods.fetch(), request, waitMillis + ANSWER_MILLIS_MAX);
+            // A fetch without a wait is not given up, because that would fail the partitions that have not moved.
+            var answer = relay.askLeader(
+                    RelayedRpc.FETCH,
+                    broker,
+                    () -> waitMillis == 0 || leadsAll(broker, request),
+                    methods.fetch(),
+                    request,
+                    waitMillis + ANSWER_MILLIS_MAX);
             asked.add(answer);
             return answer;
         } finally {
             task.context().detach(previous);
         }
+    }
+
+    private boolean leadsAll(BrokerId broker, FetchRequest request) {
+        return request.getPartitionsList().stream()
+                .allMatch(wanted -> topics.isLedBy(broker, wanted.getTopic(), wanted.getPartition()));
     }
 
     private FetchRequest request(List<Integer> indexes, long waitMillis, int bytesMin, int bytesMax) {

@@ -38,7 +38,6 @@ import io.weirlog.server.queue.routing.QueueListing;
 import io.weirlog.server.queue.routing.QueuePositions;
 import io.weirlog.server.queue.routing.QueueRpcs;
 import io.weirlog.server.queue.routing.RoutedQueues;
-import io.weirlog.server.relay.LeaderWatch;
 import io.weirlog.server.relay.Relay;
 import io.weirlog.server.relay.RelayedRpc;
 import io.weirlog.server.request.RequestMemory;
@@ -54,7 +53,6 @@ import java.util.concurrent.ScheduledExecutorService;
 /// thread and creates no topic before the cluster has a queue.
 public final class QueueServices implements AutoCloseable {
     private final ScheduledExecutorService timers = Timers.named("weirlog-queues-timer");
-    private final LeaderWatch leaders = new LeaderWatch();
     private final CompletableFuture<QueueKind.Mover> mover = new CompletableFuture<>();
     private final LocalOffers localOffers;
     private final Coordinators<QueueRequest, QueueReply> coordinators;
@@ -94,9 +92,7 @@ public final class QueueServices implements AutoCloseable {
         var executor = broker.executor();
         this.localOffers = new LocalOffers(topics, partitions, executor);
         var kind = new QueueKind(
-                config.coordination().memoryBytesPerKind(),
-                new Offers(topics, localOffers, relay, leaders)::ask,
-                mover);
+                config.coordination().memoryBytesPerKind(), new Offers(topics, localOffers, relay)::ask, mover);
         this.coordinators = new Coordinators<>(
                 topics.self(),
                 kind,
@@ -106,8 +102,7 @@ public final class QueueServices implements AutoCloseable {
         this.calls = new CoordinatorCalls<>(topics, coordinators, creation, relay, RelayedRpc.QUEUES, executor)
                 .countedAs(message -> message instanceof LeaseRangesRequest take && take.getWaitMillis() > 0
                         ? RelayedRpc.QUEUE_WAITS
-                        : RelayedRpc.QUEUES)
-                .watchedBy(leaders);
+                        : RelayedRpc.QUEUES);
         this.routes = new QueueCalls(topics, calls);
         this.listing = new QueueListing(topics, coordinators, relay);
         this.queues = new RoutedQueues(
@@ -118,7 +113,7 @@ public final class QueueServices implements AutoCloseable {
                 groups::describeGroup,
                 () -> live.get(RequestKeys.QUEUE_LONG_RETRIES_ENABLE));
         this.records = new LeasedRecords(
-                new ReplicaRecords(topics, partitions, consumer, relay, leaders),
+                new ReplicaRecords(topics, partitions, consumer, relay),
                 FixedPool.LEASED_RECORDS.bytesMax(),
                 System::nanoTime);
         this.retention = new QueueRetention(topics, queues, partitions, timers);
@@ -147,7 +142,7 @@ public final class QueueServices implements AutoCloseable {
 
     /// The parts that follow the metadata.
     public List<MetadataListener> listeners() {
-        return List.of(coordinators, leaders, retention, workers.takes());
+        return List.of(coordinators, retention, workers.takes());
     }
 
     /// The services for other brokers.

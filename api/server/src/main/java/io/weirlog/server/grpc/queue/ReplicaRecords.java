@@ -13,7 +13,6 @@ import io.weirlog.server.partition.PartitionReads;
 import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.server.queue.LeasedRecords;
 import io.weirlog.server.queue.RecordChunk;
-import io.weirlog.server.relay.LeaderWatch;
 import io.weirlog.server.relay.Relay;
 import io.weirlog.server.relay.RelayedRpc;
 import io.weirlog.server.request.ProblemException;
@@ -25,7 +24,6 @@ import io.weirlog.v1.FetchedPartition;
 import io.weirlog.v1.ListOffsetsPartition;
 import io.weirlog.v1.ListOffsetsRequest;
 import java.util.Optional;
-import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletionException;
 
 /// Fetches leased records: from this broker's replica if it has them, or else from the leader. Thread-safe.
@@ -37,16 +35,13 @@ final class ReplicaRecords implements LeasedRecords.Source {
     private final PartitionReads reads;
     private final ConsumerApi consumer;
     private final Relay relay;
-    private final LeaderWatch leaders;
 
-    ReplicaRecords(
-            TopicLookup topics, ReplicaManager partitions, ConsumerApi consumer, Relay relay, LeaderWatch leaders) {
+    ReplicaRecords(TopicLookup topics, ReplicaManager partitions, ConsumerApi consumer, Relay relay) {
         this.topics = topics;
         this.partitions = partitions;
         this.reads = new PartitionReads(partitions);
         this.consumer = consumer;
         this.relay = relay;
-        this.leaders = leaders;
     }
 
     @Override
@@ -77,21 +72,21 @@ final class ReplicaRecords implements LeasedRecords.Source {
                         .setMaxWait(ProtoTimes.duration(wait.millisLeft()))
                         .setMaxBytes(bytesMax)
                         .build();
-                var asked = relay.ask(
+                var asked = relay.askLeader(
                         RelayedRpc.FETCH,
                         leader.get(),
+                        () -> topics.isLedBy(leader.get(), id),
                         ConsumerServiceGrpc.getFetchMethod(),
                         request,
                         ANSWER_MILLIS_MAX);
-                var fetched =
-                        leaders.whileLeading(id, leader.get(), asked).join().getPartitions(0);
+                var fetched = asked.join().getPartitions(0);
                 // A leader from before the records' epoch may have different records at these offsets.
                 if (fetched.getLeader().getLeaderEpoch() >= epoch.value()) {
                     return chunk(
                             fetched, from, new LeaderEpoch(fetched.getLeader().getLeaderEpoch()));
                 }
             }
-        } catch (CompletionException | CancellationException e) {
+        } catch (CompletionException e) {
             throw new ProblemException(Relay.problem(leader.orElse(topics.self()), e));
         }
         throw new ProblemException(ServerProblems.opening(topic, id.partition()));

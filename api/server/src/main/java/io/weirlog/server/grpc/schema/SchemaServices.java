@@ -17,7 +17,6 @@ import io.weirlog.server.coordinator.Coordinators;
 import io.weirlog.server.coordinator.TopicCreation;
 import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.server.peer.TopicOpenings;
-import io.weirlog.server.relay.LeaderWatch;
 import io.weirlog.server.relay.Relay;
 import io.weirlog.server.relay.RelayedRpc;
 import io.weirlog.server.request.ServiceBuilder;
@@ -37,7 +36,6 @@ import java.util.function.Supplier;
 /// Wires the schema registry. Every broker can coordinate it, but only one with `schemas.port` serves clients. It
 /// starts no thread, and creates no topic before the first call.
 public final class SchemaServices implements AutoCloseable {
-    private final LeaderWatch leaders = new LeaderWatch();
     private final Coordinators<AskRegistryRequest, AskRegistryResponse> coordinators;
     private final CoordinatorCalls<AskRegistryRequest, AskRegistryResponse> routes;
     private final SchemaCalls calls;
@@ -68,8 +66,7 @@ public final class SchemaServices implements AutoCloseable {
                 new Coordinators.Dependencies(
                         partitions, executor, broker.relay().timers()));
         var creation = new TopicCreation(kind.topic(), topics, broker.metadata(), broker.openings()::await, executor);
-        routes = new CoordinatorCalls<>(topics, coordinators, creation, broker.relay(), RelayedRpc.SCHEMAS, executor)
-                .watchedBy(leaders);
+        routes = new CoordinatorCalls<>(topics, coordinators, creation, broker.relay(), RelayedRpc.SCHEMAS, executor);
         calls = new SchemaCalls(topics, routes);
         archiver = new SchemaArchiver(
                 new SchemaArchiver.Ports(topics, calls, routes, broker.relay(), executor), broker.archive(), config);
@@ -108,7 +105,7 @@ public final class SchemaServices implements AutoCloseable {
     }
 
     public List<MetadataListener> listeners() {
-        return List.of(coordinators, leaders, new SchemaLosses(cache));
+        return List.of(coordinators, new SchemaLosses(cache));
     }
 
     @Override

@@ -1,0 +1,129 @@
+package io.weirlog.server;
+
+import static io.weirlog.testing.Await.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.weirlog.server.config.NodeKeys;
+import io.weirlog.server.fixture.SomeRequests;
+import io.weirlog.server.fixture.TestCluster;
+import io.weirlog.server.fixture.TestLinks;
+import io.weirlog.server.fixture.TestNode;
+import io.weirlog.v1.ConsumeResponse;
+import io.weirlog.v1.ConsumerServiceGrpc;
+import io.weirlog.v1.DescribeClusterRequest;
+import io.weirlog.v1.HashMetadataRequest;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Path;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Links between nodes fall silent, while clients still reach every broker.
+@Tag("slow")
+@Timeout(240)
+class BrokenLinkTest {
+    private static final String TOPIC = "orders";
+
+    private final HttpClient http = HttpClient.newHttpClient();
+    private TestCluster cluster;
+    private TestLinks links;
+
+    @BeforeEach
+    void start(@TempDir Path folder) throws IOException {
+        cluster = new TestCluster(folder, 3, 3).with(NodeKeys.HTTP_PORT, "0");
+        links = new TestLinks(cluster, 3);
+        cluster.startAll();
+    }
+
+    @AfterEach
+    void stop() throws IOException {
+        links.heal();
+        cluster.close();
+        links.close();
+        http.close();
+    }
+
+    @Test
+    void aBrokerThatIsCutFromTheActiveControllerLearnsThatItIsFenced() throws Exception {
+        int active = activeController();
+        int cut = active % 3 + 1;
+        int third = cut % 3 + 1;
+        var node = cluster.node(cut);
+        node.createOn(TOPIC, cut, third, active);
+        node.append(TOPIC, 0, "before");
+        var reader = read(node);
+        reader.next(ConsumeResponse::hasBatch);
+
+        links.cutFromController(cut, active);
+
+        awaitFenced(cut);
+        await(() -> leader(node) != cut);
+        cluster.node(third).append(TOPIC, 0, "after");
+        assertEquals(2, reader.next(ConsumeResponse::hasBatch).getBatch().getNextOffset());
+
+        links.heal();
+
+        await(() -> readiness(node).equals("ready"));
+        await("the controllers have equal states", () -> hashes() == 1);
+    }
+
+    private void awaitFenced(int cut) throws Exception {
+        await(() -> {
+            // A busy machine may elect another controller meanwhile.
+            int active = activeController(cluster.node(cut % 3 + 1));
+            if (active != 0 && active != cut) {
+                links.cutFromController(cut, active);
+            }
+            return readiness(cluster.node(cut)).contains("the broker is fenced");
+        });
+    }
+
+    private long hashes() {
+        return Stream.of(1, 2, 3)
+                .map(id -> cluster.node(id).quorum().hashMetadata(HashMetadataRequest.getDefaultInstance()))
+                .map(answer -> answer.getHash())
+                .distinct()
+                .count();
+    }
+
+    private int activeController() {
+        var found = new int[1];
+        await(() -> (found[0] = activeController(cluster.node(1))) != 0);
+        return found[0];
+    }
+
+    private static int activeController(TestNode node) {
+        return node.cluster()
+                .describeCluster(DescribeClusterRequest.getDefaultInstance())
+                .getActiveControllerId();
+    }
+
+    private static int leader(TestNode node) {
+        return node.describe(TOPIC).getPartitions(0).getLeader().getBrokerId();
+    }
+
+    private static StreamProbe<ConsumeResponse> read(TestNode node) {
+        var responses = new StreamProbe<ConsumeResponse>();
+        ConsumerServiceGrpc.newStub(node.channel)
+                .consume(responses)
+                .onNext(SomeRequests.openConsume(
+                        SomeRequests.readerOf(TOPIC).setCredit(SomeRequests.creditOf(1_000, 1 << 20))));
+        return responses;
+    }
+
+    private String readiness(TestNode node) throws IOException, InterruptedException {
+        var uri = URI.create("http://127.0.0.1:" + node.node.httpPort().orElseThrow() + "/readyz");
+        var answer = http.send(HttpRequest.newBuilder(uri).build(), HttpResponse.BodyHandlers.ofString());
+        assertTrue(answer.statusCode() == 200 || answer.statusCode() == 503, answer::toString);
+        return answer.body().strip();
+    }
+}
