@@ -6,9 +6,13 @@ import java.io.OutputStream;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.time.Duration;
+import java.util.Arrays;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
 
 /// Stands between clients and a server, and loses what it passes on when told to.
 public final class LossyProxy implements AutoCloseable {
@@ -21,6 +25,7 @@ public final class LossyProxy implements AutoCloseable {
     private volatile boolean losing;
     private volatile int accepted;
     private volatile int deaf;
+    private volatile long delayNanos;
 
     /// @param clients where they connect to
     public LossyProxy(InetSocketAddress clients, InetSocketAddress server) throws IOException {
@@ -46,6 +51,11 @@ public final class LossyProxy implements AutoCloseable {
     /// From now on new connections lead to another server. Those that are open stay where they are.
     public void leadTo(InetSocketAddress other) {
         server = other;
+    }
+
+    /// From now on all bytes arrive this much later, in each direction.
+    public void delay(Duration delay) {
+        delayNanos = delay.toNanos();
     }
 
     public long lostBytes() {
@@ -93,15 +103,24 @@ public final class LossyProxy implements AutoCloseable {
     private void pump(Socket from, Socket to, int number, boolean answers) {
         var buffer = new byte[BUFFER_BYTES];
         var losesRest = false;
+        var isDelayed = false;
         try (from;
                 to;
                 InputStream in = from.getInputStream();
-                OutputStream out = to.getOutputStream()) {
+                OutputStream out = to.getOutputStream();
+                var delayed =
+                        Executors.newSingleThreadExecutor(Thread.ofVirtual().factory())) {
             for (var count = in.read(buffer); count >= 0; count = in.read(buffer)) {
                 // A stream with a hole in it would be no stream.
                 losesRest |= (answers && losing) || number <= deaf;
+                // Later bytes must not overtake delayed ones.
+                isDelayed |= delayNanos > 0;
                 if (losesRest) {
                     lostBytes.addAndGet(count);
+                } else if (isDelayed) {
+                    var bytes = Arrays.copyOf(buffer, count);
+                    long dueNanos = System.nanoTime() + delayNanos;
+                    delayed.execute(() -> writeAt(dueNanos, bytes, out, from));
                 } else {
                     out.write(buffer, 0, count);
                 }
@@ -112,6 +131,17 @@ public final class LossyProxy implements AutoCloseable {
         } finally {
             open.remove(from);
             open.remove(to);
+        }
+    }
+
+    private static void writeAt(long dueNanos, byte[] bytes, OutputStream out, Socket source) {
+        while (dueNanos - System.nanoTime() > 0) {
+            LockSupport.parkNanos(dueNanos - System.nanoTime());
+        }
+        try {
+            out.write(bytes);
+        } catch (IOException e) {
+            close(source);
         }
     }
 

@@ -5,10 +5,14 @@ import io.weirlog.metadata.MembershipResult.Reason;
 import io.weirlog.metadata.QuorumDescription.Member;
 import io.weirlog.metadata.image.Endpoint;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// Decides which changes of the voter set are safe. The rules are pure functions of the active controller's view.
 ///
@@ -103,6 +107,24 @@ public final class VoterRules {
                 .filter(progress ->
                         progress.lastContact().compareTo(SILENCE_MAX) <= 0 && progress.lagEntries() <= LAG_ENTRIES_MAX)
                 .isPresent();
+    }
+
+    /// Returns the most up-to-date healthy voter among `candidates`, to which the leader can hand over.
+    public static Optional<BrokerId> heir(QuorumDescription quorum, Predicate<BrokerId> candidates) {
+        return wellOthers(quorum)
+                .filter(voter -> candidates.test(voter.id()))
+                .max(Comparator.comparingLong(
+                        voter -> voter.progress().orElseThrow().matchEnd()))
+                .map(Member::id);
+    }
+
+    /// Whether the healthy voters are a majority without the leader.
+    public static boolean isLeaderDispensable(QuorumDescription quorum) {
+        return 2 * wellOthers(quorum).count() > quorum.voters().size();
+    }
+
+    private static Stream<Member> wellOthers(QuorumDescription quorum) {
+        return quorum.voters().stream().filter(voter -> !voter.id().equals(quorum.self()) && isWell(voter));
     }
 
     /// Whether some voter has not answered in this term but has not timed out either. The rules would count it as down.

@@ -40,6 +40,21 @@ class VoterRulesTest {
         }
     }
 
+    @Test
+    void aLeaderHandsOverOnlyToAHealthyCandidateAndKnowsWhetherTheOthersCanGoOn() {
+        for (int seed = 0; seed < SEEDS; seed++) {
+            var one = random(seed);
+            var others = new TreeSet<>(one.ids());
+            others.remove(1);
+            others.removeAll(one.down());
+            assertEquals(others.size() > one.size() / 2, VoterRules.isLeaderDispensable(one.quorum()));
+            others.remove(2);
+            var heir = VoterRules.heir(one.quorum(), id -> id.value() != 2);
+            assertEquals(!others.isEmpty(), heir.isPresent());
+            heir.ifPresent(id -> assertTrue(others.contains(id.value())));
+        }
+    }
+
     /// Voter 1 is the active controller, so it is well.
     private static Case random(int seed) {
         var random = new Random(seed);

@@ -36,6 +36,7 @@ import java.util.UUID;
 /// | yes, now | serve    | cancel is deferred  | unfence  | as in the metadata                          |
 /// | yes      | serve    | in service          |          | in service                                  |
 /// | yes      | drain    | in service          | drain    | whether it may stop                         |
+/// | yes      | drain    | drain is overdue    | fence    |                                             |
 /// | yes      | stop     | in service          | fence    |                                             |
 ///
 /// Brokers that fall silent together are fenced by one command. If they were fenced one by one, leadership would pass
@@ -44,6 +45,9 @@ import java.util.UUID;
 /// These decisions are only proposals: each is guarded by the broker's epoch, and takes effect once it is in the log.
 /// Each broker has at most one proposal in flight, besides commands that fence several brokers.
 public final class BrokerLiveness {
+    /// How long a stopping broker may block writes because it has not applied its drain.
+    private static final long DRAIN_APPLIED_MILLIS_MAX = 2_000;
+
     /// @param eagerMillis the heartbeat interval of a broker that is fenced or wants to drain or stop
     public record Times(long sessionMillis, long brokenStreamGraceMillis, long eagerMillis) {
         /// Returns the normal heartbeat interval. A session covers several heartbeats, so losing one is harmless.
@@ -131,8 +135,11 @@ public final class BrokerLiveness {
         long caughtUpIndex;
         Wish wish = Wish.SERVE;
         int openProposals;
-        /// The metadata index at which the draining broker was found to have no leadership left to move.
+        /// The metadata index from which on the draining broker has had no leadership left to move.
         OptionalLong drainedIndex = OptionalLong.empty();
+        long drainedAtMillis;
+        /// The metadata index at which its leaderships were counted last.
+        OptionalLong countedIndex = OptionalLong.empty();
         /// Whether this controller still waits for the broker's first heartbeat.
         boolean awaited;
 
@@ -315,17 +322,25 @@ public final class BrokerLiveness {
                 waits ? times.eagerMillis() : times.relaxedMillis());
     }
 
-    /// Whether the broker is fenced, or is draining and has handed over every leadership that it can. The search
-    /// visits all partitions, and a broker asks with every eager heartbeat until it has closed all its logs.
+    /// Whether the broker is fenced, or has handed over every leadership that it can and has applied that itself.
+    /// Until then it counts as in sync without following the new leaders, which blocks their writes.
     private static boolean mayStop(MetadataImage image, BrokerImage broker, Session session) {
         if (broker.fenced() || !broker.draining()) {
+            session.drainedIndex = OptionalLong.empty();
             return broker.fenced();
         }
+        // The count visits all partitions, and a broker asks with every eager heartbeat.
         var index = OptionalLong.of(image.index());
-        if (!session.drainedIndex.equals(index) && LeadershipsToMove.of(image, broker.id()) == 0) {
-            session.drainedIndex = index;
+        if (!session.countedIndex.equals(index)) {
+            session.countedIndex = index;
+            if (LeadershipsToMove.of(image, broker.id()) > 0) {
+                session.drainedIndex = OptionalLong.empty();
+            } else if (session.drainedIndex.isEmpty()) {
+                session.drainedIndex = index;
+                session.drainedAtMillis = session.heardAtMillis;
+            }
         }
-        return session.drainedIndex.equals(index);
+        return session.drainedIndex.isPresent() && session.metadataIndex >= session.drainedIndex.getAsLong();
     }
 
     private void broken(long stream, long nowMillis) {
@@ -462,9 +477,20 @@ public final class BrokerLiveness {
                 waits && speaks && session.metadataIndex >= session.caughtUpIndex
                         ? Optional.of(Step.UNFENCE)
                         : Optional.empty();
-            case DRAIN -> broker.fenced() || broker.draining() ? Optional.empty() : Optional.of(Step.DRAIN);
+            case DRAIN -> {
+                if (broker.draining() && missesItsDrain(session)) {
+                    yield fenceUnless(broker.fenced());
+                }
+                yield broker.fenced() || broker.draining() ? Optional.empty() : Optional.of(Step.DRAIN);
+            }
             case STOP -> fenceUnless(broker.fenced());
         };
+    }
+
+    private static boolean missesItsDrain(Session session) {
+        return session.drainedIndex.isPresent()
+                && session.metadataIndex < session.drainedIndex.getAsLong()
+                && session.heardAtMillis - session.drainedAtMillis >= DRAIN_APPLIED_MILLIS_MAX;
     }
 
     private static Optional<Step> fenceUnless(boolean fenced) {

@@ -15,9 +15,11 @@ import io.weirlog.metadata.QuorumRoleListener;
 import io.weirlog.metadata.QuorumStartException;
 import io.weirlog.metadata.Submission;
 import io.weirlog.metadata.VoterHistory;
+import io.weirlog.metadata.VoterRules;
 import io.weirlog.metadata.codec.SnapshotCodec;
 import io.weirlog.metadata.core.Applied;
 import io.weirlog.metadata.core.MetadataState;
+import io.weirlog.metadata.image.BrokerImage;
 import io.weirlog.metadata.image.Endpoint;
 import io.weirlog.metadata.ratis.NodeListener;
 import io.weirlog.metadata.ratis.RatisNode;
@@ -204,6 +206,23 @@ public final class MetadataQuorum implements AutoCloseable {
     /// @param seenCommitEnd the active controller's [QuorumDescription#commitEnd] before the first attempt
     public CompletableFuture<MembershipResult> removeVoterOnce(BrokerId id, long seenCommitEnd) {
         return changes.removeOnce(id, seenCommitEnd);
+    }
+
+    /// Transfers leadership before a stop, so that the others need no election. It does nothing unless this member is
+    /// active and the others can go on without it. A node whose broker drains is about to stop too, and is no heir.
+    ///
+    /// @return whether another member leads now because of this call; never completes exceptionally
+    public CompletableFuture<Boolean> handOver(Duration timeout) {
+        var image = feed.image();
+        return Optional.of(role())
+                .filter(QuorumRole.Active.class::isInstance)
+                .map(_ -> describe())
+                .filter(VoterRules::isLeaderDispensable)
+                .flatMap(quorum -> VoterRules.heir(
+                        quorum,
+                        id -> image.broker(id).filter(BrokerImage::draining).isEmpty()))
+                .map(heir -> node.handOver(heir, timeout))
+                .orElseGet(() -> CompletableFuture.completedFuture(false));
     }
 
     /// Completes with the cause if this member fails. The node should then stop, because it gets no more metadata.

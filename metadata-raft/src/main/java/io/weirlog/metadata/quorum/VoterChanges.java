@@ -13,7 +13,6 @@ import io.weirlog.metadata.ratis.RatisNode;
 import io.weirlog.metadata.ratis.VoteChange;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -121,12 +120,7 @@ final class VoterChanges {
     /// Transfers leadership to the most up-to-date healthy voter. If a leader removed itself instead, the others would
     /// notice only after their election timeouts.
     private CompletableFuture<MembershipResult> handOver(QuorumDescription quorum) {
-        var heir = quorum.voters().stream()
-                .filter(voter -> !voter.id().equals(quorum.self()) && VoterRules.isWell(voter))
-                .max(Comparator.comparingLong(
-                        voter -> voter.progress().orElseThrow().matchEnd()))
-                .orElseThrow()
-                .id();
+        var heir = VoterRules.heir(quorum, _ -> true).orElseThrow();
         return node.handOver(heir, HAND_OVER_MAX)
                 .thenApply(handed -> handed
                         ? new MembershipResult.NotActive(Optional.of(heir))

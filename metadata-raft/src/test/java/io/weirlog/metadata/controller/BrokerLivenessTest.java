@@ -435,6 +435,32 @@ class BrokerLivenessTest {
     }
 
     @Test
+    void aBrokerMayStopOnlyAfterItHasAppliedItsDrain() {
+        drained();
+        var broker = broker(1);
+        long drain = state.index();
+        step(new Event.Heard(1, 20, ONE, broker.epoch(), broker.incarnation(), drain - 1, Wish.DRAIN));
+        assertFalse(answers.getLast().mayStop());
+        register(2, new UUID(0, 2));
+        step(new Event.Heard(1, 40, ONE, broker.epoch(), broker.incarnation(), drain, Wish.DRAIN));
+        assertTrue(answers.getLast().mayStop(), "later changes do not hold it back");
+    }
+
+    @Test
+    void aStoppingBrokerThatDoesNotApplyItsDrainIsFenced() {
+        drained();
+        var broker = broker(1);
+        for (long now = 20; now <= 2_020; now += 20) {
+            assertEquals(List.of(), proposals);
+            step(new Event.Heard(1, now, ONE, broker.epoch(), broker.incarnation(), 1, Wish.DRAIN));
+        }
+        assertEquals(List.of(new Effect.Propose(ONE, broker.epoch(), Step.FENCE)), proposals);
+        commit();
+        step(new Event.Heard(1, 2_040, ONE, broker.epoch(), broker.incarnation(), 1, Wish.DRAIN));
+        assertTrue(answers.getLast().mayStop());
+    }
+
+    @Test
     void anOperatorsDrainIsNotCalledOff() {
         step(new Event.Activated(0, true));
         inService(1, 1, 0);

@@ -12,6 +12,7 @@ import io.weirlog.internal.v1.ControllerServiceGrpc;
 import io.weirlog.internal.v1.HeartbeatRequest;
 import io.weirlog.internal.v1.HeartbeatResponse;
 import io.weirlog.internal.v1.NotActive;
+import io.weirlog.metadata.controller.ActiveClock;
 import io.weirlog.metadata.controller.DiskDelay;
 import io.weirlog.metadata.controller.DiskShortage;
 import io.weirlog.scheduler.Scheduler;
@@ -22,6 +23,7 @@ import io.weirlog.server.peer.NodeIdentity;
 import io.weirlog.wire.Problems;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -77,6 +79,8 @@ public final class BrokerLifecycleManager implements AutoCloseable {
     private long answeredMillis = nowMillis();
     /// The controller that answered last, until it ends a stream or says that it is not active.
     private Optional<BrokerId> lastActive = Optional.empty();
+    /// The controllers whose last answer was that they are not active.
+    private final Set<BrokerId> standingBy = new HashSet<>();
     /// Whether the current controller outage has been logged.
     private boolean outageTold;
 
@@ -135,18 +139,29 @@ public final class BrokerLifecycleManager implements AutoCloseable {
         return await(now -> !now.getFenced(), timeout, timeout::toMillis);
     }
 
-    /// Asks the controller to move this broker's leaderships, and waits until all movable ones have moved.
+    /// Asks the controller to move this broker's leaderships, and waits until all movable ones have moved and
+    /// this broker has applied that.
     ///
     /// @return false on a timeout, or if no controller answers
     public boolean drain(Duration timeout) throws InterruptedException {
         wish(BrokerWish.BROKER_WISH_DRAIN);
-        return await(
-                BrokerStanding::getMayStop,
-                timeout,
-                () -> lastActive.isPresent() ? BUSY_GIVE_UP_MILLIS : GIVE_UP_MILLIS);
+        return await(BrokerStanding::getMayStop, timeout, () -> expectsAnswer() ? BUSY_GIVE_UP_MILLIS : GIVE_UP_MILLIS);
     }
 
-    /// Reports that this broker has stopped serving, and waits until it is out of service.
+    /// Whether a controller is active, or enough of them run to elect one. A voter knows the successor that it has
+    /// handed over to before that one answers heartbeats.
+    private boolean expectsAnswer() {
+        var running = new HashSet<>(standingBy);
+        if (controllers.isVoter()) {
+            running.add(identity.nodeId());
+        }
+        return lastActive.isPresent()
+                || (controllers.isVoter() && controllers.active().isPresent())
+                || (running.size() > 1
+                        && 2 * running.size() > controllers.addresses().size());
+    }
+
+    /// Reports that this broker serves no more clients, and waits until it is out of service.
     public boolean stopped(Duration timeout) throws InterruptedException {
         wish(BrokerWish.BROKER_WISH_STOP);
         return await(BrokerStanding::getFenced, timeout, () -> GIVE_UP_MILLIS);
@@ -169,20 +184,27 @@ public final class BrokerLifecycleManager implements AutoCloseable {
         }
     }
 
-    /// @param silenceMillisMax the wait ends early once no controller has answered for this long
+    /// @param silenceMillisMax the wait ends early once no controller has answered for this long, not counting
+    ///     pauses of this process
     private synchronized boolean await(
             Predicate<BrokerStanding> condition, Duration timeout, LongSupplier silenceMillisMax)
             throws InterruptedException {
         long begun = nowMillis();
+        var running = new ActiveClock(BrokerLifecycleManager::nowMillis);
+        long answered = answeredMillis;
+        long silentSince = 0;
         while (standing.filter(condition).isEmpty()) {
-            long now = nowMillis();
+            long now = running.getAsLong();
+            if (answered != answeredMillis) {
+                answered = answeredMillis;
+                silentSince = now;
+            }
             long left = Math.min(
-                    begun + timeout.toMillis() - now,
-                    Math.max(begun, answeredMillis) + silenceMillisMax.getAsLong() - now);
+                    begun + timeout.toMillis() - nowMillis(), silentSince + silenceMillisMax.getAsLong() - now);
             if (left <= 0 || failure.isDone() || closed) {
                 return false;
             }
-            wait(left);
+            wait(Math.min(left, LOOK_MILLIS));
         }
         return true;
     }
@@ -203,7 +225,7 @@ public final class BrokerLifecycleManager implements AutoCloseable {
                         .active()
                         .filter(active -> !active.equals(life.node))
                         .isPresent()) {
-            // The quorum shows a new controller before the stream times out, and that controller waits only briefly.
+            // The quorum shows a new controller before the stream times out.
             life.cancel("another controller is active");
             broken(life, "another one is active");
         } else if (now - life.heardMillis > life.silenceMillisMax) {
@@ -226,8 +248,14 @@ public final class BrokerLifecycleManager implements AutoCloseable {
         }
     }
 
+    /// A broker that has to guess tries another controller before one that was silent.
+    private BrokerId candidate() {
+        var node = controllers.candidate();
+        return silent.containsKey(node) ? controllers.candidate() : node;
+    }
+
     private void connect(long now) {
-        var node = hint.orElseGet(controllers::candidate);
+        var node = hint.orElseGet(this::candidate);
         hint = Optional.empty();
         var life = new HeartbeatStream(node, now);
         current = life;
@@ -246,6 +274,7 @@ public final class BrokerLifecycleManager implements AutoCloseable {
     private synchronized void broken(HeartbeatStream life, String reason) {
         if (current == life) {
             current = null;
+            standingBy.remove(life.node);
             controllers.failed(life.node);
             connectIn(BACKOFF.jitteredMillis(retries, ThreadLocalRandom.current()));
             LOG.debug("the heartbeats to node {} ended: {}", life.node, reason);
@@ -365,12 +394,13 @@ public final class BrokerLifecycleManager implements AutoCloseable {
             }
             answeredMillis = heardMillis;
             lastActive = Optional.of(node);
+            standingBy.clear();
             controllers.answered();
             // Cap the interval: with a long session timeout the controller would seem silent between heartbeats.
             int interval = Math.clamp(now.getNextHeartbeatMillis(), 1, INTERVAL_MILLIS_MAX);
             nextBeatMillis = heardMillis + interval;
             checkIn(interval);
-            // Reconnect after 2.5 intervals, before a controller that took over at once stops waiting for us.
+            // Reconnect after 2.5 intervals, so that a successor is found within the session that it grants.
             silenceMillisMax = Math.clamp(interval * 5L / 2, SILENCE_MILLIS_MIN, SILENCE_MILLIS_MAX);
             retries = 0;
             if (standing.isPresent() && standing.get().getFenced() != now.getFenced()) {
@@ -382,6 +412,7 @@ public final class BrokerLifecycleManager implements AutoCloseable {
 
         private void elsewhere(NotActive notActive) {
             endedByController(this);
+            standingBy.add(node);
             current = null;
             controllers.failed(node);
             if (notActive.hasActiveNodeId() && notActive.getActiveNodeId() >= 0) {

@@ -18,6 +18,7 @@ import io.weirlog.internal.v1.FollowMetadataRequest;
 import io.weirlog.internal.v1.FollowMetadataResponse;
 import io.weirlog.internal.v1.HeartbeatRequest;
 import io.weirlog.internal.v1.HeartbeatResponse;
+import io.weirlog.internal.v1.NotActive;
 import io.weirlog.metadata.LocalFeed;
 import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.command.RequestId;
@@ -59,6 +60,7 @@ class ControllerSearchTest {
         private final List<String> events = new CopyOnWriteArrayList<>();
         private volatile int intervalMillis = 100;
         private volatile int unansweredStreams;
+        private volatile int notActiveStreams;
         private MetadataState state = MetadataState.EMPTY;
 
         /// @param informed whether it hears from the active controller
@@ -102,6 +104,12 @@ class ControllerSearchTest {
                         heartbeats.incrementAndGet();
                         events.add("heard " + stream);
                         if (stream <= unansweredStreams) {
+                            return;
+                        }
+                        if (stream <= notActiveStreams) {
+                            response.onNext(HeartbeatResponse.newBuilder()
+                                    .setNotActive(NotActive.getDefaultInstance())
+                                    .build());
                             return;
                         }
                         response.onNext(HeartbeatResponse.newBuilder()
@@ -195,6 +203,25 @@ class ControllerSearchTest {
                 // Two silent streams take two seconds.
                 controller.unansweredStreams = controller.streams.get() + 1;
 
+                assertTrue(life.drain(Duration.ofSeconds(20)));
+            }
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void aDrainWaitsForAnElection() throws Exception {
+        try (var first = new Telling(true);
+                var second = new Telling(true);
+                var connections = connections()) {
+            // The backoff between these ten streams adds up to 1.8 s.
+            first.notActiveStreams = 5;
+            second.notActiveStreams = 5;
+            var controllers = controllers(Map.of(new BrokerId(1), first.address(), new BrokerId(2), second.address()));
+
+            try (var life = new BrokerLifecycleManager(
+                    BROKER, controllers, connections, new BrokerEpoch(1), UUID.randomUUID(), () -> 0)) {
+                await(() -> first.streams.get() > 1 && second.streams.get() > 1);
                 assertTrue(life.drain(Duration.ofSeconds(20)));
             }
         }

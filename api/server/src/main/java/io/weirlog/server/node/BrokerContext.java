@@ -38,6 +38,8 @@ final class BrokerContext {
     final MemoryPlan memory;
     /// Closes everything that the parts open, in the reverse order.
     final ResourceStack resources;
+    /// Closes right before the storage, so that replicas follow their new leaders while all other parts close.
+    final ResourceStack storageSubscription;
     final NodeFacts facts;
     final TopicSettings settings;
     final BrokerMetadataPublisher publisher;
@@ -68,6 +70,7 @@ final class BrokerContext {
         access = dependencies.access();
         memory = dependencies.memory();
         storage = resources.opened(new BrokerStorage(config, identity, metadata, devices, registry));
+        storageSubscription = resources.opened(new ResourceStack());
         partitions = storage.partitions();
         settings = new TopicSettings(config.logs().producerExpiration());
         publisher = new BrokerMetadataPublisher(config.nodeId(), partitions, settings);

@@ -107,17 +107,15 @@ final class BrokerServices implements AutoCloseable {
 
     /// Subscribes to the metadata, which opens the partitions, under this incarnation's broker epoch.
     /// [BrokerRecovery#reportAtStart] must have succeeded.
-    ///
-    /// @param owner ends the subscriptions
-    void registered(BrokerEpoch epoch, ResourceStack owner) {
+    void registered(BrokerEpoch epoch) {
         context.storage.registered(epoch);
         data.producerIds.registered(epoch);
         var feed = context.metadata.feed();
-        owner.opened(feed.subscribe(context.verdicts));
-        owner.opened(feed.subscribe(context.publisher));
-        owner.opened(feed.subscribe(recovery));
-        context.topics.listeners().forEach(listener -> owner.opened(feed.subscribe(listener)));
-        all(parts, BrokerPart::metadataListeners).forEach(listener -> owner.opened(feed.subscribe(listener)));
+        resources.opened(feed.subscribe(context.verdicts));
+        context.storageSubscription.opened(feed.subscribe(context.publisher));
+        resources.opened(feed.subscribe(recovery));
+        context.topics.listeners().forEach(listener -> resources.opened(feed.subscribe(listener)));
+        all(parts, BrokerPart::metadataListeners).forEach(listener -> resources.opened(feed.subscribe(listener)));
     }
 
     /// Starts the work that needs a broker in service. It may wait for the archive's store.

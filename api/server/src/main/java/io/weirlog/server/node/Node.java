@@ -299,7 +299,12 @@ public final class Node implements AutoCloseable {
     public synchronized void close() {
         if (!closed) {
             closed = true;
-            broker.ifPresentOrElse(NodeBroker::drain, () -> metadata.awaitDispensable(config.shutdownGrace()));
+            if (broker.isPresent()) {
+                broker.get().drain();
+            } else {
+                metadata.awaitDispensable(config.shutdownGrace());
+                metadata.handOver();
+            }
             resources.close();
         }
     }

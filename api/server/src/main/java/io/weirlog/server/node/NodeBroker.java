@@ -45,8 +45,10 @@ import org.slf4j.LoggerFactory;
 ///
 /// ```
 /// register, fenced -> follow the metadata, open the partitions -> in service, serve clients
-///                  -> drain -> close the partitions -> out of service, the clean stop recorded
+///                  -> drain -> close the ports -> out of service -> close the partitions, record the clean stop
 /// ```
+///
+/// A broker that still leads a partition leaves service last, so that it can finish that partition's appends.
 final class NodeBroker implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(NodeBroker.class);
     private static final Duration IN_SERVICE_REPORT_INTERVAL = Duration.ofSeconds(10);
@@ -159,7 +161,7 @@ final class NodeBroker implements AutoCloseable {
             var registered = registration(internal).register(cleanStop);
             recallDirectories();
             reportLogs(registered.epoch());
-            services.registered(registered.epoch(), resources);
+            services.registered(registered.epoch());
             awaitOpen(registered.index());
             partitions.recovered();
             OpenFileLimit.ofThisProcess()
@@ -357,9 +359,11 @@ final class NodeBroker implements AutoCloseable {
         return failure.copy();
     }
 
-    /// Hands over the leaderships that other brokers can take, then notifies clients of the stop.
+    /// Hands over the quorum's leadership and the partitions that other brokers can lead, then notifies clients of the
+    /// stop.
     void drain() {
         stopping.countDown();
+        metadata.handOver();
         var begun = lifecycle;
         if (begun != null) {
             try {
@@ -375,24 +379,47 @@ final class NodeBroker implements AutoCloseable {
 
     @Override
     public void close() {
-        resources.close();
         var begun = lifecycle;
         if (begun == null) {
+            resources.close();
             return;
         }
+        ports.close();
+        // Leaders wait for an in-sync replica until it is fenced, so the replicas keep following until then.
+        boolean leavesFirst = leadsNothing();
+        if (leavesFirst) {
+            leave(begun);
+        }
+        resources.close();
         try {
             if (partitions.closedCleanly()) {
                 CleanShutdownFile.write(cleanStop, begun.epoch());
             }
+        } catch (IOException e) {
+            LOG.error("the clean stop could not be recorded; replicas must catch up again at the next start", e);
+        } finally {
+            if (!leavesFirst) {
+                leave(begun);
+            }
+            begun.close();
+        }
+    }
+
+    private boolean leadsNothing() {
+        var self = Optional.of(config.nodeId());
+        return metadata.feed()
+                .image()
+                .partitions(partition -> partition.leader().equals(self))
+                .isEmpty();
+    }
+
+    private static void leave(BrokerLifecycleManager begun) {
+        try {
             if (!begun.stopped(LEAVE_MAX)) {
                 LOG.info("stopping without having been fenced: the controllers will notice");
             }
-        } catch (IOException e) {
-            LOG.error("the clean stop could not be recorded; replicas must catch up again at the next start", e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-        } finally {
-            begun.close();
         }
     }
 }

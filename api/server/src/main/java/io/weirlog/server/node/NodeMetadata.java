@@ -66,6 +66,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
@@ -79,6 +80,7 @@ final class NodeMetadata implements BrokerMetadata, AutoCloseable {
     private static final Duration READY_REPORT_INTERVAL = Duration.ofSeconds(10);
     private static final Duration ADDITION_INTERVAL = Duration.ofSeconds(2);
     private static final Duration DISPENSABLE_LOOK_INTERVAL = Duration.ofMillis(200);
+    private static final Duration HAND_OVER_MAX = Duration.ofSeconds(2);
     private static final Duration PROPOSAL_MAX = Duration.ofSeconds(10);
     private static final long EAGER_HEARTBEAT_MILLIS = 20;
 
@@ -361,6 +363,23 @@ final class NodeMetadata implements BrokerMetadata, AutoCloseable {
             case QuorumRole.Searching() -> new Readiness.State.NotReady("no active controller is known");
             case QuorumRole.NotVoter() -> new Readiness.State.NotReady("the node is not one of the controllers");
         };
+    }
+
+    /// Lets another controller become the active one, if this one is. It asks on a separate thread, because Ratis takes
+    /// a lock whose holder may be waiting for the disk.
+    void handOver() {
+        var timeout = config.shutdownGrace().compareTo(HAND_OVER_MAX) < 0 ? config.shutdownGrace() : HAND_OVER_MAX;
+        if (quorum.isEmpty() || timeout.toMillis() == 0) {
+            return;
+        }
+        boolean handedOver = CompletableFuture.completedFuture(timeout)
+                .thenComposeAsync(quorum.get()::handOver, Thread::startVirtualThread)
+                .exceptionally(_ -> false)
+                .completeOnTimeout(false, timeout.toMillis(), TimeUnit.MILLISECONDS)
+                .join();
+        if (handedOver) {
+            LOG.info("another controller has taken over before this node stops");
+        }
     }
 
     /// Waits until the other controllers form a majority without this one, for example after one of them has restarted.

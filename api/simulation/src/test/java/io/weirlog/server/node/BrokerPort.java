@@ -29,7 +29,6 @@ import java.util.stream.Stream;
 /// The simulator's way into [BrokerServices]. It leaves out [ClientPorts], and with it TLS, logins, the enforcement of
 /// rate quotas and the Kafka port.
 public final class BrokerPort {
-    private final ResourceStack subscriptions = new ResourceStack();
     private final BrokerServices services;
     private final List<ServerServiceDefinition> forClients;
     private final List<ServerServiceDefinition> forNodes;
@@ -101,7 +100,7 @@ public final class BrokerPort {
     }
 
     public void registered(BrokerEpoch epoch) {
-        services.registered(epoch, subscriptions);
+        services.registered(epoch);
     }
 
     public void inService() throws InterruptedException {
@@ -109,7 +108,6 @@ public final class BrokerPort {
     }
 
     public void close() {
-        subscriptions.close();
         services.close();
     }
 }
