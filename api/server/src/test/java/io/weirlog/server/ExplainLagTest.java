@@ -4,6 +4,7 @@ import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.weirlog.server.config.ControllerKeys;
 import io.weirlog.server.config.NodeKeys;
 import io.weirlog.server.config.StorageKeys;
 import io.weirlog.server.fixture.TestCluster;
@@ -43,6 +44,8 @@ class ExplainLagTest {
     void aReplicaIsNotInSyncSinceItLags(@TempDir Path folder) throws Exception {
         var cluster = new TestCluster(folder, 2, 1)
                 .with(StorageKeys.REPLICA_LAG_TIME_MAX_MS, "1000")
+                // Otherwise the leader would be demoted for the broken link.
+                .with(ControllerKeys.BROKER_SESSION_TIMEOUT_MS, "120000")
                 .with(LEADER, NodeKeys.INTERNAL_HOST, "127.0.0.1")
                 .with(LEADER, NodeKeys.INTERNAL_ADVERTISED_HOST, PROXY_HOST);
         int port = cluster.config(LEADER).network().internalPort();

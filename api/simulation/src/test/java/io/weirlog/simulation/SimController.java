@@ -11,7 +11,10 @@ import io.weirlog.metadata.controller.BrokerLiveness.Event;
 import io.weirlog.metadata.controller.DiskDelay;
 import io.weirlog.metadata.controller.FullLeaders;
 import io.weirlog.metadata.controller.LateReplicas;
+import io.weirlog.metadata.controller.LinkReport;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
 
 /// The active controller: the product's judgement of the brokers, by their heartbeats.
 final class SimController {
@@ -52,6 +55,7 @@ final class SimController {
         followRole();
         step(new Event.Tick(nowMillis()));
         if (active) {
+            judgeLinks();
             tasks.elector().ifPresent(elector -> tasks.after(0, elector::tick));
         }
         cluster.world.after(TICK_MICROS, this::start);
@@ -92,7 +96,13 @@ final class SimController {
                 appliedIndex,
                 BrokerLiveness.Wish.SERVE));
         life.hangs().late().ifPresent(disks -> {
-            judgeDisks(life, epoch, disks.slowDirectories());
+            var links = disks.links();
+            links.ifPresent(report -> late.heardLinks(image(), nowMillis(), life.id(), epoch, false, report));
+            judgeDisks(
+                    life,
+                    epoch,
+                    disks.slowDirectories(),
+                    links.flatMap(LinkReport::demotion).isPresent());
             full.heard(image(), nowMillis(), life.id(), disks.scarceDirectories())
                     .ifPresent(handover -> {
                         cluster.world.count("full leader asked to hand over");
@@ -102,24 +112,54 @@ final class SimController {
         });
     }
 
-    private void judgeDisks(SimLife life, BrokerEpoch epoch, List<DiskDelay> disks) {
+    private void judgeDisks(SimLife life, BrokerEpoch epoch, List<DiskDelay> disks, boolean knowsDemotion) {
         var leaving = late.heard(image(), nowMillis(), life.id(), epoch, disks);
-        var barred = late.barred(nowMillis());
-        for (var node : cluster.nodes()) {
-            if (!barred.isEmpty()
-                    && (node.number() == life.number() || !leaving.isEmpty())
-                    && cluster.network.reachesController(node.number())) {
-                node.life()
-                        .ifPresent(told ->
-                                told.after(200, () -> told.hangs().late().ifPresent(own -> own.bar(barred))));
-            }
-        }
+        tellBarred(node -> node.number() == life.number() || !leaving.isEmpty(), knowsDemotion);
         if (!leaving.isEmpty()) {
             cluster.world.count("replicas on a late disk asked to leave");
             cluster.metadata.propose(
                     new MetadataCommand.AlterIsr(cluster.metadata.newRequest(), life.id(), epoch, leaving),
                     _ -> late.proposalEnded(life.id()));
         }
+    }
+
+    private void judgeLinks() {
+        var before = late.demotion();
+        var relief = late.tick(image(), nowMillis());
+        boolean changed = !late.demotion().equals(before);
+        if (changed) {
+            cluster.world.count(late.demotion().isPresent() ? "broker demoted" : "demotion ended");
+            cluster.world.say(() -> "demoted: " + late.demotion());
+        }
+        if (changed || relief.isPresent()) {
+            tellBarred(_ -> true, true);
+        }
+        relief.ifPresent(found -> {
+            var commands = found.commands(cluster.metadata::newRequest);
+            var open = new AtomicInteger(commands.size());
+            commands.forEach(command -> cluster.metadata.propose(command, _ -> {
+                if (open.decrementAndGet() == 0) {
+                    late.reliefEnded();
+                }
+            }));
+        });
+    }
+
+    private void tellBarred(Predicate<SimNode> whom, boolean evenIfEmpty) {
+        var barred = late.barred(nowMillis());
+        var demotion = late.demotion();
+        if (!evenIfEmpty && barred.isEmpty() && demotion.isEmpty()) {
+            return;
+        }
+        cluster.nodes().stream()
+                .filter(node -> whom.test(node) && cluster.network.reachesController(node.number()))
+                .flatMap(node -> node.life().stream())
+                .forEach(told -> told.after(
+                        200,
+                        () -> told.hangs().late().ifPresent(own -> {
+                            own.bar(barred);
+                            own.demote(demotion);
+                        })));
     }
 
     /// A broken connection is noticed before a session ends.

@@ -42,7 +42,13 @@ final class SimDisk {
         var watches = new LinkedHashMap<Path, DiskWatch>();
         folders.forEach(folder -> watches.put(folder, watch));
         late = Optional.of(new LateDisks(
-                broker, life.partitions(), watches, reserve, life.world()::nowMillis, task -> life.after(100, task)));
+                broker,
+                life.partitions(),
+                watches,
+                reserve,
+                life.broker().links(),
+                life.world()::nowMillis,
+                task -> life.after(100, task)));
         look();
     }
 

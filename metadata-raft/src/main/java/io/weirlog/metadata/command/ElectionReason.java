@@ -14,8 +14,8 @@ public enum ElectionReason {
     LEADER_GONE,
     /// The partition's leader is about to stop, and another could take over.
     DRAINING,
-    /// The leader's disk is full, and another in-sync replica has space.
-    DISK_FULL,
+    /// The active controller named a successor, because the leader's disk is full or a broker is demoted.
+    HANDED_OVER,
     /// The leader restarted, and must not continue the leader epoch of its previous incarnation (R1).
     NEW_LIFE,
     /// The partition had no leader, and an electable replica has returned.

@@ -86,7 +86,7 @@ final class PartitionChange {
 
     /// Creates a change that makes an in-sync replica the leader, and keeps the in-sync set.
     static PartitionChange handover(MetadataState state, TopicImage topic, BrokerId successor) {
-        return new PartitionChange(state, topic, ElectionReason.DISK_FULL, Losses.NONE, Optional.of(successor));
+        return new PartitionChange(state, topic, ElectionReason.HANDED_OVER, Losses.NONE, Optional.of(successor));
     }
 
     private PartitionChange(
@@ -189,7 +189,7 @@ final class PartitionChange {
         var inSync = filter(layout, replica -> wanted.contains(replica) && mayStay(before, replica, complete));
         var live = inSync.stream().filter(state::isLive).toList();
         if (!live.isEmpty()) {
-            var current = (reason == ElectionReason.DISK_FULL ? candidate : before.leader())
+            var current = (reason == ElectionReason.HANDED_OVER ? candidate : before.leader())
                     .filter(live::contains)
                     .filter(leader -> !losses.renewed().contains(leader));
             return outcome(layout, live, complete, LeaderChooser.chooseInSync(state, live, current));

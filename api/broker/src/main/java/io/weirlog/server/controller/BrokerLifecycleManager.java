@@ -13,8 +13,10 @@ import io.weirlog.internal.v1.HeartbeatRequest;
 import io.weirlog.internal.v1.HeartbeatResponse;
 import io.weirlog.internal.v1.NotActive;
 import io.weirlog.metadata.controller.ActiveClock;
+import io.weirlog.metadata.controller.Demotion;
 import io.weirlog.metadata.controller.DiskDelay;
 import io.weirlog.metadata.controller.DiskShortage;
+import io.weirlog.metadata.controller.LinkReport;
 import io.weirlog.scheduler.Scheduler;
 import io.weirlog.server.Timers;
 import io.weirlog.server.Uuids;
@@ -102,6 +104,14 @@ public final class BrokerLifecycleManager implements AutoCloseable {
 
         /// Receives the replicas that the active controller bars from in-sync sets for the next seconds.
         default void bar(Map<BrokerId, Set<TopicPartition>> replicas) {}
+
+        /// Returns the state of the links to other brokers; empty if they are not measured.
+        default Optional<LinkReport> links() {
+            return Optional.empty();
+        }
+
+        /// Receives the active controller's verdict on slow brokers and broken links.
+        default void demote(Optional<Demotion> demotion) {}
     }
 
     public BrokerLifecycleManager(
@@ -339,8 +349,9 @@ public final class BrokerLifecycleManager implements AutoCloseable {
             // The answer schedules the next heartbeat. If the answer is lost, the silence timeout causes a reconnect.
             nextBeatMillis = now + SILENCE_MILLIS_MAX;
             if (open != null) {
-                open.onNext(HeartbeatRequest.newBuilder()
-                        .setCaller(identity.callerTo(node))
+                var request = HeartbeatRequest.newBuilder();
+                subject.links().map(LinkMessages::message).ifPresent(request::setLinks);
+                open.onNext(request.setCaller(identity.callerTo(node))
                         .setBrokerEpoch(epoch.value())
                         .setIncarnation(Uuids.bytes(incarnation))
                         .setMetadataIndex(subject.metadataIndex())
@@ -376,7 +387,10 @@ public final class BrokerLifecycleManager implements AutoCloseable {
                                 new IllegalStateException(response.getLifeOver().getMessage()));
                         BrokerLifecycleManager.this.notifyAll();
                     }
-                    case BARRED -> subject.bar(DiskMessages.barred(response.getBarred()));
+                    case BARRED -> {
+                        subject.bar(DiskMessages.barred(response.getBarred()));
+                        subject.demote(LinkMessages.demotion(response.getBarred()));
+                    }
                     case ANSWER_NOT_SET -> {}
                 }
             }

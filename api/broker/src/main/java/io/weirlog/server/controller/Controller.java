@@ -3,6 +3,7 @@ package io.weirlog.server.controller;
 import io.grpc.stub.StreamObserver;
 import io.weirlog.common.BrokerEpoch;
 import io.weirlog.common.BrokerId;
+import io.weirlog.common.Futures;
 import io.weirlog.internal.v1.BrokerStanding;
 import io.weirlog.internal.v1.HeartbeatResponse;
 import io.weirlog.internal.v1.LifeOver;
@@ -25,6 +26,7 @@ import io.weirlog.metadata.controller.DiskShortage;
 import io.weirlog.metadata.controller.FullLeaders;
 import io.weirlog.metadata.controller.LateReplicas;
 import io.weirlog.metadata.controller.LeaderBalancer;
+import io.weirlog.metadata.controller.LinkReport;
 import io.weirlog.metadata.controller.TrashExpiry;
 import io.weirlog.metadata.core.FeatureGate;
 import io.weirlog.scheduler.Scheduler;
@@ -98,6 +100,8 @@ public final class Controller implements Submitter, AutoCloseable {
     }
 
     /// A broker's heartbeat.
+    ///
+    /// @param isLocal whether the broker runs in this node
     record Beat(
             BrokerId broker,
             BrokerEpoch epoch,
@@ -105,7 +109,9 @@ public final class Controller implements Submitter, AutoCloseable {
             long metadataIndex,
             BrokerLiveness.Wish wish,
             List<DiskDelay> disks,
-            List<DiskShortage> shortages) {}
+            List<DiskShortage> shortages,
+            Optional<LinkReport> links,
+            boolean isLocal) {}
 
     /// A broker's stream to this controller.
     final class Stream {
@@ -234,6 +240,7 @@ public final class Controller implements Submitter, AutoCloseable {
         step(new Event.Tick(nowMillis()));
         balance();
         if (term.isPresent()) {
+            judgeLinks();
             elector.tick();
         }
     }
@@ -332,9 +339,14 @@ public final class Controller implements Submitter, AutoCloseable {
         if (answers == null) {
             return;
         }
+        beat.links()
+                .ifPresent(links ->
+                        late.heardLinks(feed.image(), nowMillis(), beat.broker(), beat.epoch(), beat.isLocal(), links));
         var leaving = late.heard(feed.image(), nowMillis(), beat.broker(), beat.epoch(), beat.disks());
         // Tell all leaders which replicas are barred before these leave the in-sync sets, or they would be re-added.
-        tellBarred(leaving.isEmpty() ? List.of(answers) : streams.values());
+        tellBarred(
+                leaving.isEmpty() ? List.of(answers) : streams.values(),
+                beat.links().flatMap(LinkReport::demotion).isPresent());
         if (leaving.isEmpty()) {
             return;
         }
@@ -342,6 +354,29 @@ public final class Controller implements Submitter, AutoCloseable {
         var command = new MetadataCommand.AlterIsr(Uuids.newRequestId(), beat.broker(), beat.epoch(), leaving);
         // The result is ignored, because the next heartbeat shows any remaining work.
         var _ = attempt(command).thenRun(() -> execute(() -> late.proposalEnded(beat.broker())));
+    }
+
+    private void judgeLinks() {
+        var before = late.demotion();
+        var relief = late.tick(feed.image(), nowMillis());
+        boolean changed = !late.demotion().equals(before);
+        if (changed) {
+            before.ifPresent(ended -> LOG.info("broker {} is not demoted any more", ended.broker()));
+            late.demotion()
+                    .ifPresent(begun -> LOG.warn(
+                            "broker {} is slow, or at one end of a broken link: it is demoted until its links have"
+                                    + " been good for {} ms. `weirlog explain cluster` names them",
+                            begun.broker(),
+                            begun.holdMillis()));
+        }
+        if (changed || relief.isPresent()) {
+            tellBarred(streams.values(), true);
+        }
+        relief.ifPresent(found -> {
+            var attempts = found.commands(Uuids::newRequestId).stream().map(this::attempt);
+            // The results are ignored, because the next review shows any remaining work.
+            var _ = Futures.all(attempts.toList()).whenComplete((_, _) -> execute(late::reliefEnded));
+        });
     }
 
     private void relieveFullLeader(long stream, Beat beat) {
@@ -358,12 +393,12 @@ public final class Controller implements Submitter, AutoCloseable {
         });
     }
 
-    private void tellBarred(Collection<StreamObserver<HeartbeatResponse>> brokers) {
-        var barred = late.barred(nowMillis());
-        if (!barred.isEmpty()) {
-            var message = HeartbeatResponse.newBuilder()
-                    .setBarred(DiskMessages.message(barred))
-                    .build();
+    /// @param evenIfEmpty ends a demotion at these brokers, which would otherwise wait for its expiry
+    private void tellBarred(Collection<StreamObserver<HeartbeatResponse>> brokers, boolean evenIfEmpty) {
+        var barred = DiskMessages.message(late.barred(nowMillis())).toBuilder();
+        late.demotion().map(LinkMessages::message).ifPresent(barred::setDemoted);
+        if (evenIfEmpty || barred.getBrokersCount() > 0 || barred.hasDemoted()) {
+            var message = HeartbeatResponse.newBuilder().setBarred(barred).build();
             brokers.forEach(answers -> send(answers, message));
         }
     }
@@ -414,8 +449,9 @@ public final class Controller implements Submitter, AutoCloseable {
         if (due.isEmpty()) {
             return;
         }
-        var partitions =
-                due.stream().filter(id -> !full.isPreferredShort(image, id)).toList();
+        var partitions = due.stream()
+                .filter(id -> !full.isPreferredShort(image, id) && late.mayPreferredLead(image, id))
+                .toList();
         if (partitions.isEmpty()) {
             balancer.ended(true);
             return;

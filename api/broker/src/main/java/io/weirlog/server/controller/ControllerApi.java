@@ -181,7 +181,9 @@ public final class ControllerApi extends ControllerServiceGrpc.ControllerService
                         .toList(),
                 request.getScarceDirectoriesList().stream()
                         .map(DiskMessages::shortage)
-                        .toList());
+                        .toList(),
+                LinkMessages.report(request),
+                request.getCaller().getFromNodeId() == request.getCaller().getToNodeId());
     }
 
     private Optional<Problem> check(HeartbeatRequest request) {

@@ -2,14 +2,17 @@ package io.weirlog.server.controller;
 
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.TopicPartition;
+import io.weirlog.metadata.controller.Demotion;
 import io.weirlog.metadata.controller.DiskDelay;
 import io.weirlog.metadata.controller.DiskShortage;
+import io.weirlog.metadata.controller.LinkReport;
 import io.weirlog.metadata.core.Feature;
 import io.weirlog.replication.ReplicaManager;
 import io.weirlog.replication.core.DiskHealth;
 import io.weirlog.replication.directory.DiskWatch;
 import io.weirlog.server.partition.BrokerMetadataPublisher;
 import io.weirlog.server.partition.DiskReserve;
+import io.weirlog.server.peer.BrokerLinks;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -22,7 +25,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
 
 /// Handles slow disks on a broker: reports its slow directories in heartbeats, keeps them from delaying the others, and
-/// keeps the replicas that the active controller names out of the in-sync sets. It also reports a lack of space.
+/// keeps the replicas that the active controller names out of the in-sync sets. It also reports a lack of space, and
+/// connects [BrokerLinks] with the heartbeats.
 public final class LateDisks implements BrokerLifecycleManager.Subject {
     /// How long replicas stay barred from in-sync sets unless a controller repeats it. This outlasts an election.
     private static final long BAR_MILLIS = 3_000;
@@ -31,6 +35,7 @@ public final class LateDisks implements BrokerLifecycleManager.Subject {
     private final ReplicaManager partitions;
     private final Map<Path, DiskWatch> directories;
     private final DiskReserve reserve;
+    private final BrokerLinks links;
     private final LongSupplier nowMillis;
     private final Executor executor;
     private final AtomicReference<Bar> bar = new AtomicReference<>(Bar.NONE);
@@ -45,12 +50,14 @@ public final class LateDisks implements BrokerLifecycleManager.Subject {
             ReplicaManager partitions,
             Map<Path, DiskWatch> directories,
             DiskReserve reserve,
+            BrokerLinks links,
             LongSupplier nowMillis,
             Executor executor) {
         this.broker = broker;
         this.partitions = partitions;
         this.directories = new LinkedHashMap<>(directories);
         this.reserve = reserve;
+        this.links = links;
         this.nowMillis = nowMillis;
         this.executor = executor;
     }
@@ -100,7 +107,17 @@ public final class LateDisks implements BrokerLifecycleManager.Subject {
         }
     }
 
-    /// Whether the active controller bars replicas of this broker, because other brokers' disks are much faster.
+    @Override
+    public Optional<LinkReport> links() {
+        return links.report();
+    }
+
+    @Override
+    public void demote(Optional<Demotion> demotion) {
+        links.demote(demotion);
+    }
+
+    /// Whether the active controller bars replicas of this broker, because other brokers are much faster.
     public boolean isOutpaced(BrokerId self) {
         return bar.get().replicas().containsKey(self);
     }

@@ -12,6 +12,9 @@ import io.weirlog.internal.v1.ProbeRequest;
 import io.weirlog.internal.v1.ProbeResponse;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.MetadataListener;
+import io.weirlog.metadata.controller.Demotion;
+import io.weirlog.metadata.controller.LinkDelay;
+import io.weirlog.metadata.controller.LinkReport;
 import io.weirlog.metadata.core.Feature;
 import io.weirlog.metadata.image.Endpoint;
 import io.weirlog.scheduler.Scheduler;
@@ -23,6 +26,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
@@ -38,16 +42,20 @@ public final class BrokerLinks implements MetadataListener, AutoCloseable {
 
     private final NodeIdentity identity;
     private final NodeConnections connections;
+    private final Verdicts verdicts;
     private final ScheduledFuture<?> ticks;
     /// Guarded by this object.
     private final LinkWatch watch = new LinkWatch(nowMillis());
 
     private volatile MetadataImage image = MetadataImage.EMPTY;
+    private volatile Optional<Demotion> demotion = Optional.empty();
 
     /// @param timer runs short tasks
-    public BrokerLinks(NodeIdentity identity, NodeConnections connections, ScheduledExecutorService timer) {
+    public BrokerLinks(
+            NodeIdentity identity, NodeConnections connections, Verdicts verdicts, ScheduledExecutorService timer) {
         this.identity = identity;
         this.connections = connections;
+        this.verdicts = verdicts;
         this.ticks = Scheduler.every(Duration.ofMillis(LinkWatch.TICK_MILLIS), timer, "link-probes", this::tick);
     }
 
@@ -151,6 +159,28 @@ public final class BrokerLinks implements MetadataListener, AutoCloseable {
         }
         var cause = Throwables.getRootCause(failure);
         return Ascii.truncate(Objects.toString(cause.getMessage(), cause.toString()), ERROR_CHARS_MAX, "...");
+    }
+
+    /// Returns the part of a heartbeat that is about links; empty while they are not measured.
+    public Optional<LinkReport> report() {
+        return ticks.isCancelled() || !Feature.LINKS_ARE_JUDGED.isIn(image.featureLevel())
+                ? Optional.empty()
+                : Optional.of(new LinkReport(delays(), demotion()));
+    }
+
+    private synchronized List<LinkDelay> delays() {
+        return watch.delays(nowMillis());
+    }
+
+    /// Receives the active controller's verdict.
+    public void demote(Optional<Demotion> verdict) {
+        demotion = verdict;
+        verdicts.demote(verdict.map(told -> Set.of(told.broker())).orElse(Set.of()));
+    }
+
+    /// Returns the active controller's last verdict, unless it has expired.
+    public Optional<Demotion> demotion() {
+        return demotion.filter(told -> verdicts.current().demoted().contains(told.broker()));
     }
 
     /// Returns the time since the broker last answered a probe or sent one, without the pauses of this process. It is

@@ -21,6 +21,7 @@ import io.weirlog.testing.Callbacks;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -130,7 +131,15 @@ class ControllerTest {
                     controller
                             .open(new Callbacks<>(_ -> {}))
                             .heard(new Controller.Beat(
-                                    BROKER, epoch, incarnation, 2, BrokerLiveness.Wish.SERVE, List.of(), List.of()));
+                                    BROKER,
+                                    epoch,
+                                    incarnation,
+                                    2,
+                                    BrokerLiveness.Wish.SERVE,
+                                    List.of(),
+                                    List.of(),
+                                    Optional.empty(),
+                                    false));
                     var _ = controller.submit(again);
                 }
                 await("the cancel and the drain", () -> areDrains.size() == 2);

@@ -89,6 +89,6 @@ final class BrokerContext {
         resources.opened(relay.follow(metadata.feed()));
         openings = new TopicOpenings(identity, metadata.feed(), publisher, metadata.connections(), executor);
         fanOut = new BrokerFanOut(identity, metadata.connections(), executor);
-        links = resources.opened(new BrokerLinks(identity, metadata.connections(), relay.timers()));
+        links = resources.opened(new BrokerLinks(identity, metadata.connections(), verdicts, relay.timers()));
     }
 }

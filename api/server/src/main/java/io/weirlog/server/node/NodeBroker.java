@@ -232,6 +232,7 @@ final class NodeBroker implements AutoCloseable {
                 partitions,
                 devices.watches(),
                 services.context.storage.reserve(),
+                services.context.links,
                 DiskWatchdog::nowMillis,
                 thread);
         resources.opened(metadata.disks().afterEachLook(late::tick));

@@ -12,6 +12,7 @@ import io.weirlog.server.grpc.auth.AccessControl;
 import io.weirlog.server.memory.MemoryPlan;
 import io.weirlog.server.partition.BrokerMetadataPublisher;
 import io.weirlog.server.partition.DiskReserve;
+import io.weirlog.server.peer.BrokerLinks;
 import io.weirlog.server.peer.NodeIdentity;
 import io.weirlog.server.recovery.BrokerRecovery;
 import io.weirlog.server.request.RequestOrigin;
@@ -65,6 +66,10 @@ public final class BrokerPort {
 
     public ReplicaManager partitions() {
         return services.context.partitions;
+    }
+
+    public BrokerLinks links() {
+        return services.context.links;
     }
 
     public DiskReserve reserve() {
