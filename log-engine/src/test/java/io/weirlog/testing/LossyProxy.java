@@ -9,6 +9,7 @@ import java.net.Socket;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicLong;
@@ -21,8 +22,10 @@ public final class LossyProxy implements AutoCloseable {
     private final ServerSocket listener;
     private final Set<Socket> open = ConcurrentHashMap.newKeySet();
     private final AtomicLong lostBytes = new AtomicLong();
+    private final CompletableFuture<Void> closed = new CompletableFuture<>();
     private volatile InetSocketAddress server;
     private volatile boolean losing;
+    private volatile boolean frozen;
     private volatile int accepted;
     private volatile int deaf;
     private volatile long delayNanos;
@@ -67,6 +70,12 @@ public final class LossyProxy implements AutoCloseable {
         deaf = Integer.MAX_VALUE;
     }
 
+    /// As [#silence], but for good, and clients do not notice if the server stops. A paused process looks like this.
+    public void freeze() {
+        frozen = true;
+        silence();
+    }
+
     /// Breaks the connections if they were silent; new ones lose nothing.
     public void endSilence() {
         if (deaf == Integer.MAX_VALUE) {
@@ -87,8 +96,11 @@ public final class LossyProxy implements AutoCloseable {
                 var client = listener.accept();
                 var number = accepted + 1;
                 accepted = number;
-                var to = new Socket();
                 open.add(client);
+                if (frozen) {
+                    continue;
+                }
+                var to = new Socket();
                 open.add(to);
                 to.connect(server);
                 Thread.ofVirtual().start(() -> pump(client, to, number, false));
@@ -110,7 +122,7 @@ public final class LossyProxy implements AutoCloseable {
                 OutputStream out = to.getOutputStream();
                 var delayed =
                         Executors.newSingleThreadExecutor(Thread.ofVirtual().factory())) {
-            for (var count = in.read(buffer); count >= 0; count = in.read(buffer)) {
+            for (var count = read(in, buffer); count >= 0; count = read(in, buffer)) {
                 // A stream with a hole in it would be no stream.
                 losesRest |= (answers && losing) || number <= deaf;
                 // Later bytes must not overtake delayed ones.
@@ -131,6 +143,19 @@ public final class LossyProxy implements AutoCloseable {
         } finally {
             open.remove(from);
             open.remove(to);
+        }
+    }
+
+    /// Holds back the end of a frozen connection.
+    private int read(InputStream in, byte[] buffer) throws IOException {
+        var count = -1;
+        try {
+            count = in.read(buffer);
+            return count;
+        } finally {
+            if (count < 0 && frozen) {
+                closed.join();
+            }
         }
     }
 
@@ -156,6 +181,7 @@ public final class LossyProxy implements AutoCloseable {
     @Override
     public void close() throws IOException {
         listener.close();
+        closed.complete(null);
         cut();
     }
 }

@@ -30,6 +30,7 @@ final class CallFailures {
             case UNAVAILABLE ->
                 WeirlogException.of(
                         WeirlogException.tlsFailure(e).isPresent()
+                                        || Verdict.of(e).isPresent()
                                 ? address.toString()
                                 : "cannot reach " + address + ": " + likelyCause(e),
                         e);
@@ -57,10 +58,11 @@ final class CallFailures {
         return UnaryCalls.isSilence(problem) || (RetryPolicy.isConnectionLoss(problem) && !neverConnected(failure));
     }
 
-    /// Returns whether the attempt's failure may say nothing about the broker. Another thread may have discarded its
-    /// channel, which gRPC reports only as text.
+    /// Returns whether the attempt's failure may say nothing about the address. Another thread may have discarded its
+    /// channel, which gRPC reports only as text. A verdict comes from a broker that the client reaches.
     static boolean isLocal(Throwable failure) {
         return TlsContext.needsJdk(failure)
+                || Verdict.of(failure).isPresent()
                 || "Channel shutdown invoked"
                         .equals(Status.fromThrowable(failure).getDescription());
     }

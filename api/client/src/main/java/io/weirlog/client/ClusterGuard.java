@@ -66,9 +66,13 @@ final class ClusterGuard implements ClientInterceptor {
 
     @Override
     public <Q, R> ClientCall<Q, R> interceptCall(MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
-        var defines = isBootstrap && !cluster.isPinned();
+        // A watch needs no probe, which would count in quotas: every broker that serves it checks the header.
+        var isWatch = Connection.isWatch(method);
+        var defines = isBootstrap && !cluster.isPinned() && !isWatch;
         // The probe needs the login, so the login cannot wait for the probe.
-        var guarded = defines || method.equals(AccessServiceGrpc.getLoginMethod()) ? options : probing(options, next);
+        var guarded = defines || isWatch || method.equals(AccessServiceGrpc.getLoginMethod())
+                ? options
+                : probing(options, next);
         return new SimpleForwardingClientCall<>(next.newCall(method, guarded)) {
             @Override
             public void start(Listener<R> listener, Metadata headers) {

@@ -14,15 +14,20 @@ import io.weirlog.v1.DescribeClusterRequest;
 import io.weirlog.v1.DescribeClusterResponse;
 import io.weirlog.v1.Problem;
 import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Keeps one HTTP/2 connection to each broker in use. Thread-safe.
+/// Keeps one HTTP/2 connection to each broker in use, and chooses the brokers that [BrokerWatcher] has no verdict
+/// against. Thread-safe.
 final class Connections implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Connections.class);
     /// The write buffer holds a few batches, because a smaller one would split each batch into several writes.
@@ -38,17 +43,23 @@ final class Connections implements AutoCloseable {
     private static final Metadata.Key<String> CLIENT_ID =
             Metadata.Key.of("weirlog-client-id", Metadata.ASCII_STRING_MARSHALLER);
 
-    private final ConcurrentMap<Address, ManagedChannel> channels = new ConcurrentHashMap<>();
+    private final ConcurrentMap<Address, Connection> channels = new ConcurrentHashMap<>();
+    /// The discarded connections, whose calls may still be open.
+    private final Set<Connection> discarded = ConcurrentHashMap.newKeySet();
+
     private final AvoidedAddresses avoided = new AvoidedAddresses();
     private final ClusterIdentity identity;
     private final Counters counters = new Counters();
     private final KnownBrokers brokers;
     private final CountDownLatch closed = new CountDownLatch(1);
+    private final BrokerWatcher watcher = new BrokerWatcher(this);
+    private volatile Set<Address> fenced = Set.of();
+    private volatile Set<Address> shunned = Set.of();
 
     Connections(ClientConfig config) {
         this.config = config;
         this.identity = new ClusterIdentity(config.sameCluster());
-        this.brokers = new KnownBrokers(config.bootstrap());
+        this.brokers = new KnownBrokers(config.bootstrap(), this::isPassedOver);
     }
 
     ClientConfig config() {
@@ -72,7 +83,7 @@ final class Connections implements AutoCloseable {
     Address random() {
         var address = config.bootstrap()
                 .get(ThreadLocalRandom.current().nextInt(config.bootstrap().size()));
-        return isWorthTrying(address) ? address : any();
+        return mayRelay(address) ? address : any();
     }
 
     /// Returns whether a connection to the broker is open. Otherwise begins to connect, or marks it as unreachable.
@@ -91,13 +102,22 @@ final class Connections implements AutoCloseable {
     }
 
     ManagedChannel channel(Address address) {
+        return connection(address);
+    }
+
+    Connection connection(Address address) {
         if (isClosed()) {
             throw new IllegalStateException("the client is closed");
         }
         return channels.computeIfAbsent(address, this::open);
     }
 
-    private ManagedChannel open(Address address) {
+    /// Returns a new connection, which the caller closes.
+    Connection open(Address address) {
+        return new Connection(address, build(address), watcher::called);
+    }
+
+    private ManagedChannel build(Address address) {
         return config.tls()
                 .map(secure -> secure.to(address))
                 .orElseGet(() -> TunedNegotiator.plaintext(address.channel()))
@@ -134,6 +154,9 @@ final class Connections implements AutoCloseable {
 
     /// Takes the failure of a whole call or stream, and leaves the broker if another one may do better.
     void failed(Address address, ManagedChannel channel, Problem problem) {
+        if (Verdict.SHUNNED.caused(problem)) {
+            return; // The broker works, and may still lead partitions.
+        }
         if (RetryPolicy.isConnectionLoss(problem)) {
             unreachable(address, channel);
         } else if (RetryPolicy.isOutOfService(problem)) {
@@ -156,9 +179,76 @@ final class Connections implements AutoCloseable {
         discard(address, channel);
     }
 
-    private void discard(Address address, ManagedChannel channel) {
-        if (channels.remove(address, channel)) {
-            channel.shutdown();
+    /// Makes the next call at this address use a new connection. Calls in progress continue.
+    void discard(Address address, ManagedChannel channel) {
+        if (channel instanceof Connection connection && channels.remove(address, connection)) {
+            keepUntilClosed(connection.shutdown());
+        }
+    }
+
+    /// Gives a connection's future calls to another connection to the same address.
+    void replace(Connection former, Connection next) {
+        var replaced = channels.put(former.address(), next);
+        if (replaced != null) {
+            replaced.replace();
+            keepUntilClosed(replaced);
+        }
+        if (isClosed()) {
+            next.shutdownNow();
+        }
+    }
+
+    private void keepUntilClosed(Connection connection) {
+        discarded.removeIf(other -> !other.hasCalls());
+        discarded.add(connection);
+    }
+
+    Collection<Connection> inUse() {
+        return channels.values();
+    }
+
+    /// Returns the connections that may have open calls.
+    List<Connection> all() {
+        return Stream.concat(channels.values().stream(), discarded.stream()).toList();
+    }
+
+    /// Takes the addresses of the brokers that are fenced, and of those that should not relay.
+    void route(Set<Address> nowFenced, Set<Address> nowShunned) {
+        fenced = nowFenced;
+        shunned = nowShunned;
+        var current = any();
+        if (isPassedOver(current)) {
+            lookElsewhere(current);
+        }
+    }
+
+    private boolean isPassedOver(Address address) {
+        return isFenced(address)
+                || (shunned.contains(address) && known().stream().anyMatch(this::mayRelay));
+    }
+
+    boolean isFenced(Address address) {
+        return fenced.contains(address);
+    }
+
+    /// Forgets the failures of a broker that is back in service.
+    void forgive(Address address) {
+        avoided.reached(address);
+    }
+
+    /// Returns the bootstrap addresses and the learned ones.
+    List<Address> known() {
+        return brokers.all();
+    }
+
+    /// Returns the address of each broker; empty while unknown.
+    List<Address> advertised() {
+        return brokers.advertised();
+    }
+
+    void learn(List<Address> advertised) {
+        if (!config.bootstrapOnly() && !advertised.isEmpty()) {
+            brokers.learn(advertised);
         }
     }
 
@@ -210,7 +300,12 @@ final class Connections implements AutoCloseable {
     }
 
     boolean isWorthTrying(Address address) {
-        return mayUse(address) && avoided.isWorthTrying(address, System.nanoTime());
+        return mayUse(address) && !isFenced(address) && avoided.isWorthTrying(address, System.nanoTime());
+    }
+
+    /// Returns whether the address is a good choice for a request that other brokers could serve too.
+    boolean mayRelay(Address address) {
+        return isWorthTrying(address) && !shunned.contains(address);
     }
 
     boolean isClosed() {
@@ -229,6 +324,7 @@ final class Connections implements AutoCloseable {
     @Override
     public void close() {
         closed.countDown();
+        watcher.wake();
         channels.values().forEach(ManagedChannel::shutdownNow);
         var deadlineNanos = System.nanoTime() + CLOSE_TIMEOUT.toNanos();
         try {

@@ -77,8 +77,8 @@ final class ConsumeStream {
         this.inbox = inbox;
     }
 
-    void open(DataPlane dataPlane, ConsumeInitial initial) {
-        ClientCalls.asyncBidiStreamingCall(channel.newCall(dataPlane.consume(), CallOptions.DEFAULT), responses);
+    void open(DataPlane dataPlane, ConsumeInitial initial, CallOptions options) {
+        ClientCalls.asyncBidiStreamingCall(channel.newCall(dataPlane.consume(), options), responses);
         send(ConsumeRequest.newBuilder().setInitial(initial));
     }
 

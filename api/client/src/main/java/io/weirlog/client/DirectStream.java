@@ -148,6 +148,11 @@ final class DirectStream implements ReconnectingStream.Owner {
     }
 
     @Override
+    public boolean needsItsBroker() {
+        return true;
+    }
+
+    @Override
     public void tick() {
         life.replenish(credit);
         if (!unsent.isEmpty()) {

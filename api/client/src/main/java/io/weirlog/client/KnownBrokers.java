@@ -3,8 +3,10 @@ package io.weirlog.client;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.function.Predicate;
 
 /// Chooses the broker for requests that any broker can serve, from the bootstrap addresses and the cluster's latest
 /// broker list. It keeps one broker until that fails. Thread-safe.
@@ -17,13 +19,17 @@ final class KnownBrokers {
     private static final int REFUSALS_MAX = 3;
 
     private final List<Address> bootstrap;
+    private final Predicate<Address> isPassedOver;
     private volatile List<Address> all;
+    private volatile List<Address> advertised = List.of();
     private volatile Address current;
     private int refusals;
     private boolean asked;
     private long askedNanos;
 
-    KnownBrokers(List<Address> bootstrap) {
+    /// @param isPassedOver names the brokers that must not become the current one
+    KnownBrokers(List<Address> bootstrap, Predicate<Address> isPassedOver) {
+        this.isPassedOver = isPassedOver;
         this.bootstrap = bootstrap;
         this.all = bootstrap;
         this.current = bootstrap.get(0);
@@ -37,10 +43,20 @@ final class KnownBrokers {
         return all.size();
     }
 
+    List<Address> all() {
+        return all;
+    }
+
+    List<Address> advertised() {
+        return advertised;
+    }
+
     /// Switches to the next broker if the failed one is the current one.
     synchronized void next(Address failed) {
         if (failed.equals(current)) {
-            current = all.get((all.indexOf(failed) + 1) % all.size());
+            var others = new ArrayList<>(all);
+            Collections.rotate(others, -all.indexOf(failed) - 1);
+            current = others.stream().filter(isPassedOver.negate()).findFirst().orElse(failed);
             refusals = 0;
         }
     }
@@ -66,7 +82,8 @@ final class KnownBrokers {
     /// Replaces the discovered brokers, and keeps the bootstrap addresses.
     synchronized void learn(Collection<Address> brokers) {
         var known = new LinkedHashSet<>(bootstrap);
-        brokers.stream().limit(BROKERS_MAX).forEach(known::add);
+        advertised = brokers.stream().limit(BROKERS_MAX).toList();
+        known.addAll(advertised);
         if (!known.contains(current)) {
             current = known.iterator().next();
         }

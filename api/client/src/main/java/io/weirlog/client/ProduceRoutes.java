@@ -1,5 +1,6 @@
 package io.weirlog.client;
 
+import io.grpc.CallOptions;
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.LeaderEpoch;
 import io.weirlog.v1.Problem;
@@ -66,6 +67,10 @@ final class ProduceRoutes {
         var leaderAddress = address(topic.leader(lane.partition().partition()));
         var address = leaderAddress.isPresent() ? leaderAddress.get() : connections.any();
         var stream = streams.get(address);
+        if (stream != null && stream.phase() == ProduceStream.Phase.OPEN && Connection.isReplaced(stream.channel())) {
+            retire(stream);
+            return Optional.empty();
+        }
         // Streams are unordered, even to the same address, so finish the batches in flight before switching.
         if (lane.stream().isPresent()
                 && !lane.stream().get().equals(stream)
@@ -150,7 +155,9 @@ final class ProduceRoutes {
                         .setClientId(connections.config().clientId())
                         .setAcks(options.acks().toProto())
                         .setTimeout(ToProto.duration(options.requestTimeout()))
-                        .build());
+                        .build(),
+                // Only an idempotent producer can repeat the appends that are in flight.
+                options.isIdempotent() ? Connection.AT_ANY_BROKER : CallOptions.DEFAULT);
     }
 
     void send(PartitionLane lane, ProducerBatch batch, Route route, long nowNanos) {
@@ -181,12 +188,16 @@ final class ProduceRoutes {
 
     /// Stops routing to a stopping broker. Batches in flight still get their responses.
     void draining(ProduceStream stream) {
-        stream.onDraining();
-        streams.remove(stream.address(), stream);
-        draining.add(stream);
         // Drop the connection: a new one to the same address may reach another broker.
         connections.unreachable(stream.address(), stream.channel());
         delayNext(stream.address());
+        retire(stream);
+    }
+
+    private void retire(ProduceStream stream) {
+        stream.onDraining();
+        streams.remove(stream.address(), stream);
+        draining.add(stream);
         finishIfDrained(stream);
     }
 

@@ -93,8 +93,8 @@ final class ProduceStream {
         this.mailbox = mailbox;
     }
 
-    void open(DataPlane dataPlane, ProduceInitial initial) {
-        ClientCalls.asyncBidiStreamingCall(channel.newCall(dataPlane.produce(), CallOptions.DEFAULT), responses);
+    void open(DataPlane dataPlane, ProduceInitial initial, CallOptions options) {
+        ClientCalls.asyncBidiStreamingCall(channel.newCall(dataPlane.produce(), options), responses);
         responses
                 .requests()
                 .onNext(Framed.of(

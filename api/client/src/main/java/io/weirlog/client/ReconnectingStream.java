@@ -1,6 +1,7 @@
 package io.weirlog.client;
 
 import com.google.protobuf.Duration;
+import io.grpc.CallOptions;
 import io.grpc.Status;
 import io.weirlog.v1.ConsumeInitial;
 import io.weirlog.v1.ConsumeRequest;
@@ -51,6 +52,11 @@ final class ReconnectingStream {
 
         /// Returns the first request of a new stream.
         ConsumeInitial initial();
+
+        /// Returns whether the stream reads what only its broker has.
+        default boolean needsItsBroker() {
+            return false;
+        }
 
         /// Called when the broker is going to stop.
         ///
@@ -195,7 +201,8 @@ final class ReconnectingStream {
         silenceNanosMax = shortestSilenceNanos();
         tookNanos = System.nanoTime();
         reachedNanos = tookNanos;
-        opened.open(dataPlane, owner.initial());
+        opened.open(
+                dataPlane, owner.initial(), owner.needsItsBroker() ? CallOptions.DEFAULT : Connection.AT_ANY_BROKER);
         stream = opened;
         if (interrupted) {
             // A concurrent interrupt may have missed this stream, which would then hold a group's partitions forever.

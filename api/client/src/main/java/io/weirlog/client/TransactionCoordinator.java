@@ -123,7 +123,7 @@ final class TransactionCoordinator {
     private EndTransactionResponse end(EndTransactionRequest request, Duration timeout, AtomicBoolean lost) {
         var deadlineNanos = System.nanoTime() + timeout.toNanos();
         var method = TransactionServiceGrpc.getEndTransactionMethod();
-        var address = coordinator.filter(calls.connections()::isWorthTrying);
+        var address = coordinator.filter(calls.connections()::mayRelay);
         if (address.isPresent()) {
             var patience = UnaryCalls.attempt(0);
             try {
@@ -131,6 +131,7 @@ final class TransactionCoordinator {
                         address.get(), method, request, patience.compareTo(timeout) < 0 ? patience : timeout);
             } catch (WeirlogException e) {
                 if (UnaryCalls.isSilence(e.problem())) {
+                    calls.connections().lookElsewhere(address.get());
                     silent = address;
                     coordinator = Optional.empty();
                 } else if (!RetryPolicy.isConnectionLoss(e.problem())) {

@@ -89,7 +89,9 @@ final class UnaryCalls {
                     ? Math.min(remainingNanos, attempt(silent).toNanos())
                     : remainingNanos;
             try {
-                var answer = ClientCalls.blockingUnaryCall(channel, method, options(attemptNanos), request);
+                var options = Connection.AT_ANY_BROKER.withDeadline(
+                        options(attemptNanos).getDeadline());
+                var answer = ClientCalls.blockingUnaryCall(channel, method, options, request);
                 connections.reached(address);
                 return answer;
             } catch (StatusRuntimeException e) {

@@ -110,6 +110,13 @@ public class WeirlogException extends RuntimeException {
         if (problem.getReason() != ErrorReason.ERROR_REASON_UNSPECIFIED) {
             return problem;
         }
+        var verdict = Verdict.of(failure);
+        if (verdict.isPresent()) {
+            return verdict.get()
+                    .mark(problem.toBuilder())
+                    .setMessage(what + ": " + Status.fromThrowable(failure).getDescription())
+                    .build();
+        }
         if (ClientLogin.isMissing(failure)) {
             return problem.toBuilder()
                     .setMessage(problem.getMessage() + " ("

@@ -1,6 +1,5 @@
 package io.weirlog.client;
 
-import io.grpc.CallOptions;
 import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
@@ -224,7 +223,7 @@ final class WorkSession {
                     .setClientId(connections.config().clientId())
                     .setMaxRangeBytes(connections.config().maxMessageBytes())
                     .setMaxHold(ToProto.duration(options.maxHold()));
-            ClientCalls.asyncBidiStreamingCall(channel.newCall(WORK, CallOptions.DEFAULT), this)
+            ClientCalls.asyncBidiStreamingCall(channel.newCall(WORK, Connection.AT_ANY_BROKER), this)
                     .onNext(WorkRequest.newBuilder().setInitial(initial).build());
         }
 
@@ -265,7 +264,7 @@ final class WorkSession {
             silenceNanosMax = Math.max(SILENCE_NANOS_MIN, SILENT_HEARTBEATS_MAX * heartbeatNanos);
             if (mayRedirect && initial.getCoordinator().getBrokerId() != initial.getBrokerId()) {
                 redirect =
-                        Address.tryParse(initial.getCoordinator().getAddress()).filter(connections::isWorthTrying);
+                        Address.tryParse(initial.getCoordinator().getAddress()).filter(connections::mayRelay);
             }
             if (redirect.isPresent()) {
                 lose("is not the coordinator");

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import io.grpc.CallOptions;
 import io.weirlog.record.Compression;
 import io.weirlog.record.RecordBatch;
 import io.weirlog.record.RecordReader;
@@ -119,7 +120,7 @@ class BatchArraysTest {
 
     private static ProduceStream send(ProducerBatch batch, KeepingChannel channel) {
         var stream = new ProduceStream(Address.parse("127.0.0.1:1"), channel, NOBODY, Runnable::run);
-        stream.open(DATA_PLANE, ProduceInitial.getDefaultInstance());
+        stream.open(DATA_PLANE, ProduceInitial.getDefaultInstance(), CallOptions.DEFAULT);
         channel.read();
         stream.onOpened(ProduceInitialized.getDefaultInstance());
         stream.send(batch, ProduceAppend.newBuilder());

@@ -80,7 +80,7 @@ final class InMemoryBroker implements AutoCloseable {
 
     record TestTopic(UUID id, List<TestLog> partitions, Map<String, String> configs) {}
 
-    private InMemoryBroker(int port, Optional<TestLogins> logins) throws IOException {
+    private InMemoryBroker(int port, Optional<TestLogins> logins, List<ServerInterceptor> doors) throws IOException {
         var services = new TestServices(this);
         var builder = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), port))
                 .maxInboundMessageSize(REQUEST_BYTES_MAX)
@@ -98,6 +98,7 @@ final class InMemoryBroker implements AutoCloseable {
                 .addService(new TestCluster(this))
                 .addService(transactions);
         logins.ifPresent(door -> builder.addService(door).intercept(door));
+        doors.forEach(builder::intercept);
         server = builder.intercept(new Gate()).build().start();
         this.port = server.getPort();
     }
@@ -126,17 +127,22 @@ final class InMemoryBroker implements AutoCloseable {
     }
 
     static InMemoryBroker start(int port) {
-        return start(port, Optional.empty());
+        return start(port, Optional.empty(), List.of());
     }
 
     /// One that serves only who has logged in.
     static InMemoryBroker start(TestLogins logins) {
-        return start(0, Optional.of(logins));
+        return start(0, Optional.of(logins), List.of());
     }
 
-    private static InMemoryBroker start(int port, Optional<TestLogins> logins) {
+    /// Starts one whose calls pass this interceptor.
+    static InMemoryBroker behind(ServerInterceptor door) {
+        return start(0, Optional.empty(), List.of(door));
+    }
+
+    private static InMemoryBroker start(int port, Optional<TestLogins> logins, List<ServerInterceptor> doors) {
         try {
-            return new InMemoryBroker(port, logins);
+            return new InMemoryBroker(port, logins, doors);
         } catch (IOException e) {
             throw new IllegalStateException(e);
         }

@@ -199,7 +199,7 @@ class OtherBrokersTest {
 
     @Test
     void thoseThatAreGoneAreForgottenButNeverTheFirst() {
-        var brokers = new KnownBrokers(List.of(A));
+        var brokers = new KnownBrokers(List.of(A), address -> false);
         brokers.learn(List.of(B, C));
         assertEquals(3, brokers.count());
         assertEquals(A, brokers.current());
@@ -214,7 +214,7 @@ class OtherBrokersTest {
 
     @Test
     void theClusterIsAskedNowAndThen() {
-        var brokers = new KnownBrokers(List.of(A));
+        var brokers = new KnownBrokers(List.of(A), address -> false);
         assertTrue(brokers.takeDue(0));
         assertTrue(!brokers.takeDue(Duration.ofSeconds(29).toNanos()));
         assertTrue(brokers.takeDue(Duration.ofSeconds(31).toNanos()));

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Duration;
+import io.grpc.CallOptions;
 import io.weirlog.common.TopicId;
 import io.weirlog.record.Compression;
 import io.weirlog.v1.ProduceAppend;
@@ -50,7 +51,7 @@ class ThrottledStreamTest {
     /// Of many that were sent the last one is read after as many pauses. The broker tells of each.
     @Test
     void isNotTakenForBrokenAsLongAsItsBrokerGoesOn() {
-        stream.open(new DataPlane(BufferSource.HEAP), ProduceInitial.getDefaultInstance());
+        stream.open(new DataPlane(BufferSource.HEAP), ProduceInitial.getDefaultInstance(), CallOptions.DEFAULT);
         stream.onOpened(ProduceInitialized.getDefaultInstance());
         var nowNanos = System.nanoTime();
         stream.send(batch(nowNanos - TimeUnit.MINUTES.toNanos(5)), ProduceAppend.newBuilder());

@@ -1,0 +1,263 @@
+package io.weirlog.client;
+
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
+import io.grpc.Metadata;
+import io.grpc.Status;
+import io.weirlog.common.Backoff;
+import io.weirlog.v1.ClusterServiceGrpc;
+import io.weirlog.v1.ErrorReason;
+import io.weirlog.v1.Problem;
+import io.weirlog.v1.WatchBrokersRequest;
+import io.weirlog.v1.WatchBrokersResponse;
+import io.weirlog.wire.Problems;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.IntPredicate;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Keeps `WatchBrokers` streams at two different brokers, so that one can report the other's silence. A watch uses a
+/// connection that the client has anyway, or else a *spare* one. Its failure affects nothing else. Only the thread of
+/// [BrokerWatcher] uses this class.
+final class Watches {
+    private static final Logger LOG = LoggerFactory.getLogger(Watches.class);
+    private static final int WANTED = 2;
+    /// A watch that is silent for this time may be at a frozen broker, so the next one opens beside it.
+    private static final long NEXT_AFTER_MILLIS = 500;
+
+    private static final long FIRST_MESSAGE_MILLIS_MAX = 3_000;
+    /// A watch that has lasted this long resets its place's backoff.
+    private static final long PROVEN_MILLIS = 10_000;
+    /// The pause after a refusal that a retry would not change, such as that of a broker before 0.5.0.
+    private static final long REFUSED_MILLIS = 60_000;
+
+    /// The pause grows long, because a tunnel or a sticky balancer never leads to a second broker.
+    private static final Backoff PAUSE = new Backoff(100, 300_000);
+    private static final Set<Status.Code> REFUSALS =
+            Set.of(Status.Code.UNIMPLEMENTED, Status.Code.UNAUTHENTICATED, Status.Code.PERMISSION_DENIED);
+
+    private final Connections connections;
+    private final Runnable onNews;
+    private final List<Watch> open = new ArrayList<>();
+    private final Map<Place, Tries> tries = new HashMap<>();
+    private long pausedUntilMillis;
+
+    private record Place(Address address, boolean isSpare) {}
+
+    private record Tries(int count, long notBeforeMillis) {}
+
+    /// @param onNews runs on a network thread when a watch has got a message or has ended
+    Watches(Connections connections, Runnable onNews) {
+        this.connections = connections;
+        this.onNews = onNews;
+    }
+
+    /// Gives up the useless watches, and returns the last messages of the others.
+    List<WatchBrokersResponse> messages(long nowMillis) {
+        var messages = new ArrayList<WatchBrokersResponse>();
+        var brokers = new HashSet<Integer>();
+        for (var watch : List.copyOf(open)) {
+            var last = watch.last;
+            var isUseful = watch.end == null
+                    && !watch.connection.isShutdown()
+                    && (last == null
+                            ? nowMillis - watch.openedMillis < FIRST_MESSAGE_MILLIS_MAX
+                            : messages.size() < WANTED && !isNeedless(watch) && brokers.add(last.getBrokerId()));
+            if (!isUseful) {
+                giveUp(watch, nowMillis);
+            } else if (last != null) {
+                messages.add(last);
+            }
+        }
+        return messages;
+    }
+
+    /// Returns whether the client has meanwhile connected to a spare's broker for its own calls.
+    private boolean isNeedless(Watch watch) {
+        return watch.isSpare
+                && connections.inUse().stream()
+                        .anyMatch(used -> used.address().equals(watch.place.address())
+                                && used.seen().equals(watch.connection.seen()));
+    }
+
+    private void giveUp(Watch watch, long nowMillis) {
+        open.remove(watch);
+        watch.close();
+        var end = watch.end;
+        if (end != null) {
+            LOG.debug("the watch at {} has ended: {}", watch.place.address(), end.getMessage());
+        }
+        if (watch.last != null && nowMillis - watch.openedMillis >= PROVEN_MILLIS) {
+            tries.remove(watch.place);
+        } else if (watch.last == null && end != null && isLasting(end)) {
+            tries.put(watch.place, new Tries(triesAt(watch.place).count(), nowMillis + REFUSED_MILLIS));
+            if (open.stream().allMatch(other -> other.last == null)) {
+                // The other brokers would probably refuse too, and each attempt costs a connection.
+                pausedUntilMillis = nowMillis + REFUSED_MILLIS;
+            }
+        }
+    }
+
+    private static boolean isLasting(Problem refusal) {
+        return REFUSALS.contains(Status.fromCodeValue(refusal.getCode()).getCode())
+                && refusal.getReason() != ErrorReason.ERROR_REASON_LOGIN_EXPIRED;
+    }
+
+    /// Opens another watch if one is missing and due.
+    ///
+    /// @param messages the result of [#messages]
+    /// @return whether the watches are complete
+    boolean complete(List<WatchBrokersResponse> messages, long nowMillis) {
+        if (messages.size() >= WANTED || messages.stream().anyMatch(Watches::isAlone)) {
+            return true;
+        }
+        var isWaiting = open.stream()
+                .anyMatch(watch -> watch.last == null && nowMillis - watch.openedMillis < NEXT_AFTER_MILLIS);
+        if (!isWaiting && nowMillis >= pausedUntilMillis) {
+            var places = places(messages);
+            tries.keySet().removeIf(place -> nowMillis - triesAt(place).notBeforeMillis() > REFUSED_MILLIS);
+            places.stream()
+                    .filter(place -> nowMillis >= triesAt(place).notBeforeMillis())
+                    .min(Comparator.comparingInt(place -> triesAt(place).count()))
+                    .ifPresent(place -> open(place, nowMillis));
+        }
+        return false;
+    }
+
+    /// Returns whether no other broker is in service. A broker that is cut off cannot know that.
+    private static boolean isAlone(WatchBrokersResponse message) {
+        return message.getBrokersList().stream()
+                .allMatch(broker ->
+                        broker.getBrokerId() == message.getBrokerId() || (broker.getFenced() && !message.getCutOff()));
+    }
+
+    private Tries triesAt(Place place) {
+        return tries.getOrDefault(place, new Tries(0, 0));
+    }
+
+    /// Returns the places that may lead to a broker without a watch, the cheapest first.
+    private List<Place> places(List<WatchBrokersResponse> messages) {
+        var watched = messages.stream().map(WatchBrokersResponse::getBrokerId).toList();
+        var places = new ArrayList<Place>();
+        var used = new HashSet<Address>();
+        for (var connection : connections.inUse()) {
+            used.add(connection.address());
+            var seen = connection.seen();
+            if ((connection.hasCalls() || connection.hasAnswered())
+                    && open.stream().noneMatch(watch -> watch.connection.equals(connection))
+                    && (seen.isEmpty() || !watched.containsAll(seen))) {
+                places.add(connection.hasCalls() ? 0 : places.size(), new Place(connection.address(), false));
+            }
+        }
+        open.forEach(watch -> used.add(watch.place.address()));
+        var advertised = messages.isEmpty()
+                ? connections.advertised()
+                : Standings.addresses(messages.get(0).getBrokersList());
+        // A random order spreads the clients' spare connections over the brokers.
+        var known = new ArrayList<>(connections.known());
+        Collections.shuffle(known);
+        known.stream()
+                .filter(address -> !used.contains(address) && connections.isWorthTrying(address))
+                .forEach(address -> places.add(new Place(address, true)));
+        // An address that is not a single broker's own may be a balancer, which gives a new connection another broker.
+        used.stream()
+                .filter(address -> advertised.size() != 1 && Collections.frequency(advertised, address) != 1)
+                .forEach(address -> places.add(new Place(address, true)));
+        places.removeIf(place -> connections.isFenced(place.address()) || !connections.mayUse(place.address()));
+        return places;
+    }
+
+    private void open(Place place, long nowMillis) {
+        var count = triesAt(place).count();
+        tries.put(place, new Tries(count + 1, nowMillis + PAUSE.millis(count)));
+        var connection = place.isSpare() ? connections.open(place.address()) : connections.connection(place.address());
+        var watch = new Watch(place, connection, nowMillis);
+        open.add(watch);
+        watch.start();
+    }
+
+    /// Returns whether such a broker is watched through this address.
+    boolean reach(Address address, IntPredicate broker) {
+        return open.stream().anyMatch(watch -> watch.leadsTo(address, broker));
+    }
+
+    /// Hands over a spare connection to this address that leads to such a broker. Its watch goes on.
+    Optional<Connection> takeSpare(Address address, IntPredicate broker) {
+        var found = open.stream()
+                .filter(watch -> watch.isSpare && watch.leadsTo(address, broker))
+                .findAny();
+        found.ifPresent(watch -> watch.isSpare = false);
+        return found.map(watch -> watch.connection);
+    }
+
+    /// Resets all backoffs, because the brokers have changed.
+    void hurry(long nowMillis) {
+        tries.replaceAll(
+                (place, before) -> new Tries(0, Math.min(before.notBeforeMillis(), nowMillis + PAUSE.millis(0))));
+    }
+
+    void closeAll() {
+        open.forEach(Watch::close);
+        open.clear();
+        tries.clear();
+    }
+
+    private final class Watch extends ClientCall.Listener<WatchBrokersResponse> {
+        private final Place place;
+        private final Connection connection;
+        private final long openedMillis;
+        private final ClientCall<WatchBrokersRequest, WatchBrokersResponse> call;
+        private boolean isSpare;
+        private volatile @Nullable WatchBrokersResponse last;
+        private volatile @Nullable Problem end;
+
+        Watch(Place place, Connection connection, long openedMillis) {
+            this.place = place;
+            this.connection = connection;
+            this.openedMillis = openedMillis;
+            this.isSpare = place.isSpare();
+            this.call = connection.newCall(ClusterServiceGrpc.getWatchBrokersMethod(), CallOptions.DEFAULT);
+        }
+
+        void start() {
+            call.start(this, new Metadata());
+            call.request(1);
+            call.sendMessage(WatchBrokersRequest.getDefaultInstance());
+            call.halfClose();
+        }
+
+        boolean leadsTo(Address address, IntPredicate broker) {
+            var message = last;
+            return message != null && place.address().equals(address) && broker.test(message.getBrokerId());
+        }
+
+        void close() {
+            call.cancel("the watch is not needed", null);
+            if (isSpare) {
+                connection.shutdownNow();
+            }
+        }
+
+        @Override
+        public void onMessage(WatchBrokersResponse message) {
+            last = message;
+            call.request(1);
+            onNews.run();
+        }
+
+        @Override
+        public void onClose(Status status, Metadata trailers) {
+            end = Problems.fromThrowable(status.asRuntimeException(trailers));
+            onNews.run();
+        }
+    }
+}

@@ -1,0 +1,204 @@
+package io.weirlog.client;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.weirlog.v1.AppendOutcome;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/// The test brokers announce no heartbeats and all timeouts are long, so only a verdict can end a wait in time.
+@Tag("slow")
+@Timeout(90)
+class BrokerWatcherTest {
+    private static final Duration LONG = Duration.ofMinutes(10);
+    private static final String WATCH = "WatchBrokers";
+
+    private final TestStandings cluster = new TestStandings();
+    private final Deque<AutoCloseable> opened = new ArrayDeque<>();
+
+    @AfterEach
+    void close() throws Exception {
+        for (var each : opened) {
+            each.close();
+        }
+    }
+
+    private InMemoryBroker withTopic(InMemoryBroker broker) {
+        opened.push(broker);
+        broker.createTopic("t", 1);
+        return broker;
+    }
+
+    private WeirlogClient client(InMemoryBroker first, boolean bootstrapOnly) {
+        var client = WeirlogClient.builder()
+                .bootstrap(first.address())
+                .bootstrapOnly(bootstrapOnly)
+                .requestTimeout(LONG)
+                .build();
+        opened.push(() -> client.close(Duration.ZERO));
+        return client;
+    }
+
+    /// Returns a client of a balancer for two brokers, whose own addresses it cannot use.
+    private WeirlogClient behind(InMemoryBroker balancer) {
+        cluster.register(1, "127.0.0.1:1");
+        cluster.register(2, "127.0.0.1:2");
+        return client(balancer, true);
+    }
+
+    private static Producer producer(WeirlogClient client, boolean idempotent) {
+        return client.producer(ProducerOptions.builder()
+                .idempotent(idempotent)
+                .requestTimeout(LONG)
+                .deliveryTimeout(LONG.plus(LONG))
+                .build());
+    }
+
+    private static Consumer consumer(WeirlogClient client) {
+        return client.consumer(
+                ConsumerOptions.builder().topic("t").start(StartAt.earliest()).build());
+    }
+
+    private void awaitServing(String method, Integer... brokers) {
+        Await.until(
+                method + " at " + List.of(brokers),
+                () -> cluster.serving(method).equals(List.of(brokers)));
+    }
+
+    private void pollUntilServedBy(Consumer consumer, Integer... brokers) {
+        Await.until("reading at " + List.of(brokers), () -> {
+            consumer.poll(Duration.ofMillis(10));
+            return cluster.serving("Consume").equals(List.of(brokers));
+        });
+    }
+
+    private static <T> T within(CompletableFuture<T> result) {
+        return result.orTimeout(30, TimeUnit.SECONDS).join();
+    }
+
+    @Test
+    void aFencingEndsStreamsAsAKillDoesAndTheBrokerIsUsedAgainWhenItIsBack() {
+        var first = withTopic(cluster.start(1));
+        var second = withTopic(cluster.start(2));
+        var client = client(first, false);
+        var producer = producer(client, false);
+        within(producer.send("t", "a"));
+        var consumer = consumer(client);
+        pollUntilServedBy(consumer, 1);
+        awaitServing(WATCH, 1, 2);
+        assertEquals(1, first.connectionsSeen());
+
+        cluster.freeze(1);
+        var unanswered = producer.send("t", "b");
+        Await.until("the append has arrived", () -> first.appendsSeen() == 2);
+        cluster.fence(1);
+        var failure = ProducerTest.failure(unanswered.orTimeout(30, TimeUnit.SECONDS));
+        assertEquals(Optional.of(AppendOutcome.APPEND_OUTCOME_UNKNOWN), failure.outcome());
+        assertTrue(failure.getMessage().contains("the cluster has fenced broker 1"), failure::getMessage);
+        pollUntilServedBy(consumer, 2);
+        within(producer.send("t", "c"));
+        assertEquals(List.of("c"), second.values("t", 0));
+        assertEquals(1, first.connectionsSeen());
+
+        cluster.bringBack(1);
+        awaitServing(WATCH, 1, 2);
+    }
+
+    @Test
+    void aCallAtABrokerThatWasFencedBeforeIsRepeatedBehindABalancer() {
+        var connections = new AtomicInteger();
+        var balancer = withTopic(cluster.balancingConnections(() -> connections.incrementAndGet() == 3 ? 2 : 1));
+        var client = behind(balancer);
+        cluster.freeze(1);
+        cluster.fence(1);
+        assertEquals("t", client.admin().describeTopic("t").name());
+    }
+
+    @Test
+    void behindAProxyOfCallsOnlyThoseAtTheFencedBrokerEnd() {
+        var next = new AtomicInteger(1);
+        var proxy = withTopic(cluster.balancingCalls(next::get));
+        var client = behind(proxy);
+        var consumer = consumer(client);
+        pollUntilServedBy(consumer, 1);
+        Await.until("a watch is open", () -> cluster.serving(WATCH).contains(1));
+        next.set(2);
+        var producer = producer(client, false);
+        within(producer.send("t", "a"));
+        awaitServing(WATCH, 1, 2);
+        proxy.react(new Reaction.Hold(new Reaction.Accept()));
+        var held = producer.send("t", "b");
+        Await.until("the append has arrived", () -> proxy.heldCount() == 1);
+
+        cluster.freeze(1);
+        cluster.fence(1);
+        pollUntilServedBy(consumer, 2);
+        proxy.release();
+        within(held);
+        assertEquals(1, proxy.produceStreamsSeen());
+    }
+
+    @Test
+    void aDemotedBrokerRelaysNoMoreButStillGetsWhatItLeads() {
+        var first = withTopic(cluster.start(1));
+        var second = withTopic(cluster.start(2));
+        second.leaderAddress(first.address());
+        var client = client(first, false);
+        var producer = producer(client, true);
+        within(producer.send("t", "a"));
+        var consumer = consumer(client);
+        pollUntilServedBy(consumer, 1);
+        awaitServing(WATCH, 1, 2);
+
+        cluster.demote(1);
+        pollUntilServedBy(consumer, 2);
+        within(producer.send("t", "b"));
+        assertEquals(List.of("a", "b"), first.values("t", 0));
+        assertEquals(1, first.connectionsSeen());
+    }
+
+    @Test
+    void behindABalancerAppendsInFlightAtADemotedBrokerAreAnsweredFirst() {
+        var connections = new AtomicInteger();
+        var balancer = withTopic(cluster.balancingConnections(() -> connections.incrementAndGet() == 1 ? 1 : 2));
+        var client = behind(balancer);
+        var producer = producer(client, false);
+        var consumer = consumer(client);
+        pollUntilServedBy(consumer, 1);
+        balancer.react(new Reaction.Hold(new Reaction.Accept()));
+        var held = producer.send("t", "a");
+        Await.until("the append has arrived", () -> balancer.heldCount() == 1);
+        awaitServing(WATCH, 1, 2);
+
+        cluster.demote(1);
+        pollUntilServedBy(consumer, 2);
+        var later = producer.send("t", "b");
+        balancer.release();
+        within(held);
+        within(later);
+        awaitServing("Produce", 2);
+        assertEquals(List.of("a", "b"), balancer.values("t", 0));
+    }
+
+    @Test
+    void aClosedClientLeavesNoWatch() {
+        var first = withTopic(cluster.start(1));
+        withTopic(cluster.start(2));
+        var client = client(first, false);
+        pollUntilServedBy(consumer(client), 1);
+        awaitServing(WATCH, 1, 2);
+        client.close();
+        awaitServing(WATCH);
+    }
+}
