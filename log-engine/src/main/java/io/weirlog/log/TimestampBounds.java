@@ -19,6 +19,20 @@ public record TimestampBounds(long nowMillis, long beforeMaxMillis, long afterMa
                 : new TimestampBounds(nowMillis, config.timestampBeforeMaxMillis(), config.timestampAfterMaxMillis());
     }
 
+    /// Returns bounds that also admit what these would admit at another time, for a node that has two clocks.
+    public TimestampBounds alsoAt(long otherMillis) {
+        return otherMillis == nowMillis
+                ? this
+                : new TimestampBounds(
+                        nowMillis,
+                        widened(beforeMaxMillis, nowMillis - otherMillis),
+                        widened(afterMaxMillis, otherMillis - nowMillis));
+    }
+
+    private static long widened(long maxMillis, long byMillis) {
+        return maxMillis + Math.clamp(byMillis, 0, Long.MAX_VALUE - maxMillis);
+    }
+
     /// Whether a timestamp is within the bounds. A missing timestamp (−1) always is.
     public boolean admit(long timestampMillis) {
         if (timestampMillis > nowMillis) {

@@ -184,6 +184,11 @@ public final class ReplicaManager implements AutoCloseable {
         logs.disposal().leftovers().finishDeletions();
     }
 
+    /// Returns the clock of the partitions, by which the broker stamps and checks records.
+    public ReplicationClock clock() {
+        return services.clock();
+    }
+
     public ReplicaAssignments assignments() {
         return assignments;
     }

@@ -68,8 +68,6 @@ record QueuePlan(
         var configs = new HashMap<String, String>();
         configs.put(TopicConfigs.CLEANUP_POLICY, "delete");
         configs.put(TopicConfigs.RETENTION_MS, "-1");
-        // A leader would refuse the timestamps of a broker whose clock has jumped.
-        configs.put(TopicConfigs.MESSAGE_TIMESTAMP_AFTER_MAX_MS, Long.toString(Long.MAX_VALUE));
         configs.put(TopicConfigs.REMOTE_STORAGE_ENABLE, Boolean.toString(archived));
         return configs;
     }

@@ -64,12 +64,13 @@ record SimDevices(SimLife life, SimNode node) implements BrokerDevices {
     }
 
     @Override
-    public ReplicaManager openPartitions(ReplicaManagerConfig config, IsrController controller) throws IOException {
+    public ReplicaManager openPartitions(ReplicaManagerConfig config, ReplicationClock time, IsrController controller)
+            throws IOException {
         return new ReplicaManager(
                 life.id(),
                 life.disk(),
                 node.partitionsConfig(config),
-                clock(),
+                time,
                 new SimTransport(life.cluster, life),
                 controller,
                 new SimExecution(life, life.random()));

@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.UUID;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -177,7 +178,7 @@ final class SimQueues implements Activity {
         var request = PutRequest.newBuilder().setTopic(NAME);
         var delayMillis = random.nextInt(3) == 0 ? 1 + random.nextInt(2_500) : 0;
         var dueMillis = cluster.clients.wallMillis() + delayMillis;
-        // A broker whose clock is days ahead would add a delay to its own time.
+        // If most clocks are days ahead, a broker adds a delay to their time.
         if (delayMillis > 0 && (cluster.plan.has(Fault.CLOCK_STEP) || random.nextBoolean())) {
             request.setDueTime(Timestamps.fromMillis(dueMillis));
         } else if (delayMillis > 0) {
@@ -199,10 +200,14 @@ final class SimQueues implements Activity {
                 });
     }
 
-    /// A mover whose clock stays behind would rightly hold its jobs for days.
+    /// Most clocks must be right again, or the movers would hold their jobs for days. One wrong clock holds up no job.
     @Override
     public void calm() {
         cluster.nodes().forEach(node -> node.stepClock(cluster.clients.wallMillis() - node.wallMillis()));
+        if (cluster.plan.has(Fault.CLOCK_STEP)) {
+            cluster.node(1 + random.nextInt(cluster.plan.nodes()))
+                    .stepClock(TimeUnit.DAYS.toMillis(random.nextBoolean() ? 11 : -11));
+        }
     }
 
     @Override

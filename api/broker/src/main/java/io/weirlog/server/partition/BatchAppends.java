@@ -15,8 +15,8 @@ import io.weirlog.replication.ReplicaManager;
 import io.weirlog.replication.append.AppendCommand;
 import io.weirlog.replication.append.AppendRefusal;
 import io.weirlog.replication.append.AppendResult;
-import io.weirlog.replication.execution.ReplicationClock;
 import io.weirlog.replication.partition.PartitionView;
+import io.weirlog.server.ClusterClock;
 import io.weirlog.server.InternalTopics;
 import io.weirlog.server.metrics.RequestMonitor;
 import io.weirlog.server.partition.BatchChecks.Shortage;
@@ -220,11 +220,27 @@ public final class BatchAppends {
         }
     }
 
+    /// Returns the time for records that have none.
+    public long nowMillis() {
+        return partitions.clock().wallMillis();
+    }
+
+    /// The machine's own clock counts too: just after a suspension of all nodes, it is right and the cluster's is not.
+    static TimestampBounds bounds(LogConfig config, long nowMillis) {
+        long ownMillis = System.currentTimeMillis();
+        return TimestampBounds.of(config, nowMillis)
+                .alsoAt(ClusterClock.agree(ownMillis, nowMillis) ? nowMillis : ownMillis);
+    }
+
     private Admission check(BatchAppend append, TopicImage topic, MemoryShare share, Shortage shortage) {
         var ofTopic = settings.of(topic);
         var config = ofTopic.logConfig();
-        long nowMillis = ReplicationClock.SYSTEM.wallMillis();
-        var bounds = append.imported() ? TimestampBounds.NONE : TimestampBounds.of(config, nowMillis);
+        long nowMillis = nowMillis();
+        var bounds = append.imported() ? TimestampBounds.NONE : bounds(config, nowMillis);
+        if (append.peer().isEmpty()) {
+            // The forwarding broker has checked the client's timestamps. Its own must pass if a clock is wrong.
+            bounds = new TimestampBounds(nowMillis, bounds.beforeMaxMillis(), Long.MAX_VALUE);
+        }
         var limits = append.imported()
                 ? config.importLimits()
                 : limits(config, append.peer(), append.transactionalId().isPresent());

@@ -27,7 +27,7 @@ public final class RecordEncoder {
     public RecordEncoder(LogConfig config, BatchLimits limits, long nowMillis) {
         this.limits = limits;
         this.nowMillis = nowMillis;
-        this.bounds = TimestampBounds.of(config, nowMillis);
+        this.bounds = BatchAppends.bounds(config, nowMillis);
     }
 
     public sealed interface Encoded {

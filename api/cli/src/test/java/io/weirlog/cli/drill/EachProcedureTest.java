@@ -34,6 +34,7 @@ class EachProcedureTest {
             "operations.md#checking-a-change", // CheckChangeTest
             "operations.md#moving-partitions",
             "operations.md#health",
+            "operations.md#a-wrong-clock",
             "operations.md#logs",
             "operations.md#log-levels",
             "operations.md#looking-into-a-node",

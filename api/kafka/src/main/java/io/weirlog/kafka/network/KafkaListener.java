@@ -102,7 +102,7 @@ public final class KafkaListener implements ClientListener {
                     broker.bounds().appends(),
                     RequestSizes.of(broker.config().limits()),
                     broker.bounds().throttle(),
-                    Timing.SYSTEM);
+                    new Timing(broker.dependencies().clock(), Timing.SYSTEM.checkInterval()));
         }
     }
 

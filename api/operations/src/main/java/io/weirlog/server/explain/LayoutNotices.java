@@ -7,14 +7,17 @@ import io.weirlog.metadata.core.TrashRules;
 import io.weirlog.metadata.image.BrokerImage;
 import io.weirlog.metadata.image.Endpoint;
 import io.weirlog.metadata.image.TopicImage;
+import io.weirlog.server.ClusterClock;
 import io.weirlog.server.InternalTopics;
 import io.weirlog.server.config.AdvertisedHosts;
 import io.weirlog.server.config.ListenerKeys;
 import io.weirlog.server.security.OpenListener;
 import io.weirlog.server.status.NodeReport;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
 import java.util.function.Function;
@@ -82,6 +85,26 @@ public final class LayoutNotices {
                                 + " protections are off. `weirlog cluster upgrade --dry-run` lists them. Run"
                                 + " `weirlog cluster upgrade` once you need no way back to the older version")
                         .formatted(image.featureLevel(), image.featureLevelMax()));
+    }
+
+    /// Names the nodes whose clocks are far from those of most nodes, or from the first node's if there is no majority.
+    public static List<String> ofClocks(Map<BrokerId, NodeReport> nodes) {
+        var offsets = new TreeMap<BrokerId, Long>();
+        nodes.forEach((node, report) -> report.clockOffsetMillis().ifPresent(millis -> offsets.put(node, millis)));
+        var majority = ClusterClock.majority(offsets.values());
+        var notices = new ArrayList<String>();
+        offsets.forEach((node, millis) -> {
+            long base = majority.orElse(offsets.firstEntry().getValue());
+            if (!ClusterClock.agree(millis, base)) {
+                notices.add("the clock of node %s is %s %s that of %s: set the wrong clock, and check its NTP"
+                        .formatted(
+                                node,
+                                FindingTexts.time(Duration.ofSeconds(Math.round(Math.abs(millis - base) / 1000.0))),
+                                millis > base ? "ahead of" : "behind",
+                                majority.isPresent() ? "most nodes" : "node " + offsets.firstKey()));
+            }
+        });
+        return notices;
     }
 
     /// Names the Kafka listeners of all brokers that have no logins, or let another authority name any user.

@@ -54,6 +54,7 @@ public final class NodeApi {
     DescribeNodeResponse describe() {
         return DescribeNodeResponse.newBuilder()
                 .setVersion(BuildInfo.VERSION)
+                .setWallMillis(System.currentTimeMillis())
                 .setConsoleUrl(consoleUrl)
                 .setTlsMode(tls.mode().value())
                 .setAuthMode(network.auth().mode().name().toLowerCase(Locale.ROOT))

@@ -5,6 +5,7 @@ import io.weirlog.server.security.OpenListener;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /// The facts that every node reports about itself, whatever its roles.
 ///
@@ -15,6 +16,8 @@ import java.util.Optional;
 /// @param plaintextHttp whether `http.port` is open without `http.tls`
 /// @param plaintextListener whether a Kafka listener switches off the TLS of its node
 /// @param unrestrictedListeners the Kafka listeners with their own authority for logins, but no rules for its names
+/// @param clockOffsetMillis the node's wall time minus the asking node's monotonic time; empty for versions before
+///     0.5.0, and if the answer took too long
 public record NodeReport(
         String version,
         Optional<TlsMode> tlsMode,
@@ -24,7 +27,8 @@ public record NodeReport(
         boolean plaintextHttp,
         boolean plaintextListener,
         List<OpenListener> openListeners,
-        List<String> unrestrictedListeners) {
+        List<String> unrestrictedListeners,
+        OptionalLong clockOffsetMillis) {
     public NodeReport {
         plaintextConnections = Map.copyOf(plaintextConnections);
         openListeners = List.copyOf(openListeners);
@@ -33,6 +37,7 @@ public record NodeReport(
 
     /// Returns the report of a node that names only its version.
     public static NodeReport ofVersion(String version) {
-        return new NodeReport(version, Optional.empty(), Map.of(), "", "", false, false, List.of(), List.of());
+        return new NodeReport(
+                version, Optional.empty(), Map.of(), "", "", false, false, List.of(), List.of(), OptionalLong.empty());
     }
 }

@@ -7,6 +7,7 @@ import io.weirlog.internal.v1.DescribeNodeRequest;
 import io.weirlog.internal.v1.DescribeNodeResponse;
 import io.weirlog.internal.v1.NodeServiceGrpc;
 import io.weirlog.metadata.MetadataImage;
+import io.weirlog.metadata.image.BrokerImage;
 import io.weirlog.metadata.image.Endpoint;
 import io.weirlog.server.ListenerNames;
 import io.weirlog.server.config.TlsMode;
@@ -16,8 +17,11 @@ import io.weirlog.server.peer.NodeIdentity;
 import io.weirlog.server.security.OpenListener;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -27,8 +31,8 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Asks all nodes for their version and their `tls.mode`. The metadata have neither: that would take a newer feature
-/// level, and both matter while the nodes still differ.
+/// Asks all nodes for their version, their `tls.mode` and their time. The metadata lack the first two: that would take
+/// a newer feature level, and both matter while the nodes still differ.
 public final class NodeReports {
     private static final Logger LOG = LoggerFactory.getLogger(NodeReports.class);
     /// The only version that does not implement the call.
@@ -63,6 +67,34 @@ public final class NodeReports {
 
     /// @param skipped the nodes that are not asked
     public CompletableFuture<Map<BrokerId, NodeReport>> ask(MetadataImage image, Predicate<BrokerId> skipped) {
+        var nodes = addresses(image);
+        nodes.keySet().removeIf(skipped);
+        nodes.values().forEach(connections::retryNow);
+        return ask(nodes);
+    }
+
+    /// Returns the [NodeReport#clockOffsetMillis] of the other nodes with the lowest ids, except for fenced brokers.
+    CompletableFuture<List<Long>> clockOffsets(MetadataImage image, int nodesMax) {
+        var nodes = addresses(image);
+        // All brokers are fenced while a cluster starts, but its controllers answer.
+        var voters = controllers.addresses().keySet();
+        nodes.keySet()
+                .removeIf(node -> node.equals(identity.nodeId())
+                        || (!voters.contains(node)
+                                && image.broker(node)
+                                        .filter(BrokerImage::fenced)
+                                        .isPresent()));
+        while (nodes.size() > nodesMax) {
+            nodes.pollLastEntry();
+        }
+        return ask(nodes)
+                .thenApply(reports -> reports.values().stream()
+                        .flatMapToLong(report -> report.clockOffsetMillis().stream())
+                        .boxed()
+                        .toList());
+    }
+
+    private NavigableMap<BrokerId, Endpoint> addresses(MetadataImage image) {
         var nodes = new TreeMap<>(controllers.addresses());
         for (var broker : image.brokers()) {
             var address = broker.endpoints().get(ListenerNames.INTERNAL);
@@ -70,7 +102,10 @@ public final class NodeReports {
                 nodes.put(broker.id(), address);
             }
         }
-        nodes.keySet().removeIf(skipped);
+        return nodes;
+    }
+
+    private CompletableFuture<Map<BrokerId, NodeReport>> ask(Map<BrokerId, Endpoint> nodes) {
         var answers = new HashMap<BrokerId, CompletableFuture<Optional<NodeReport>>>();
         nodes.forEach((node, address) -> answers.put(
                 node,
@@ -88,17 +123,19 @@ public final class NodeReports {
     }
 
     private Optional<NodeReport> ask(BrokerId node, Endpoint address) {
+        long askedNanos = System.nanoTime();
         if (node.equals(identity.nodeId())) {
-            return Optional.of(report(own.describe()));
+            return Optional.of(report(own.describe(), askedNanos));
         }
         var request = DescribeNodeRequest.newBuilder()
                 .setCaller(identity.callerTo(node))
                 .build();
         try {
-            connections.retryNow(address);
-            return Optional.of(report(NodeServiceGrpc.newBlockingStub(connections.toBroker(node, address))
-                    .withDeadlineAfter(ANSWER_MAX.toMillis(), TimeUnit.MILLISECONDS)
-                    .describeNode(request)));
+            return Optional.of(report(
+                    NodeServiceGrpc.newBlockingStub(connections.toBroker(node, address))
+                            .withDeadlineAfter(ANSWER_MAX.toMillis(), TimeUnit.MILLISECONDS)
+                            .describeNode(request),
+                    askedNanos));
         } catch (StatusRuntimeException e) {
             if (e.getStatus().getCode() == Status.Code.UNIMPLEMENTED) {
                 return Optional.of(NodeReport.ofVersion(FIRST));
@@ -111,7 +148,7 @@ public final class NodeReports {
         }
     }
 
-    private static NodeReport report(DescribeNodeResponse answer) {
+    private static NodeReport report(DescribeNodeResponse answer, long askedNanos) {
         var mode = Stream.of(TlsMode.values())
                 .filter(one -> one.value().equals(answer.getTlsMode()))
                 .findFirst();
@@ -126,6 +163,15 @@ public final class NodeReports {
                 answer.getListenerUsersList().stream()
                         .map(one -> new OpenListener(one.getListener(), one.getUser(), one.getSuperUser()))
                         .toList(),
-                answer.getUnrestrictedListenersList());
+                answer.getUnrestrictedListenersList(),
+                clockOffsetMillis(answer, askedNanos));
+    }
+
+    /// The node has read its clock at some moment of the call. A pause of either node makes that too vague.
+    private static OptionalLong clockOffsetMillis(DescribeNodeResponse answer, long askedNanos) {
+        long tookNanos = System.nanoTime() - askedNanos;
+        return answer.hasWallMillis() && tookNanos <= ANSWER_MAX.toNanos()
+                ? OptionalLong.of(answer.getWallMillis() - TimeUnit.NANOSECONDS.toMillis(askedNanos + tookNanos / 2))
+                : OptionalLong.empty();
     }
 }

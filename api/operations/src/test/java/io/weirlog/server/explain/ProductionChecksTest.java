@@ -30,6 +30,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -44,8 +45,17 @@ class ProductionChecksTest {
 
     private final TopicArchiveStatus.Builder archive =
             TopicArchiveStatus.newBuilder().setTopic("orders").setVerifiedPartitions(1);
-    private NodeReport node =
-            new NodeReport("0.4.0", Optional.of(TlsMode.ON), Map.of(), "", "on", false, false, List.of(), List.of());
+    private NodeReport node = new NodeReport(
+            "0.4.0",
+            Optional.of(TlsMode.ON),
+            Map.of(),
+            "",
+            "on",
+            false,
+            false,
+            List.of(),
+            List.of(),
+            OptionalLong.empty());
     private List<String> racks = List.of("a", "b", "c");
     private List<Integer> voters = List.of(1, 2, 3);
     private List<Integer> offsetsReplicas = List.of(1, 2, 3);
@@ -59,20 +69,49 @@ class ProductionChecksTest {
 
     @Test
     void olderNodesAreUnknown() {
-        node = new NodeReport("0.3.0", Optional.of(TlsMode.ON), Map.of(), "", "", false, false, List.of(), List.of());
+        node = new NodeReport(
+                "0.3.0",
+                Optional.of(TlsMode.ON),
+                Map.of(),
+                "",
+                "",
+                false,
+                false,
+                List.of(),
+                List.of(),
+                OptionalLong.empty());
         assertEquals(Map.of(UNKNOWN, "logins tls heap open-files backup"), unmet());
     }
 
     @Test
     void transitionalModesFail() {
         node = new NodeReport(
-                "0.4.0", Optional.of(TlsMode.PREFER), Map.of(), "", "observe", false, false, List.of(), List.of());
+                "0.4.0",
+                Optional.of(TlsMode.PREFER),
+                Map.of(),
+                "",
+                "observe",
+                false,
+                false,
+                List.of(),
+                List.of(),
+                OptionalLong.empty());
         assertEquals(Map.of(FAIL, "logins tls"), unmet());
     }
 
     @Test
     void aListenerWithoutTlsFails() {
-        node = new NodeReport("0.4.0", Optional.of(TlsMode.ON), Map.of(), "", "on", false, true, List.of(), List.of());
+        node = new NodeReport(
+                "0.4.0",
+                Optional.of(TlsMode.ON),
+                Map.of(),
+                "",
+                "on",
+                false,
+                true,
+                List.of(),
+                List.of(),
+                OptionalLong.empty());
         assertEquals(Map.of(FAIL, "tls"), unmet());
     }
 
@@ -80,14 +119,34 @@ class ProductionChecksTest {
     void aListenerWithoutLoginsFailsOnlyForASuperUser() {
         for (boolean isSuperUser : List.of(false, true)) {
             var open = List.of(new OpenListener("kafka", "inside", isSuperUser));
-            node = new NodeReport("0.4.0", Optional.of(TlsMode.ON), Map.of(), "", "on", false, false, open, List.of());
+            node = new NodeReport(
+                    "0.4.0",
+                    Optional.of(TlsMode.ON),
+                    Map.of(),
+                    "",
+                    "on",
+                    false,
+                    false,
+                    open,
+                    List.of(),
+                    OptionalLong.empty());
             assertEquals(isSuperUser ? Map.of(FAIL, "logins") : Map.of(), unmet());
         }
     }
 
     @Test
     void plainHttpFails() {
-        node = new NodeReport("0.4.0", Optional.of(TlsMode.ON), Map.of(), "", "on", true, false, List.of(), List.of());
+        node = new NodeReport(
+                "0.4.0",
+                Optional.of(TlsMode.ON),
+                Map.of(),
+                "",
+                "on",
+                true,
+                false,
+                List.of(),
+                List.of(),
+                OptionalLong.empty());
         assertEquals(Map.of(FAIL, "tls"), unmet());
     }
 

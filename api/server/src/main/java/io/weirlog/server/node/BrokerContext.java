@@ -3,6 +3,7 @@ package io.weirlog.server.node;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.weirlog.replication.ReplicaManager;
 import io.weirlog.server.BuildInfo;
+import io.weirlog.server.ClusterClock;
 import io.weirlog.server.NodeFacts;
 import io.weirlog.server.NodeStartException;
 import io.weirlog.server.config.NodeConfig;
@@ -36,6 +37,7 @@ final class BrokerContext {
     final MeterRegistry registry;
     final AccessControl access;
     final MemoryPlan memory;
+    final ClusterClock clock;
     /// Closes everything that the parts open, in the reverse order.
     final ResourceStack resources;
     /// Closes right before the storage, so that replicas follow their new leaders while all other parts close.
@@ -69,7 +71,8 @@ final class BrokerContext {
         registry = dependencies.registry();
         access = dependencies.access();
         memory = dependencies.memory();
-        storage = resources.opened(new BrokerStorage(config, identity, metadata, devices, registry));
+        clock = dependencies.clock();
+        storage = resources.opened(new BrokerStorage(config, identity, metadata, devices, clock, registry));
         storageSubscription = resources.opened(new ResourceStack());
         partitions = storage.partitions();
         settings = new TopicSettings(config.logs().producerExpiration());

@@ -47,7 +47,8 @@ public interface BrokerDevices {
     /// Returns the memory that batches are read into and written from.
     BufferSource buffers();
 
-    ReplicaManager openPartitions(ReplicaManagerConfig config, IsrController controller) throws IOException;
+    ReplicaManager openPartitions(ReplicaManagerConfig config, ReplicationClock time, IsrController controller)
+            throws IOException;
 
     Archive openArchive(ArchiveConfig config) throws StoreException;
 

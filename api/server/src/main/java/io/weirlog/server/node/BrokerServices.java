@@ -5,6 +5,7 @@ import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.weirlog.common.BrokerEpoch;
+import io.weirlog.server.ClusterClock;
 import io.weirlog.server.NodeStartException;
 import io.weirlog.server.grpc.auth.AccessControl;
 import io.weirlog.server.listener.ServedBroker;
@@ -35,7 +36,12 @@ final class BrokerServices implements AutoCloseable {
 
     /// @param executor runs blocking tasks
     record Dependencies(
-            ExecutorService executor, MeterRegistry registry, AccessControl access, NodeApi node, MemoryPlan memory) {}
+            ExecutorService executor,
+            MeterRegistry registry,
+            AccessControl access,
+            NodeApi node,
+            MemoryPlan memory,
+            ClusterClock clock) {}
 
     BrokerServices(NodeIdentity identity, BrokerMetadata metadata, BrokerDevices devices, Dependencies dependencies)
             throws NodeStartException {

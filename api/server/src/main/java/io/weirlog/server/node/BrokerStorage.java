@@ -8,6 +8,7 @@ import io.weirlog.replication.ReplicaManager;
 import io.weirlog.replication.ReplicaManagerConfig;
 import io.weirlog.replication.directory.DataDirectory;
 import io.weirlog.replication.partition.ArchiveGuard;
+import io.weirlog.server.ClusterClock;
 import io.weirlog.server.NodeStartException;
 import io.weirlog.server.config.NodeConfig;
 import io.weirlog.server.node.directory.BrokerDirectory;
@@ -51,12 +52,14 @@ final class BrokerStorage implements AutoCloseable {
             NodeIdentity identity,
             BrokerMetadata metadata,
             BrokerDevices devices,
+            ClusterClock cluster,
             MeterRegistry registry)
             throws NodeStartException {
         this.self = config.nodeId();
         this.metadata = metadata;
         this.devices = devices;
         var logs = config.logs();
+        var clock = cluster.limiting(devices.clock());
         try {
             isrController = resources.opened(new MetadataIsrController(config.nodeId(), metadata.client()));
             reserve = resources.opened(new DiskReserve(
@@ -79,10 +82,11 @@ final class BrokerStorage implements AutoCloseable {
                             logs.cleaner(),
                             logs.reassignmentBytesPerSecond(),
                             reserve),
+                    clock,
                     isrController));
             shareDisksWithTrash();
             archive = openArchive(config, identity, registry);
-            archive.ifPresent(opened -> opened.startUploads(self, metadata, partitions, devices.clock()));
+            archive.ifPresent(opened -> opened.startUploads(self, metadata, partitions, clock));
             partitions.guardLocalCopies(archive.map(NodeArchive::guard).orElse(ArchiveGuard.NO_STORE));
             archive.ifPresent(open -> partitions.readArchiveThrough(resources.opened(open.openCache(registry))));
             partitions.scrubber().start(logs.scrub());

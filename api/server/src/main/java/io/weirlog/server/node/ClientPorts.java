@@ -5,7 +5,6 @@ import io.grpc.ServerInterceptor;
 import io.grpc.ServerServiceDefinition;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.weirlog.metadata.image.Endpoint;
-import io.weirlog.replication.execution.ReplicationClock;
 import io.weirlog.server.NodeFacts;
 import io.weirlog.server.NodeStartException;
 import io.weirlog.server.config.AdvertisedHosts;
@@ -176,7 +175,7 @@ final class ClientPorts implements AutoCloseable {
                 new ServedBroker.Dependencies(
                         dependencies.executor(),
                         dependencies.timers(),
-                        ReplicationClock.SYSTEM,
+                        limits.access().clock(),
                         dependencies.registry(),
                         dependencies.monitor(),
                         threads,

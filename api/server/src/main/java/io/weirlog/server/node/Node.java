@@ -5,7 +5,9 @@ import io.micrometer.core.instrument.Gauge;
 import io.weirlog.common.BrokerId;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.image.Endpoint;
+import io.weirlog.replication.execution.ReplicationClock;
 import io.weirlog.server.BuildInfo;
+import io.weirlog.server.ClusterClock;
 import io.weirlog.server.ListenerNames;
 import io.weirlog.server.NodeStartException;
 import io.weirlog.server.config.AdvertisedHosts;
@@ -105,8 +107,9 @@ public final class Node implements AutoCloseable {
             var tokens = resources.opened(TokenFiles.open(
                     config.network().auth().adminTokenFile(),
                     config.network().http().metricsTokenFile()));
-            var control = resources.opened(
-                    AccessControl.open(config.network().auth(), tokens, metadata.feed(), meters.registry(), executor));
+            var clock = new ClusterClock(ReplicationClock.SYSTEM);
+            var control = resources.opened(AccessControl.open(
+                    config.network().auth(), tokens, metadata.feed(), clock, meters.registry(), executor));
             access.set(Optional.of(control));
             broker = config.is(Role.BROKER)
                     ? Optional.of(resources.opened(new NodeBroker(
@@ -115,7 +118,7 @@ public final class Node implements AutoCloseable {
                             directory.cleanStop(),
                             metadata,
                             meters,
-                            new BrokerServices.Dependencies(executor, meters.registry(), control, api, memory),
+                            new BrokerServices.Dependencies(executor, meters.registry(), control, api, memory, clock),
                             protocols)))
                     : Optional.empty();
             broker.ifPresent(part -> {

@@ -30,6 +30,7 @@ import io.weirlog.server.status.BrokerApi;
 import io.weirlog.server.status.BrokerObservations;
 import io.weirlog.server.status.BrokerReporter;
 import io.weirlog.server.status.BrokerReports;
+import io.weirlog.server.status.ClockWatch;
 import io.weirlog.server.status.LocalArchiveRepairs;
 import io.weirlog.server.status.LocalLoad;
 import io.weirlog.server.status.LocalObservations;
@@ -88,6 +89,7 @@ final class StatusServices implements BrokerPart {
         forNodes = new BrokerApi(broker.identity, metadata.feed(), broker.publisher, broker.partitions, reporter, own);
         var nodes =
                 new NodeReports(broker.identity, node, metadata.controllers(), metadata.connections(), broker.executor);
+        broker.resources.opened(new ClockWatch(broker.clock, nodes, broker.topics::image, broker.relay.timers()));
         var quorum = metadata.quorumService();
         var collector = new ClusterStateCollector(
                 broker.topics,
@@ -175,7 +177,7 @@ final class StatusServices implements BrokerPart {
                 () -> ClientTroubles.newBuilder()
                         .addAllLaggingGroups(groups.lagging())
                         .addAllThrottled(quotas.throttled())
-                        .addAllExpired(data.appends.expired().recent(broker.topics.image(), System.currentTimeMillis()))
+                        .addAllExpired(data.appends.expired().recent(broker.topics.image(), broker.clock.wallMillis()))
                         .build(),
                 new VitalsReader(broker.registry, broker.topics, broker.partitions, archive));
     }

@@ -151,10 +151,11 @@ final class SystemDevices implements BrokerDevices, AutoCloseable {
     }
 
     @Override
-    public ReplicaManager openPartitions(ReplicaManagerConfig config, IsrController controller) throws IOException {
+    public ReplicaManager openPartitions(ReplicaManagerConfig config, ReplicationClock time, IsrController controller)
+            throws IOException {
         var storage =
                 resources.opened(new ReadPools(new TimedStorage(new FileStorage(), this::watchOf), watches.keySet()));
-        return new ReplicaManager(self, storage, config, clock, transport, controller);
+        return new ReplicaManager(self, storage, config, time, transport, controller);
     }
 
     @Override

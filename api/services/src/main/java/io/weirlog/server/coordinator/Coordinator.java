@@ -291,8 +291,9 @@ final class Coordinator<Q, R> implements EpochLog.Listener, AutoCloseable {
     }
 
     private Moment now() {
-        var clock = ReplicationClock.SYSTEM;
-        return new Moment(TimeUnit.NANOSECONDS.toMillis(clock.nanoTime()), clock.wallMillis());
+        return new Moment(
+                TimeUnit.NANOSECONDS.toMillis(ReplicationClock.SYSTEM.nanoTime()),
+                dependencies.partitions().wallMillis());
     }
 
     private void inTurn(Runnable action) {

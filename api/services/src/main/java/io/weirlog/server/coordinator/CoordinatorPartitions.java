@@ -25,8 +25,15 @@ public interface CoordinatorPartitions {
     /// Whether this broker still led the partition in `epoch` when this was called.
     CompletableFuture<Boolean> confirmLeader(TopicPartition partition, LeaderEpoch epoch, Duration timeout);
 
+    long wallMillis();
+
     static CoordinatorPartitions of(ReplicaManager partitions) {
         return new CoordinatorPartitions() {
+            @Override
+            public long wallMillis() {
+                return partitions.clock().wallMillis();
+            }
+
             @Override
             public Optional<PartitionView> view(TopicPartition partition) {
                 return partitions.view(partition);

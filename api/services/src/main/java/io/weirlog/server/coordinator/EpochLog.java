@@ -143,7 +143,7 @@ final class EpochLog {
         if (!isWatching) {
             waitingSinceNanos = clock.nanoTime();
         }
-        var batches = RecordBatches.encode(gathered, clock.wallMillis());
+        var batches = RecordBatches.encode(gathered, partitions.wallMillis());
         gathered.clear();
         batches.forEach(this::append);
         watch();

@@ -81,16 +81,17 @@ public final class Puts {
             throw ProblemException.invalid("`request_id` must have 16 bytes, not "
                     + request.getRequestId().size());
         }
-        var now = Instant.now();
+        var now = Instant.ofEpochMilli(broker.appends().nowMillis());
         var due = due(request, now);
         if (due.isAfter(now.plus(DELAY_MAX))) {
             throw ProblemException.invalid(
                     "records can be delayed by at most " + DELAY_MAX.toDays() + " days, not until " + due);
         }
-        // Round the due time up, so that no record is delivered early.
+        // Round the due time up, so that no record is delivered early. The clock has dropped a fraction too.
+        long roundingNanos = request.hasDelay() ? 1_999_999 : 999_999;
         var call = new Call(
                 request,
-                due.isAfter(now) ? OptionalLong.of(due.plusNanos(999_999).toEpochMilli()) : OptionalLong.empty());
+                due.isAfter(now) ? OptionalLong.of(due.plusNanos(roundingNanos).toEpochMilli()) : OptionalLong.empty());
         var partition = request.hasPartition() ? OptionalInt.of(request.getPartition()) : OptionalInt.empty();
         return topics.onceKnown(List.of(new TopicLookup.Named(request.getTopic(), ByteString.EMPTY, partition)))
                 .thenComposeAsync(_ -> call.run(), call.inContext)
@@ -103,7 +104,7 @@ public final class Puts {
     public CompletableFuture<WriteResponse> restore(UUID requestId, List<DelayedBatch> parcels) {
         long deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(MoverWrites.TIMEOUT_MILLIS);
         return steps(deadlineNanos).thenCompose(steps -> {
-            long nowMillis = System.currentTimeMillis();
+            long nowMillis = broker.appends().nowMillis();
             var byStep = parcels.stream()
                     .collect(Collectors.groupingBy(
                             parcel -> DelaySteps.stepFor(parcel.dueMillis() - nowMillis),
@@ -223,7 +224,8 @@ public final class Puts {
 
         private CompletableFuture<PutResponse> delay(
                 List<DelayedBatch> parcels, TopicId steps, Optional<Problem> ofSchemas) {
-            int step = DelaySteps.stepFor(dueMillis.orElseThrow() - System.currentTimeMillis());
+            int step = DelaySteps.stepFor(
+                    dueMillis.orElseThrow() - broker.appends().nowMillis());
             var part = DelayedBatches.inStep(
                     new TopicPartition(steps, step), parcels.stream().map(DelayCodec::encode));
             // The append is charged to no client, so the request's memory stays reserved during the write.

@@ -95,7 +95,7 @@ final class StepRunner implements Runnable {
         StepMover.Action action;
         shared.turns().acquire();
         try {
-            action = mover.next(System.currentTimeMillis());
+            action = mover.next(shared.partitions().clock().wallMillis());
             if (action instanceof StepMover.Action.Write(var move) && !isStopped()) {
                 write(move);
             }

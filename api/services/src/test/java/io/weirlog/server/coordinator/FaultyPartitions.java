@@ -34,6 +34,11 @@ public final class FaultyPartitions implements CoordinatorPartitions {
     }
 
     @Override
+    public long wallMillis() {
+        return real.wallMillis();
+    }
+
+    @Override
     public Optional<PartitionView> view(TopicPartition partition) {
         if (failsNextView.getAndSet(false)) {
             throw new IllegalStateException("the log is closed");

@@ -5,6 +5,7 @@ import io.grpc.ServerServiceDefinition;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.weirlog.common.BrokerEpoch;
 import io.weirlog.replication.ReplicaManager;
+import io.weirlog.server.ClusterClock;
 import io.weirlog.server.NodeStartException;
 import io.weirlog.server.archive.ArchiveLag;
 import io.weirlog.server.group.CoordinatorPort;
@@ -37,16 +38,21 @@ public final class BrokerPort {
     public BrokerPort(NodeIdentity identity, BrokerMetadata metadata, BrokerDevices devices, ExecutorService executor)
             throws NodeStartException {
         var registry = new SimpleMeterRegistry();
+        var clock = new ClusterClock(devices.clock());
         var access = AccessControl.open(
                 metadata.liveConfig().started().network().auth(),
                 TokenFiles.open(Optional.empty(), Optional.empty()),
                 metadata.feed(),
+                clock,
                 registry,
                 executor);
         var node = new NodeApi(identity, metadata.tls(), metadata.liveConfig().started(), "");
         var memory = new MemoryPlan(metadata.liveConfig().started());
         services = new BrokerServices(
-                identity, metadata, devices, new BrokerServices.Dependencies(executor, registry, access, node, memory));
+                identity,
+                metadata,
+                devices,
+                new BrokerServices.Dependencies(executor, registry, access, node, memory, clock));
         forClients = services.forClients().services().stream()
                 .map(service -> ServerInterceptors.intercept(service, RequestOrigin.reading()))
                 .toList();

@@ -39,7 +39,6 @@ import io.weirlog.v1.RevokeTokenRequest;
 import io.weirlog.v1.RevokeTokenResponse;
 import io.weirlog.wire.Problems;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.EnumSet;
 import java.util.Map;
 import java.util.Set;
@@ -74,7 +73,7 @@ public final class AccessApi {
         this.metadata = metadata;
         this.proposals = new AccessProposals(metadata, client, propagation, access, executor);
         this.roles = new RoleCalls(metadata, proposals);
-        this.own = new SelfServiceCalls(metadata, proposals, access.fixed());
+        this.own = new SelfServiceCalls(metadata, proposals, access.fixed(), access.clock());
         this.sessionKeys = new SessionKeyProposals(metadata, proposals, executor);
         this.lists = new AccessLists(metadata);
     }
@@ -164,10 +163,12 @@ public final class AccessApi {
         var token = new AccessToken(
                 request.getUser(),
                 AccessTranslation.secret(request.getSha256()),
-                Instant.now().plus(AccessTranslation.lifetime(request.getLifetime(), LIFETIME_MAX, "10 years")),
+                access.clock()
+                        .instant()
+                        .plus(AccessTranslation.lifetime(request.getLifetime(), LIFETIME_MAX, "10 years")),
                 request.getDescription());
         return proposals.proposeInPlaceOf(
-                TokenEviction.inTheWay(metadata.image().access(), Instant.now()),
+                TokenEviction.inTheWay(metadata.image().access(), access.clock().instant()),
                 request.getRequestId(),
                 new AccessRequest.CreateToken(token),
                 index -> CreateTokenResponse.newBuilder()

@@ -238,6 +238,7 @@ public final class ClusterApi {
                 .addAllProblems(ClusterHealth.problems(snapshot, Instant.now()))
                 .addAllNotices(notices)
                 .addAllNotices(CutRecords.notices(snapshot))
+                .addAllNotices(LayoutNotices.ofClocks(snapshot.nodes()))
                 .addAllNotices(TlsCauses.notices(snapshot))
                 .addAllNotices(LayoutNotices.ofListeners(snapshot))
                 .addAllNotices(LayoutNotices.ofFeatureLevel(snapshot.image()))

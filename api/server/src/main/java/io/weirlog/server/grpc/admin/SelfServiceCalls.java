@@ -27,7 +27,7 @@ import io.weirlog.v1.WhoAmIRequest;
 import io.weirlog.v1.WhoAmIResponse;
 import io.weirlog.wire.Problems;
 import java.time.Duration;
-import java.time.Instant;
+import java.time.InstantSource;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -44,10 +44,12 @@ final class SelfServiceCalls {
     private final TopicLookup metadata;
     private final AccessProposals proposals;
     private final FixedRights fixed;
+    private final InstantSource clock;
     /// The users with a change in flight. The active controller also limits the rate of each user's changes.
     private final Set<String> changing = ConcurrentHashMap.newKeySet();
 
-    SelfServiceCalls(TopicLookup metadata, AccessProposals proposals, FixedRights fixed) {
+    SelfServiceCalls(TopicLookup metadata, AccessProposals proposals, FixedRights fixed, InstantSource clock) {
+        this.clock = clock;
         this.metadata = metadata;
         this.proposals = proposals;
         this.fixed = fixed;
@@ -82,7 +84,7 @@ final class SelfServiceCalls {
     CompletableFuture<CreateOwnTokenResponse> createOwnToken(CreateOwnTokenRequest request) {
         var user = caller();
         var loginKey = loginKey(user);
-        var now = Instant.now();
+        var now = clock.instant();
         var token = new AccessToken(
                 user.name(),
                 AccessTranslation.secret(request.getSha256()),

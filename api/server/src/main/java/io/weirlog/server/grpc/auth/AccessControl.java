@@ -6,6 +6,7 @@ import io.grpc.stub.StreamObserver;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.weirlog.metadata.MetadataFeed;
 import io.weirlog.metadata.access.Operation;
+import io.weirlog.server.ClusterClock;
 import io.weirlog.server.config.AuthMode;
 import io.weirlog.server.config.NodeConfig;
 import io.weirlog.server.grpc.RpcTable;
@@ -25,7 +26,7 @@ import io.weirlog.server.security.RequiredPermission;
 import io.weirlog.server.security.TokenFiles;
 import io.weirlog.v1.LoginRequest;
 import io.weirlog.v1.LoginResponse;
-import java.time.Clock;
+import java.time.ZoneOffset;
 import java.util.Collection;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -40,6 +41,7 @@ public final class AccessControl implements AutoCloseable {
     private final BrokerAuthenticator authenticator;
     private final TokenFiles tokens;
     private final FixedRights fixed;
+    private final ClusterClock time;
     private final Optional<Enforced> enforced;
 
     /// The components that exist unless `auth.mode` is off.
@@ -47,7 +49,12 @@ public final class AccessControl implements AutoCloseable {
             AclAuthorizer authorizer, AuthorizedStreams open, AuthInterceptor interceptor, AuditLog auditLog) {}
 
     private AccessControl(
-            BrokerAuthenticator authenticator, TokenFiles tokens, FixedRights fixed, Optional<Enforced> enforced) {
+            BrokerAuthenticator authenticator,
+            TokenFiles tokens,
+            FixedRights fixed,
+            ClusterClock time,
+            Optional<Enforced> enforced) {
+        this.time = time;
         this.authenticator = authenticator;
         this.tokens = tokens;
         this.fixed = fixed;
@@ -60,14 +67,15 @@ public final class AccessControl implements AutoCloseable {
             NodeConfig.Auth config,
             TokenFiles tokens,
             MetadataFeed metadata,
+            ClusterClock time,
             MeterRegistry registry,
             Executor executor) {
-        var clock = Clock.systemUTC();
+        var clock = time.withZone(ZoneOffset.UTC);
         var authenticator =
                 new BrokerAuthenticator(config, () -> metadata.image().access(), clock, tokens.admin());
         var fixed = new FixedRights(config.superUsers(), config.adminTokenFile().isPresent(), metadata::image);
         if (config.mode() == AuthMode.OFF) {
-            return new AccessControl(authenticator, tokens, fixed, Optional.empty());
+            return new AccessControl(authenticator, tokens, fixed, time, Optional.empty());
         }
         var auditLog = new AuditLog(clock);
         auditLog.start();
@@ -80,7 +88,7 @@ public final class AccessControl implements AutoCloseable {
         var open = new AuthorizedStreams(authenticator, authorizer, clock);
         var interceptor = new AuthInterceptor(authenticator, authorizer, metadata::image, open, auditLog, executor);
         return new AccessControl(
-                authenticator, tokens, fixed, Optional.of(new Enforced(authorizer, open, interceptor, auditLog)));
+                authenticator, tokens, fixed, time, Optional.of(new Enforced(authorizer, open, interceptor, auditLog)));
     }
 
     /// Throws if a method of these services has no row in `RpcTable`.
@@ -94,6 +102,11 @@ public final class AccessControl implements AutoCloseable {
                 }
             }
         }
+    }
+
+    /// Returns the clock by which logins and tokens expire.
+    public ClusterClock clock() {
+        return time;
     }
 
     public Authenticator authenticator() {

@@ -47,6 +47,7 @@ import io.weirlog.v1.HeartbeatResponse;
 import io.weirlog.v1.LeaveRequest;
 import io.weirlog.v1.LeaveResponse;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.UUID;
@@ -91,7 +92,8 @@ public final class GroupServices implements AutoCloseable {
         this.calls =
                 new CoordinatorCalls<>(topics, coordinators, creation, remote.relay(), RelayedRpc.GROUPS, executor);
         this.listing = new GroupListing(topics, coordinators, remote.relay());
-        this.lags = new GroupLags(remote.ends(), InstantSource.system());
+        InstantSource clock = () -> Instant.ofEpochMilli(partitions.clock().wallMillis());
+        this.lags = new GroupLags(remote.ends(), clock);
         this.commits = new OffsetCommits(
                 commit -> OffsetCommits.place(commit, topics.image()),
                 KnownEnds.of(partitions),
@@ -104,7 +106,7 @@ public final class GroupServices implements AutoCloseable {
                 lags,
                 new NegativeOffsets(remote.ends()),
                 commits,
-                new OffsetResets(topics, calls, remote.ends(), InstantSource.system()));
+                new OffsetResets(topics, calls, remote.ends(), clock));
     }
 
     private OffsetCommits.Coordinator coordinator() {

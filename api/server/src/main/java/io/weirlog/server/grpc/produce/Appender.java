@@ -4,7 +4,6 @@ import io.weirlog.common.TopicPartition;
 import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.record.Compression;
 import io.weirlog.record.RecordBatchBuilder;
-import io.weirlog.replication.execution.ReplicationClock;
 import io.weirlog.server.ServerProblems;
 import io.weirlog.server.partition.AppendProblems;
 import io.weirlog.server.partition.BatchAppends;
@@ -211,7 +210,7 @@ final class Appender {
         var compression = RecordCodec.compression(order.compression())
                 .or(config::compression)
                 .orElse(Compression.NONE);
-        long nowMillis = ReplicationClock.SYSTEM.wallMillis();
+        long nowMillis = appends.nowMillis();
         var encoder = new RecordEncoder(
                 config.logConfig(),
                 BatchAppends.limits(config.logConfig(), peer.get(), order.isTransactional()),
