@@ -73,6 +73,9 @@ class DocumentedNamesTest {
         known.addAll(LenientConfigs.keys().keySet());
         known.addAll(KAFKA_BROKER_CONFIGS);
         known.add(ConsumerConfig.FETCH_MIN_BYTES_CONFIG);
+        known.add(ConsumerConfig.FETCH_MAX_WAIT_MS_CONFIG);
+        known.add(ConsumerConfig.HEARTBEAT_INTERVAL_MS_CONFIG);
+        known.add(ConsumerConfig.REQUEST_TIMEOUT_MS_CONFIG);
 
         GroupConfigs.keys().forEach(known::add);
         ConfigKeys.ALL.forEach(key -> known.add(key.name()));

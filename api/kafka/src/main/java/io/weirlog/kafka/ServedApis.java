@@ -35,6 +35,7 @@ import io.weirlog.kafka.group.HeartbeatHandler;
 import io.weirlog.kafka.group.JoinGroupHandler;
 import io.weirlog.kafka.group.LeaveGroupHandler;
 import io.weirlog.kafka.group.ListGroupsHandler;
+import io.weirlog.kafka.group.MemberConnections;
 import io.weirlog.kafka.group.OffsetCommitHandler;
 import io.weirlog.kafka.group.OffsetDeleteHandler;
 import io.weirlog.kafka.group.OffsetFetchHandler;
@@ -81,6 +82,7 @@ final class ServedApis {
             FetchSessions sessions,
             ConsumerMembers consumers) {
         var groupConfigs = new GroupConfigs(shares);
+        var connections = MemberConnections.of(broker);
         var positions = new NamedPositions();
         List<ApiHandler<?, ?>> handlers = List.of(
                 new SaslHandshakeHandler(),
@@ -90,11 +92,11 @@ final class ServedApis {
                 new ListOffsetsHandler(broker, positions),
                 new OffsetForLeaderEpochHandler(broker),
                 new FindCoordinatorHandler(broker),
-                new JoinGroupHandler(broker, shares.consumers()),
+                new JoinGroupHandler(broker, shares.consumers(), connections),
                 new SyncGroupHandler(broker),
-                new HeartbeatHandler(broker),
+                new HeartbeatHandler(broker, connections),
                 new LeaveGroupHandler(broker),
-                new ConsumerGroupHeartbeatHandler(broker, consumers, shares.consumers()),
+                new ConsumerGroupHeartbeatHandler(broker, consumers, shares.consumers(), connections),
                 new OffsetCommitHandler(broker, consumers, shares.consumers()),
                 new OffsetFetchHandler(broker),
                 new OffsetDeleteHandler(broker),

@@ -5,6 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.weirlog.client.NewTopic;
 import io.weirlog.server.fixture.TestNode;
+import io.weirlog.v1.DescribeGroupRequest;
+import io.weirlog.v1.GroupState;
+import io.weirlog.v1.GroupsServiceGrpc;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -56,7 +59,7 @@ class CoordinatorChangeTest {
 
     @Test
     @Tag("slow")
-    void noOffsetOfAClassicGroupIsLost(@TempDir Path folder) throws Exception {
+    void aClassicGroupLosesNoOffsetAndDoesNotRebalance(@TempDir Path folder) throws Exception {
         noOffsetIsLost("classic", folder);
     }
 
@@ -77,11 +80,23 @@ class CoordinatorChangeTest {
                 var other = members.add(TOPIC, Map.of());
                 members.untilShared(PARTITIONS);
                 members.until("all is read", () -> Members.read(one, other).size() >= 300);
+                var changes = one.changes + other.changes;
+                var generation = one.consumer.groupMetadata().generationId();
                 cluster.stop(coordinated.broker());
                 written.addAll(KafkaClients.write(cluster.node(CONTROLLER), TOPIC, PARTITIONS, 300, 600));
                 members.until("it goes on", () -> Members.read(one, other).size() >= 600);
                 members.untilShared(PARTITIONS);
                 assertEquals(written, Members.read(one, other));
+                // After these commits, a coordinator that waited for the members would begin to rebalance.
+                one.consumer.commitSync();
+                other.consumer.commitSync();
+                var group = GroupsServiceGrpc.newBlockingStub(cluster.node(CONTROLLER).channel)
+                        .describeGroup(DescribeGroupRequest.newBuilder()
+                                .setGroupId(coordinated.group())
+                                .build());
+                assertEquals(GroupState.GROUP_STATE_STABLE, group.getState(), group::toString);
+                assertEquals(generation, one.consumer.groupMetadata().generationId());
+                assertEquals(changes, one.changes + other.changes, "partitions were revoked or assigned");
             }
             try (var members = new Members(cluster.node(CONTROLLER), coordinated.group(), configs)) {
                 var next = members.add(TOPIC, Map.of());

@@ -18,10 +18,9 @@ final class KnownDifferences {
 
     /// @param requests empty if the difference does not depend on the request
     record Row(List<String> apis, List<String> requests, List<String> answers, String reason) {
-        /// Whether Kafka succeeds where Weirlog answers with an error. A call to rejoin is no refusal.
+        /// Whether Kafka succeeds where Weirlog answers with an error.
         boolean isRefusal() {
-            return answers.stream()
-                    .anyMatch(answer -> answer.startsWith("NONE/") && !answer.equals("NONE/REBALANCE_IN_PROGRESS"));
+            return answers.stream().anyMatch(answer -> answer.startsWith("NONE/"));
         }
 
         boolean explains(Difference difference) {

@@ -34,7 +34,7 @@ final class KeptKafkaGroups {
 
     private static final ConfigResource MIXED = new ConfigResource(ConfigResource.Type.GROUP, "tellers");
 
-    /// A coordinator that starts gives a session its whole time again, which outlasts the test.
+    /// The session outlasts the test.
     private static final ConfigEntry SESSION = new ConfigEntry("consumer.session.timeout.ms", "600000");
 
     /// @param topic is also the member's instance id

@@ -135,6 +135,8 @@ public enum Feature {
             4, "A topic that allows unclean elections gets the replica with the most complete log, not the first one."),
     /// Group coordinators store that a member has named no assignor. Older ones would count it as a vote.
     ASSIGNOR_ABSTENTIONS(5, "A Kafka consumer without group.remote.assignor no longer votes for the uniform assignor."),
+    /// Group coordinators store classic members and the silences of members, which older ones would fail to load.
+    STORED_MEMBERS(5, "A new coordinator neither rebalances a classic group nor renews the session of a dead member."),
     /// A member's record can list the matches of its pattern. Older coordinators would assign all matches.
     VISIBLE_MATCHES(5, "The pattern of a Kafka consumer skips the topics that its user may not describe."),
     /// Coordinators of queues tell a share consumer that records are already settled only if they are finished.

@@ -146,5 +146,12 @@ public final class NodeKeys {
             "Brokers: whether a new consumer group of Kafka clients is refused if a share group has its name, as in"
                     + " Kafka. Otherwise the broker logs a warning. Both need feature level 4.");
 
+    public static final ConfigKey<Boolean> GROUP_DISCONNECT_REMOVAL_ENABLE = KEYS.clusterWide(KEYS.key(
+            "group.disconnect.removal.enable",
+            ConfigTypes.trueOrFalse(),
+            "false",
+            "Brokers: whether a Kafka consumer without an instance id leaves its group once its connection has closed"
+                    + " and it has missed two heartbeats. Otherwise it stays for its session timeout."));
+
     private NodeKeys() {}
 }

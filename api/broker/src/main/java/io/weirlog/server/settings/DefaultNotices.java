@@ -58,6 +58,8 @@ public final class DefaultNotices {
         addIfAny("min.insync.replicas rises for these topics: ", partitions((topic, one) -> rise(topic, one) > 0), "");
         notices.add("records expire no sooner than a day after they were written, or retention.ms if that is shorter");
         notices.add("existing groups read partitions that are added from now on from their start");
+        notices.add("Kafka consumers with group.protocol=consumer send a heartbeat every second, unless their group"
+                + " sets the interval");
         notices.add("new queues get a dead topic, and the topics that they create keep unfinished jobs and letters");
         notices.add("existing topics follow the cluster's topic.defaults, unless that could delete records");
     }

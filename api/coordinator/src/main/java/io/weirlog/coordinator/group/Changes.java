@@ -2,6 +2,7 @@ package io.weirlog.coordinator.group;
 
 import io.weirlog.coordinator.Moment;
 import io.weirlog.coordinator.RequestNumber;
+import io.weirlog.coordinator.assignment.MemberId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableSet;
@@ -12,15 +13,15 @@ final class Changes {
     private final GroupStore store;
     private final Moment now;
     private final Caller caller;
-    private final boolean storesMemberIds;
+    private final SubscribedTopics topics;
     private final List<List<GroupRecord>> parts = new ArrayList<>();
     private List<GroupRecord> part = new ArrayList<>();
     private int records;
     private final List<GroupResult.Answer> answers = new ArrayList<>();
     private final NavigableSet<MemberKey> touched = new TreeSet<>();
 
-    Changes(GroupStore store, Moment now, Caller caller, boolean storesMemberIds) {
-        this.storesMemberIds = storesMemberIds;
+    Changes(GroupStore store, Moment now, Caller caller, SubscribedTopics topics) {
+        this.topics = topics;
         this.caller = caller;
         this.store = store;
         this.now = now;
@@ -36,7 +37,21 @@ final class Changes {
 
     /// Whether the feature level lets a classic group store the ids of its members.
     boolean storesMemberIds() {
-        return storesMemberIds;
+        return topics.topics().hasKafkaGroups();
+    }
+
+    /// Whether the feature level lets groups store their classic members, and the silences of all members.
+    boolean storesMembers() {
+        return topics.topics().hasStoredMembers();
+    }
+
+    /// Removes the member's stored silence, if it has one.
+    void endSilence(GroupId id, MemberId member) {
+        if (store.group(id)
+                .filter(group -> group.silences().containsKey(member))
+                .isPresent()) {
+            put(new GroupRecord.SilenceRemoved(id, member));
+        }
     }
 
     void put(GroupRecord record) {
@@ -51,6 +66,12 @@ final class Changes {
                     GroupRecord.MemberChanged _,
                     GroupRecord.MemberRemoved _,
                     GroupRecord.TargetChanged _,
+                    GroupRecord.ClassicChanged _,
+                    GroupRecord.ClassicRemoved _,
+                    GroupRecord.ClassicMemberChanged _,
+                    GroupRecord.ClassicMemberRemoved _,
+                    GroupRecord.SilenceChanged _,
+                    GroupRecord.SilenceRemoved _,
                     GroupRecord.TargetRemoved _,
                     GroupRecord.OffsetCommitted _,
                     GroupRecord.OffsetRemoved _,

@@ -5,6 +5,7 @@ import io.weirlog.coordinator.RequestNumber;
 import io.weirlog.coordinator.assignment.MemberId;
 import io.weirlog.coordinator.group.ClassicReply.State;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
@@ -29,10 +30,10 @@ import java.util.TreeSet;
 /// A rebalance starts when a member joins, leaves or changes its protocols, when the leader rejoins, or when a member
 /// does not request its assignment in time.
 ///
-/// Of the members at most the ids are persisted. The generation is persisted as the epoch of [GroupMeta],
-/// so a later coordinator never reuses it (G3) and knows that the group had members. These return under their ids and
-/// keep their assignments until all are back ([JoinPhase]). Until the next generation begins, any client that names the
-/// last one counts as a member, so that it can still commit its progress.
+/// The generation is persisted as the epoch of [GroupMeta], so a later coordinator never reuses it (G3) and knows that
+/// the group had members. [ClassicRecords] stores these if it can. Otherwise they return under their ids and keep their
+/// assignments until all are back ([JoinPhase]). Until the next generation begins, any client that names the last one
+/// then counts as a member, so that it can still commit its progress.
 final class ClassicGroup {
     private final GroupId id;
     private final String creator;
@@ -71,6 +72,28 @@ final class ClassicGroup {
         rebalanceReason = meta().isDowngrading() ? "only classic members are left" : "its coordinator has changed";
     }
 
+    /// Continues the group as the previous coordinator has stored it. Call it instead of [#awaitReturn].
+    void resume(Group stored, GroupRecord.ClassicChanged classic, Moment now) {
+        generation = meta().epoch();
+        protocol = classic.protocol();
+        leader = classic.leader();
+        // The first member breaks ties between protocols, and it usually leads.
+        stored.classicMembers().values().stream()
+                .sorted(Comparator.comparing(record -> !isLeader(record.member())))
+                .forEach(record -> members.add(ClassicMember.of(record, stored, rules, now.monotonicMillis())));
+        state = State.STABLE;
+        if (!classic.isStable()) {
+            state = State.PREPARING_REBALANCE;
+            joinPhase.begin(false, now);
+            rebalanceReason = "its coordinator has changed during a rebalance";
+        }
+    }
+
+    GroupRecord.ClassicChanged toRecord() {
+        var present = leader.filter(member -> members.get(member).isPresent());
+        return new GroupRecord.ClassicChanged(id, protocol, present, state == State.STABLE);
+    }
+
     private GroupMeta meta() {
         return store.group(id).map(Group::meta).orElseGet(() -> GroupMeta.of(creator));
     }
@@ -86,7 +109,6 @@ final class ClassicGroup {
     void storeSession(ClassicMetadata metadata, Changes changes) {
         if (meta().hasMembers() && metadata.sessionMillis() > storedSessionMillis()) {
             changes.put(new GroupRecord.GroupChanged(id, meta().withSessionMillisMax(metadata.sessionMillis())));
-            changes.endPart();
         }
     }
 
@@ -176,7 +198,6 @@ final class ClassicGroup {
         }
         if (meta().hasMembers()) {
             changes.put(new GroupRecord.GroupChanged(id, meta().withReplaced(former.id(), next.id())));
-            changes.endPart();
         }
         storeSession(next.metadata(), changes);
     }
@@ -229,6 +250,7 @@ final class ClassicGroup {
                     ref.instance(),
                     storedSessionMillis(),
                     config.rebalanceMillisMax(),
+                    rules,
                     now.monotonicMillis()));
             returned(ref.member(), now);
         }
@@ -392,7 +414,6 @@ final class ClassicGroup {
         }
         var next = meta.inGeneration(generation, emptySince, members.size(), members.sessionMillisMax(), ids);
         changes.put(new GroupRecord.GroupChanged(id, next));
-        changes.endPart();
     }
 
     GroupReply joined(ClassicMember member, boolean isAssigned) {

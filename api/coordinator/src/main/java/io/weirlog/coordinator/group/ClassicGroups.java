@@ -3,6 +3,7 @@ package io.weirlog.coordinator.group;
 import io.weirlog.coordinator.Moment;
 import io.weirlog.coordinator.RequestNumber;
 import io.weirlog.coordinator.Timetable;
+import io.weirlog.coordinator.assignment.MemberId;
 import io.weirlog.coordinator.group.ClassicReply.State;
 import java.util.List;
 import java.util.NavigableMap;
@@ -20,6 +21,7 @@ final class ClassicGroups {
     private final GroupStore store;
     private final GroupMemory memory;
     private final Rules rules;
+    private final ClassicRecords records;
     private final NavigableMap<GroupId, ClassicGroup> groups = new TreeMap<>();
     private final Timetable<GroupId> deadlines = new Timetable<>();
 
@@ -28,13 +30,26 @@ final class ClassicGroups {
         this.store = store;
         this.memory = memory;
         this.rules = rules;
+        records = new ClassicRecords(store, memory);
     }
 
-    /// Starts waiting for the members of the previous coordinator.
-    void begin(Moment now) {
-        store.groups().values().stream()
-                .filter(group -> group.members().isEmpty() && group.meta().hasMembers())
-                .forEach(group -> awaitReturn(group, List.of(), now));
+    /// Continues the groups of the previous coordinator, or starts waiting for members that it has not stored.
+    void begin(Changes changes) {
+        for (var group : List.copyOf(store.groups().values())) {
+            if (group.classic().isPresent()) {
+                var classic = new ClassicGroup(group.id(), group.meta().user(), store, config, rules);
+                classic.resume(group, group.classic().get(), changes.now());
+                groups.put(group.id(), classic);
+                settle(classic, changes);
+            } else if (group.members().isEmpty() && group.meta().hasMembers()) {
+                awaitReturn(group, List.of(), changes.now());
+            }
+        }
+    }
+
+    /// Stores a group that became stable below feature level 5, without waiting for its next rebalance.
+    void followLevel(GroupId id, Changes changes) {
+        living(id).ifPresent(group -> write(group, changes));
     }
 
     /// Starts waiting for the members that the group's record counts.
@@ -117,9 +132,25 @@ final class ClassicGroups {
         });
     }
 
-    /// Advances the group's state and updates its deadline.
+    /// See [GroupRequest.Disconnected].
+    void disconnected(GroupId id, MemberId member, Moment now) {
+        living(id).ifPresent(group -> {
+            group.members()
+                    .get(member)
+                    .filter(one -> one.metadata().instance().isEmpty())
+                    .ifPresent(one -> one.disconnected(now));
+            schedule(group);
+        });
+    }
+
+    /// Advances the group's state, stores it and updates its deadline.
     private void settle(ClassicGroup group, Changes changes) {
         group.settle(changes);
+        write(group, changes);
+    }
+
+    private void write(ClassicGroup group, Changes changes) {
+        records.write(group, changes);
         schedule(group);
     }
 
@@ -171,14 +202,18 @@ final class ClassicGroups {
                     var answer = memory.claimTransient(group.id(), group.assignedBytes(sync), changes)
                             .<GroupReply>map(refused -> refused)
                             .or(() -> group.sync(requestNumber, sync, changes));
-                    schedule(group);
+                    write(group, changes);
                     return answer;
                 },
                 changes);
     }
 
     GroupReply heartbeat(ClassicRequest.Heartbeat heartbeat, Changes changes) {
-        return refusalIf(group -> group.callsMembers(changes.now()), heartbeat.member(), heartbeat.group(), changes)
+        Predicate<ClassicGroup> rebalances = group -> {
+            group.members().existing(heartbeat.member().member()).beat(changes.now());
+            return group.callsMembers(changes.now());
+        };
+        return refusalIf(rebalances, heartbeat.member(), heartbeat.group(), changes)
                 .orElseGet(GroupReply.Done::new);
     }
 
@@ -211,10 +246,18 @@ final class ClassicGroups {
         }
         var stranger = group.get().stranger(member, changes.now());
         var answer = stranger.isPresent() ? stranger.<GroupReply>map(refused -> refused) : question.apply(group.get());
-        // Do not settle here: the member's commit must precede the next generation, even if that is due. A request can
-        // only bring the deadline forward if it comes from a returning member.
+        records.endSilences(group.get(), changes);
+        // Do not settle here: the member's commit must precede the next generation, even if that is due. A request
+        // brings only its sender's deadline forward, unless it comes from a returning member.
         if (group.get().isReturning()) {
             schedule(group.get());
+        } else {
+            group.get()
+                    .members()
+                    .get(member.member())
+                    .ifPresent(sender -> sender.dueAtMillis()
+                            .ifPresent(due -> deadlines.set(
+                                    id, Math.min(due, deadlines.atMillis(id).orElse(due)))));
         }
         return answer;
     }

@@ -76,8 +76,8 @@ final class ClassicJoin {
     }
 
     private Optional<GroupReply> enter() {
-        var member =
-                new ClassicMember(join.member(), join.metadata(), changes.now().monotonicMillis());
+        var member = new ClassicMember(
+                join.member(), join.metadata(), rules, changes.now().monotonicMillis());
         group.rebalance(because("member %s joins"), changes);
         group.add(member, changes.now());
         member.awaitGeneration(requestNumber, changes);
@@ -114,8 +114,8 @@ final class ClassicJoin {
     /// chosen protocol stay the same.
     private Optional<GroupReply> inPlaceOf(ClassicMember former) {
         var formerLeader = group.isLeader(former.id());
-        var next =
-                former.successor(join.member(), join.metadata(), changes.now().monotonicMillis());
+        var next = former.successor(
+                join.member(), join.metadata(), rules, changes.now().monotonicMillis());
         group.replace(former, next, changes);
         // Compare the topics, not the metadata bytes, which may contain the process's generation.
         var wantsTheSame = former.metadata().topics().equals(next.metadata().topics());

@@ -2,6 +2,8 @@ package io.weirlog.coordinator.group;
 
 import io.weirlog.coordinator.Moment;
 import io.weirlog.coordinator.RequestNumber;
+import io.weirlog.coordinator.SessionExpiry;
+import io.weirlog.coordinator.Silence;
 import io.weirlog.coordinator.assignment.MemberId;
 import java.util.List;
 import java.util.Optional;
@@ -22,7 +24,7 @@ final class ClassicMember {
     /// Whether this is a static member that the current generation kept although it did not join.
     private boolean isAbsent;
 
-    private long heardAtMillis;
+    private final Silence silence;
     private final SessionExpiry sessionExpiry;
 
     private enum For {
@@ -32,31 +34,55 @@ final class ClassicMember {
 
     private record Waiting(For what, RequestNumber requestNumber) {}
 
-    ClassicMember(MemberId id, ClassicMetadata metadata, long nowMillis) {
+    ClassicMember(MemberId id, ClassicMetadata metadata, Rules rules, long nowMillis) {
         this.id = id;
         this.metadata = metadata;
         metadataBytes = Footprints.classicMember(id, metadata);
-        heardAtMillis = nowMillis;
+        silence = new Silence(rules.silenceLimits(), nowMillis);
         sessionExpiry = new SessionExpiry(nowMillis);
     }
 
-    /// Creates a placeholder for a member of the previous coordinator. Its metadata are unknown until it rejoins.
+    /// Creates a member that the previous coordinator has stored.
+    static ClassicMember of(GroupRecord.ClassicMemberChanged record, Group group, Rules rules, long nowMillis) {
+        var member = new ClassicMember(record.member(), record.metadata(), rules, nowMillis);
+        member.assignment = record.assignment();
+        member.isAbsent = record.isAbsent();
+        member.isIntroduced = true;
+        var overdue = group.silences().get(member.id);
+        if (overdue != null) {
+            int sessionMillis = record.metadata().sessionMillis();
+            member.silence.resume(overdue, sessionMillis);
+            member.sessionExpiry.resume(member.silence.heardAtMillis() + sessionMillis, sessionMillis);
+        }
+        return member;
+    }
+
+    GroupRecord.ClassicMemberChanged toRecord(GroupId group) {
+        return new GroupRecord.ClassicMemberChanged(group, id, metadata, assignment, isAbsent);
+    }
+
+    /// Creates a placeholder for a former member that is not stored. Its metadata are unknown until it rejoins.
     ///
     /// @param sessionMillis the longest session timeout of its generation, since its own is unknown
     /// @param rebalanceMillis the maximum rebalance timeout, since its own is unknown
     static ClassicMember returning(
-            MemberId id, Optional<InstanceId> instance, int sessionMillis, int rebalanceMillis, long nowMillis) {
+            MemberId id,
+            Optional<InstanceId> instance,
+            int sessionMillis,
+            int rebalanceMillis,
+            Rules rules,
+            long nowMillis) {
         var metadata = new ClassicMetadata(instance, "", "", sessionMillis, rebalanceMillis, "", List.of(), Set.of());
-        var member = new ClassicMember(id, metadata, nowMillis);
+        var member = new ClassicMember(id, metadata, rules, nowMillis);
         member.isIntroduced = true;
         return member;
     }
 
     /// Creates the member for a new process with the same instance id. It inherits this member's assignment.
-    ClassicMember successor(MemberId next, ClassicMetadata nextMetadata, long nowMillis) {
-        var member = new ClassicMember(next, nextMetadata, nowMillis);
+    ClassicMember successor(MemberId next, ClassicMetadata nextMetadata, Rules rules, long nowMillis) {
+        var member = new ClassicMember(next, nextMetadata, rules, nowMillis);
         member.assignment = assignment;
-        member.isIntroduced = true;
+        member.isIntroduced = isIntroduced;
         return member;
     }
 
@@ -95,6 +121,10 @@ final class ClassicMember {
     void endGeneration() {
         assignment = OpaqueBytes.EMPTY;
         isAbsent = !isJoining();
+    }
+
+    boolean isIntroduced() {
+        return isIntroduced;
     }
 
     boolean isAbsent() {
@@ -149,37 +179,57 @@ final class ClassicMember {
     void answer(GroupReply reply, Changes changes) {
         waiting.ifPresent(one -> {
             changes.answer(one.requestNumber, reply);
-            heard(changes.now());
+            silence.answered(changes.now().monotonicMillis());
         });
         waiting = Optional.empty();
     }
 
     void heard(Moment now) {
-        heardAtMillis = now.monotonicMillis();
+        silence.heard(now.monotonicMillis());
+    }
+
+    void beat(Moment now) {
+        silence.beat(now.monotonicMillis(), 0);
+    }
+
+    void disconnected(Moment now) {
+        silence.disconnected(OptionalInt.empty(), metadata.sessionMillis(), now.monotonicMillis());
+    }
+
+    boolean isOverdue() {
+        return silence.isOverdue();
+    }
+
+    /// See [Silence#step].
+    Optional<Silence.Overdue> stepSilence(Moment now) {
+        return waiting.isEmpty() ? silence.step(metadata.sessionMillis(), now.monotonicMillis()) : Optional.empty();
     }
 
     long silentMillis(Moment now) {
-        return now.monotonicMillis() - heardAtMillis;
+        return now.monotonicMillis() - silence.heardAtMillis();
     }
 
-    /// Returns the time of the next expiry check; empty while the timeout is suspended.
+    /// Returns the time of the next check; empty while the timeout is suspended.
     OptionalLong dueAtMillis() {
         var patience = patienceMillis();
-        return patience.isPresent()
-                ? OptionalLong.of(sessionExpiry.dueAtMillis(heardAtMillis + patience.getAsInt(), patience.getAsInt()))
-                : OptionalLong.empty();
+        if (patience.isEmpty()) {
+            return OptionalLong.empty();
+        }
+        long due = sessionExpiry.dueAtMillis(silence.heardAtMillis() + patience.getAsInt(), patience.getAsInt());
+        return OptionalLong.of(waiting.isEmpty() ? Math.min(due, silence.stepAtMillis(metadata.sessionMillis())) : due);
     }
 
     /// Runs an expiry check. Returns whether the member has been silent for too long.
     boolean isGone(Moment now) {
         var patience = patienceMillis();
         return patience.isPresent()
-                && sessionExpiry.look(heardAtMillis + patience.getAsInt(), patience.getAsInt(), now.monotonicMillis());
+                && sessionExpiry.look(
+                        silence.heardAtMillis() + patience.getAsInt(), patience.getAsInt(), now.monotonicMillis());
     }
 
     private OptionalInt patienceMillis() {
         if (waiting.isEmpty()) {
-            return OptionalInt.of(metadata.sessionMillis());
+            return OptionalInt.of(silence.timeoutMillis(metadata.sessionMillis()));
         }
         return isIntroduced ? OptionalInt.empty() : OptionalInt.of(GroupConfig.FIRST_JOIN_MILLIS_MAX);
     }

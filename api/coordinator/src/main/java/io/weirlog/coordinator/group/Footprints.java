@@ -85,6 +85,17 @@ final class Footprints {
         return CLASSIC_MEMBER_BYTES + text(id.value()) + instance + items * ITEM_BYTES + metadata.bytes();
     }
 
+    /// The heap size of a classic member's record. It counts in full, because the member may have newer data.
+    static long storedMember(GroupRecord.ClassicMemberChanged record) {
+        return classicMember(record.member(), record.metadata())
+                + record.assignment().size()
+                + idExcess(record.group());
+    }
+
+    static long silence(MemberId id) {
+        return 2 * ITEM_BYTES + text(id.value());
+    }
+
     /// The heap size of a pending member id.
     static long expectedMember(MemberId id) {
         return 2 * ITEM_BYTES + text(id.value());

@@ -3,6 +3,7 @@ package io.weirlog.coordinator.group;
 import io.weirlog.common.Invariant;
 import io.weirlog.common.InvariantViolation;
 import io.weirlog.common.TopicPartition;
+import io.weirlog.coordinator.Silence;
 import io.weirlog.coordinator.assignment.MemberId;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -24,6 +25,9 @@ final class Group {
     private final NavigableMap<MemberId, MemberMetadata> members = new TreeMap<>();
     private final NavigableMap<MemberId, NavigableSet<TopicPartition>> targets = new TreeMap<>();
     private final NavigableMap<MemberId, CurrentAssignment> currents = new TreeMap<>();
+    private Optional<GroupRecord.ClassicChanged> classic = Optional.empty();
+    private final NavigableMap<MemberId, GroupRecord.ClassicMemberChanged> classicMembers = new TreeMap<>();
+    private final NavigableMap<MemberId, Silence.Overdue> silences = new TreeMap<>();
     private final NavigableMap<TopicPartition, CommittedOffset> offsets = new TreeMap<>();
     /// The offsets of open transactions, by producer id.
     private final NavigableMap<Long, NavigableMap<TopicPartition, PendingOffset>> pending = new TreeMap<>();
@@ -37,6 +41,8 @@ final class Group {
     private long lastingBytes;
     /// The heap size of members and pending offsets.
     private long transientBytes;
+    /// The part of `transientBytes` that `classicMembers` take.
+    private long classicBytes;
 
     Group(GroupId id) {
         this.id = id;
@@ -66,6 +72,23 @@ final class Group {
 
     NavigableMap<MemberId, MemberMetadata> members() {
         return Collections.unmodifiableNavigableMap(members);
+    }
+
+    /// Empty unless the group is classic and its members are stored.
+    Optional<GroupRecord.ClassicChanged> classic() {
+        return classic;
+    }
+
+    NavigableMap<MemberId, GroupRecord.ClassicMemberChanged> classicMembers() {
+        return Collections.unmodifiableNavigableMap(classicMembers);
+    }
+
+    long classicBytes() {
+        return classicBytes;
+    }
+
+    NavigableMap<MemberId, Silence.Overdue> silences() {
+        return Collections.unmodifiableNavigableMap(silences);
     }
 
     Optional<MemberMetadata> member(MemberId member) {
@@ -134,6 +157,9 @@ final class Group {
                 && members.isEmpty()
                 && targets.isEmpty()
                 && currents.isEmpty()
+                && classic.isEmpty()
+                && classicMembers.isEmpty()
+                && silences.isEmpty()
                 && offsets.isEmpty()
                 && pending.isEmpty();
     }
@@ -184,6 +210,16 @@ final class Group {
             case GroupRecord.TargetRemoved(var _, var member) -> removeTarget(member);
             case GroupRecord.CurrentChanged(var _, var member, var current) -> putCurrent(member, current);
             case GroupRecord.CurrentRemoved(var _, var member) -> removeCurrent(member);
+            case GroupRecord.ClassicChanged changed -> classic = Optional.of(changed);
+            case GroupRecord.ClassicRemoved _ -> classic = Optional.empty();
+            case GroupRecord.ClassicMemberChanged changed ->
+                countClassic(bytesOf(changed) - bytesOf(classicMembers.put(changed.member(), changed)));
+            case GroupRecord.ClassicMemberRemoved(var _, var member) ->
+                countClassic(-bytesOf(classicMembers.remove(member)));
+            case GroupRecord.SilenceChanged(var _, var member, var overdue) ->
+                transientBytes += silences.put(member, overdue) == null ? Footprints.silence(member) : 0;
+            case GroupRecord.SilenceRemoved(var _, var member) ->
+                transientBytes -= silences.remove(member) == null ? 0 : Footprints.silence(member);
             case GroupRecord.OffsetCommitted(var _, var partition, var offset) ->
                 lastingBytes += bytesOf(offset) - bytesOf(offsets.put(partition, offset));
             case GroupRecord.OffsetRemoved(var _, var partition) -> lastingBytes -= bytesOf(offsets.remove(partition));
@@ -209,6 +245,15 @@ final class Group {
 
     private long bytesOf(@Nullable PendingOffset offset) {
         return offset == null ? 0 : Footprints.pending(id, offset.offset().note());
+    }
+
+    private static long bytesOf(GroupRecord.@Nullable ClassicMemberChanged member) {
+        return member == null ? 0 : Footprints.storedMember(member);
+    }
+
+    private void countClassic(long moreBytes) {
+        classicBytes += moreBytes;
+        transientBytes += moreBytes;
     }
 
     private void putPending(long producer, TopicPartition partition, PendingOffset offset) {
@@ -303,6 +348,14 @@ final class Group {
                 "G5: group %s has members without a target, or the other" + " way round",
                 id);
         Invariant.check(meta.isPresent(), "G5: group %s has members or offsets, but is not there itself", id);
+        Invariant.check(
+                classic.isPresent() ? meta().hasMembers() && members.isEmpty() : classicMembers.isEmpty(),
+                "G5: group %s has records of a classic group, but is none",
+                id);
+        Invariant.check(
+                (classic.isPresent() ? classicMembers : members).keySet().containsAll(silences.keySet()),
+                "G5: group %s has the silence of a member that it lacks",
+                id);
         currents.forEach(this::checkOwners);
     }
 
@@ -313,6 +366,9 @@ final class Group {
         members.forEach((member, metadata) -> records.add(new GroupRecord.MemberChanged(id, member, metadata)));
         targets.forEach((member, target) -> records.add(new GroupRecord.TargetChanged(id, member, target)));
         currents.forEach((member, current) -> records.add(new GroupRecord.CurrentChanged(id, member, current)));
+        classic.ifPresent(records::add);
+        records.addAll(classicMembers.values());
+        silences.forEach((member, overdue) -> records.add(new GroupRecord.SilenceChanged(id, member, overdue)));
         offsets.forEach((partition, offset) -> records.add(new GroupRecord.OffsetCommitted(id, partition, offset)));
         pending.forEach((producer, of) -> of.forEach(
                 (partition, offset) -> records.add(new GroupRecord.OffsetPending(id, producer, partition, offset))));

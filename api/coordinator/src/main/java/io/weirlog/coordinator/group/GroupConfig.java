@@ -62,6 +62,9 @@ public record GroupConfig(
     /// group converts.
     static final long CONVERTED_CHARS_MAX = 4 << 20;
 
+    /// Limits the footprint of a classic group's stored members, because one batch may hold them all.
+    static final long STORED_CLASSIC_BYTES_MAX = 4 << 20;
+
     static final int REASON_CHARS_MAX = 255;
 
     /// How long a new member's first JoinGroup may stay pending. The coordinator cannot detect meanwhile whether the
@@ -72,7 +75,7 @@ public record GroupConfig(
     /// librdkafka forgets the id if the application changes the subscription at that moment.
     static final int CONFIRM_MILLIS_MAX = 5_000;
 
-    /// The longest time that a new coordinator waits for former members of a classic group. It does not know
+    /// The longest time that a new coordinator waits for classic members that are not stored. It does not know
     /// their instance ids, so the next process of a static member waits too, and its session may last minutes.
     static final int RETURN_MILLIS_MAX = 45_000;
 
@@ -81,9 +84,20 @@ public record GroupConfig(
 
     private static final long EXPIRY_CHECK_MILLIS_MAX = 600_000;
 
+    private static final int MOVING_HEARTBEAT_MILLIS_MIN = 100;
+    private static final int MOVING_MILLIS_PER_MEMBER = 1;
+    private static final int MOVING_WAIT_DIVISOR = 8;
+
     /// The interval between checks for expired offsets and groups.
     long expiryCheckMillis() {
         return Math.clamp(offsetsRetentionMillis / 10, 1, EXPIRY_CHECK_MILLIS_MAX);
+    }
+
+    /// Returns the heartbeat interval for a member whose partitions are on the move. A large group, or one that has
+    /// waited long for a slow member, asks less often.
+    static int movingHeartbeatMillis(int members, long movingMillis) {
+        long millis = Math.max((long) members * MOVING_MILLIS_PER_MEMBER, movingMillis / MOVING_WAIT_DIVISOR);
+        return Math.clamp(millis, MOVING_HEARTBEAT_MILLIS_MIN, Integer.MAX_VALUE);
     }
 
     int heartbeatMillis(MemberMetadata metadata) {

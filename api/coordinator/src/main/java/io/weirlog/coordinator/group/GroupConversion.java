@@ -141,7 +141,8 @@ final class GroupConversion {
         }
         var currents = currents(group);
         long bytes = limits.growth(store.existing(id), join.member(), join.member(), join.metadata())
-                - group.members().bytes();
+                - group.members().bytes()
+                - store.existing(id).classicBytes();
         for (var member : currents.entrySet()) {
             bytes += Footprints.member(
                             id, member.getKey().id(), stored(member.getKey().metadata()))
@@ -152,6 +153,7 @@ final class GroupConversion {
             return noRoom;
         }
         classic.forget(group);
+        ClassicRecords.remove(store.existing(id), changes);
         var meta = store.existing(id).meta();
         changes.put(new GroupRecord.GroupChanged(
                 id,
@@ -200,8 +202,8 @@ final class GroupConversion {
         return own;
     }
 
-    /// Makes the group classic again if it is ready for that, and returns whether it did. The members then rejoin as
-    /// after a change of coordinators. They can commit in their last epoch until the next generation begins.
+    /// Makes the group classic again if it is ready for that, and returns whether it did. The members then return as
+    /// if they were not stored ([JoinPhase]). They can commit in their last epoch until the next generation begins.
     boolean downgrade(Group group, Changes changes) {
         if (!group.hasOnlyClassicMembers()) {
             return false;

@@ -7,7 +7,7 @@ import io.weirlog.coordinator.RequestNumber;
 public sealed interface GroupEvent {
     Moment now();
 
-    /// All records of the log have been replayed, and this coordinator is its leader. All sessions start afresh.
+    /// All records of the log have been replayed, and this coordinator is its leader.
     record Loaded(Moment now) implements GroupEvent {}
 
     /// Delivers the initial or changed topics. Metadata older than those in the records are ignored.

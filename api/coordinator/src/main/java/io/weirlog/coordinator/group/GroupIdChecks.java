@@ -59,6 +59,7 @@ final class GroupIdChecks {
             case GroupRequest.Join join -> Use.of(join.group(), 1, false);
             case GroupRequest.Heartbeat heartbeat -> Use.of(heartbeat.group(), 1, false);
             case GroupRequest.Leave leave -> Use.of(leave.group(), 1, false);
+            case GroupRequest.Disconnected closed -> Use.of(closed.group(), 0, false);
             case GroupRequest.RemoveInstance remove -> Use.of(remove.group(), 1, false);
             case GroupRequest.CommitOffsets commit ->
                 Use.of(

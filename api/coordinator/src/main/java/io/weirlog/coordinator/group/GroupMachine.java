@@ -13,8 +13,8 @@ import java.util.OptionalLong;
 /// the caller must handle the output.
 ///
 /// Only records change the persistent state, in the same way in a step as in a replay (G5). Last-contact times and
-/// pending requests are kept in memory only, so the next coordinator starts all sessions afresh. Members of classic
-/// groups are also kept only in memory, and rejoin ([ClassicGroup]).
+/// pending requests are kept in memory only, so the next coordinator starts sessions afresh, except those of overdue
+/// members ([io.weirlog.coordinator.Silence]). Classic groups run in memory, and [ClassicRecords] stores their state.
 ///
 /// A machine that throws an [io.weirlog.common.InvariantViolation] contradicts itself, and must not be used further.
 public final class GroupMachine {
@@ -88,7 +88,7 @@ public final class GroupMachine {
         var caller = event instanceof GroupEvent.Requested(var _, var _, GroupRequest.From from)
                 ? from.caller()
                 : Caller.BROKER;
-        var changes = new Changes(store, event.now(), caller, topics.topics().hasKafkaGroups());
+        var changes = new Changes(store, event.now(), caller, topics);
         nowMillis = event.now().monotonicMillis();
         switch (event) { // No default: a new event must not compile until it is handled.
             case GroupEvent.Loaded _ -> load(changes);
@@ -143,7 +143,7 @@ public final class GroupMachine {
 
     private void beginWatch(Changes changes) {
         heartbeats.begin(changes);
-        classic.begin(changes.now());
+        classic.begin(changes);
     }
 
     private void tick(Changes changes) {
@@ -179,6 +179,7 @@ public final class GroupMachine {
                 expiry.forgetVanished(group, changes);
                 followTopics(group, changes);
                 rebalance.regroup(group, changes);
+                classic.followLevel(group.id(), changes);
                 changes.endPart();
             });
         }
@@ -207,6 +208,7 @@ public final class GroupMachine {
                 Optional.of(membership.leave(group, member, epoch, changes));
             case GroupRequest.RemoveInstance(var group, var instance) ->
                 Optional.of(membership.removeInstance(group, instance, changes));
+            case GroupRequest.Disconnected closed -> Optional.of(membership.disconnected(closed, changes.now()));
             case GroupRequest.CommitOffsets commit -> Optional.of(offsets.commit(commit, changes));
             case GroupRequest.FetchOffsets fetch -> Optional.of(offsets.fetch(fetch, changes.caller()));
             case GroupRequest.EndTransaction end -> Optional.of(transactional.end(end, changes));

@@ -167,7 +167,7 @@ public record GroupMeta(
         return !generations.isEmpty() && !generations.containsValue(epoch);
     }
 
-    /// Whether the group had members when this record was written. Classic members have no records of their own.
+    /// Whether the group had members when this record was written. Classic members may have no records of their own.
     boolean hasMembers() {
         return epoch > 0 && emptySinceMillis.isEmpty();
     }

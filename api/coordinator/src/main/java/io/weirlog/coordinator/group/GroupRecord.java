@@ -1,9 +1,11 @@
 package io.weirlog.coordinator.group;
 
 import io.weirlog.common.TopicPartition;
+import io.weirlog.coordinator.Silence;
 import io.weirlog.coordinator.assignment.MemberId;
 import java.util.Collections;
 import java.util.NavigableSet;
+import java.util.Optional;
 import java.util.TreeSet;
 
 /// A change of a group, as stored in the log. Each record carries the whole new value of its key, so a compacted log
@@ -34,6 +36,27 @@ public sealed interface GroupRecord {
     record CurrentChanged(GroupId group, MemberId member, CurrentAssignment current) implements GroupRecord {}
 
     record CurrentRemoved(GroupId group, MemberId member) implements GroupRecord {}
+
+    /// Says that the members of a classic group are stored ([ClassicRecords]).
+    ///
+    /// @param leader empty if no stored member leads
+    /// @param isStable whether the members have the assignments of the group's generation, and need not join again
+    record ClassicChanged(GroupId group, String protocol, Optional<MemberId> leader, boolean isStable)
+            implements GroupRecord {}
+
+    record ClassicRemoved(GroupId group) implements GroupRecord {}
+
+    /// @param isAbsent whether the generation kept this static member although it did not join
+    record ClassicMemberChanged(
+            GroupId group, MemberId member, ClassicMetadata metadata, OpaqueBytes assignment, boolean isAbsent)
+            implements GroupRecord {}
+
+    record ClassicMemberRemoved(GroupId group, MemberId member) implements GroupRecord {}
+
+    /// Says that a stored member of either kind has missed its heartbeats.
+    record SilenceChanged(GroupId group, MemberId member, Silence.Overdue overdue) implements GroupRecord {}
+
+    record SilenceRemoved(GroupId group, MemberId member) implements GroupRecord {}
 
     record OffsetCommitted(GroupId group, TopicPartition partition, CommittedOffset offset) implements GroupRecord {}
 

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.OptionalLong;
 
 public sealed interface GroupReply {
@@ -17,13 +18,15 @@ public sealed interface GroupReply {
     /// @param revoking the revoked partitions that the member has not acknowledged
     /// @param revokeMillis the time left to acknowledge before the member is fenced; empty if nothing is revoked
     /// @param heartbeatMillis the time within which the next heartbeat is expected
+    /// @param movingHeartbeatMillis the interval for a member that cannot wait for news, while its partitions move
     record Membership(
             MemberId member,
             int epoch,
             NavigableSet<TopicPartition> assigned,
             NavigableSet<TopicPartition> revoking,
             OptionalLong revokeMillis,
-            int heartbeatMillis)
+            int heartbeatMillis,
+            OptionalInt movingHeartbeatMillis)
             implements GroupReply {}
 
     /// The request succeeded, or passed validation if it asked only for that.

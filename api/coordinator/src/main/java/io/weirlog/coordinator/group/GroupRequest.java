@@ -63,6 +63,12 @@ public sealed interface GroupRequest {
     /// Removes a static member. The caller need not be a member.
     record RemoveInstance(GroupId group, InstanceId instance) implements GroupRequest {}
 
+    /// Reports that the connection of a Kafka member has closed. A dynamic member is then removed once it has missed
+    /// two heartbeats. Its next request restores its session timeout.
+    ///
+    /// @param heartbeatMillis the interval that the member was last told; empty for a classic member
+    record Disconnected(GroupId group, MemberId member, OptionalInt heartbeatMillis) implements GroupRequest {}
+
     /// A transaction that is known to be open.
     ///
     /// @param number which of the producer's transactions it is

@@ -1,6 +1,7 @@
 package io.weirlog.coordinator.group;
 
 import io.weirlog.coordinator.Moment;
+import io.weirlog.coordinator.Silence;
 import io.weirlog.coordinator.Timetable;
 import io.weirlog.coordinator.assignment.MemberId;
 import java.util.ArrayList;
@@ -17,13 +18,16 @@ final class HeartbeatTracker {
     private final GroupStore store;
     private final Rebalance rebalance;
     private final Rules rules;
-    private final Sessions sessions = new Sessions();
+    private final Sessions sessions;
+    /// The overdue members that were heard in this step.
+    private final List<MemberKey> returned = new ArrayList<>();
 
     HeartbeatTracker(GroupConfig config, GroupStore store, Rebalance rebalance, Rules rules) {
         this.config = config;
         this.store = store;
         this.rebalance = rebalance;
         this.rules = rules;
+        sessions = new Sessions(rules.silenceLimits());
     }
 
     OptionalLong nextMillis() {
@@ -37,16 +41,44 @@ final class HeartbeatTracker {
                 .values()
                 .forEach(group -> group.members().forEach((member, metadata) -> {
                     var key = new MemberKey(group.id(), member);
-                    sessions.getOrBegin(key, now).revoking(group.assignment(member), now);
+                    var session = sessions.getOrBegin(key, now);
+                    session.revoking(group.assignment(member), now);
+                    Optional.ofNullable(group.silences().get(member))
+                            .ifPresent(overdue -> session.resume(overdue, metadata));
                     sessions.schedule(key, metadata);
                 }));
     }
 
     /// Renews the member's session and returns its current assignment.
     GroupReply.Membership heard(MemberKey key, Moment now) {
-        sessions.getOrBegin(key, now.monotonicMillis()).heard(now.monotonicMillis());
+        var silence = session(key, now).silence();
+        if (silence.isOverdue()) {
+            returned.add(key);
+        }
+        silence.heard(now.monotonicMillis());
         schedule(key);
         return state(key, now);
+    }
+
+    /// As [#heard], for a heartbeat.
+    GroupReply.Membership beat(MemberKey key, Moment now) {
+        var metadata = store.existing(key.group()).metadata(key.member());
+        int announcedMillis = metadata.isClassic() ? 0 : config.heartbeatMillis(metadata);
+        session(key, now).silence().beat(now.monotonicMillis(), announcedMillis);
+        return heard(key, now);
+    }
+
+    /// See [GroupRequest.Disconnected].
+    void disconnected(MemberKey key, OptionalInt heartbeatMillis, Moment now) {
+        store.group(key.group())
+                .flatMap(group -> group.member(key.member()))
+                .filter(metadata -> metadata.instance().isEmpty())
+                .ifPresent(metadata -> {
+                    session(key, now)
+                            .silence()
+                            .disconnected(heartbeatMillis, metadata.sessionMillis(), now.monotonicMillis());
+                    schedule(key);
+                });
     }
 
     /// Returns the session of a member that must exist.
@@ -124,8 +156,8 @@ final class HeartbeatTracker {
         return Optional.empty();
     }
 
-    /// Fences members that exceeded their session or rebalance timeout, and answers heartbeats that have waited long
-    /// enough.
+    /// Fences members that exceeded their session or rebalance timeout, stores the silences of overdue ones, and
+    /// answers heartbeats that have waited long enough.
     void tick(Changes changes) {
         var now = changes.now().monotonicMillis();
         NavigableMap<GroupId, List<MemberId>> gone = new TreeMap<>();
@@ -140,6 +172,7 @@ final class HeartbeatTracker {
                         .isPresent()) {
                     answerWaiter(key, changes);
                 }
+                storeSilence(key, group.metadata(key.member()), changes);
                 schedule(key);
             }
         }
@@ -149,6 +182,17 @@ final class HeartbeatTracker {
             }
             fence(group.getKey(), group.getValue(), changes);
         }
+    }
+
+    private void storeSilence(MemberKey key, MemberMetadata metadata, Changes changes) {
+        session(key, changes.now())
+                .silence()
+                .step(metadata.sessionMillis(), changes.now().monotonicMillis())
+                .filter(_ -> changes.storesMembers())
+                .ifPresent(overdue -> {
+                    changes.put(new GroupRecord.SilenceChanged(key.group(), key.member(), overdue));
+                    changes.endPart();
+                });
     }
 
     void fence(GroupId id, List<MemberId> members, Changes changes) {
@@ -166,11 +210,12 @@ final class HeartbeatTracker {
             return false;
         }
         var revoking = session.revokingMillis(now);
-        return rules.isSilentTooLong(session.silentMillis(now), metadata)
+        return rules.isSilentTooLong(session.silentMillis(now), session.timeoutMillis(metadata))
                 || (revoking.isPresent() && rules.isRevokingTooLong(revoking.getAsLong(), metadata));
     }
 
     static void remove(GroupId id, MemberId member, Changes changes) {
+        changes.endSilence(id, member);
         changes.put(new GroupRecord.MemberRemoved(id, member));
         changes.put(new GroupRecord.TargetRemoved(id, member));
         changes.put(new GroupRecord.CurrentRemoved(id, member));
@@ -179,6 +224,8 @@ final class HeartbeatTracker {
     /// Updates the sessions of the members that this step changed, and answers their waiting heartbeats if needed.
     void settle(Changes changes) {
         var now = changes.now().monotonicMillis();
+        returned.forEach(key -> changes.endSilence(key.group(), key.member()));
+        returned.clear();
         for (var key : changes.touched()) {
             var current = store.group(key.group()).flatMap(group -> group.current(key.member()));
             if (current.isEmpty()) {
@@ -206,7 +253,17 @@ final class HeartbeatTracker {
                 current.assigned().navigableKeySet(),
                 current.revoking().navigableKeySet(),
                 revokeMillis(key, now),
-                config.heartbeatMillis(group.metadata(key.member())));
+                config.heartbeatMillis(group.metadata(key.member())),
+                movingHeartbeatMillis(group, key, now));
+    }
+
+    private OptionalInt movingHeartbeatMillis(Group group, MemberKey key, Moment now) {
+        var isMoving = !group.isSettled(key.member()) || rebalance.isPending(group);
+        var moving = session(key, now).movingMillis(isMoving, now.monotonicMillis());
+        return moving.isPresent()
+                ? OptionalInt.of(
+                        GroupConfig.movingHeartbeatMillis(group.members().size(), moving.getAsLong()))
+                : OptionalInt.empty();
     }
 
     private void schedule(MemberKey key) {
@@ -219,13 +276,18 @@ final class HeartbeatTracker {
     private static final class Sessions {
         private final NavigableMap<MemberKey, Session> sessions = new TreeMap<>();
         private final Timetable<MemberKey> deadlines = new Timetable<>();
+        private final Silence.Limits limits;
+
+        Sessions(Silence.Limits limits) {
+            this.limits = limits;
+        }
 
         Optional<Session> get(MemberKey member) {
             return Optional.ofNullable(sessions.get(member));
         }
 
         Session getOrBegin(MemberKey member, long nowMillis) {
-            return sessions.computeIfAbsent(member, _ -> new Session(nowMillis));
+            return sessions.computeIfAbsent(member, _ -> new Session(limits, nowMillis));
         }
 
         void end(MemberKey member) {

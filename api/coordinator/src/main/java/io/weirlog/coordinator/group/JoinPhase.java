@@ -8,7 +8,7 @@ import java.util.TreeSet;
 /// Decides how long a classic group waits before its next generation begins: until all members have joined, but at most
 /// for their longest rebalance timeout.
 ///
-/// After a change of coordinators it waits for the former members first. Some notice the change late, above all
+/// A new coordinator first waits for former members that are not stored. Some notice the change late, above all
 /// if the machine of the last coordinator is gone. Until all are back they need not join, and go on reading. A
 /// member is gone if it has not come within the longest of their session timeouts, at most
 /// [GroupConfig#RETURN_MILLIS_MAX].

@@ -1,5 +1,6 @@
 package io.weirlog.coordinator.group;
 
+import io.weirlog.coordinator.Moment;
 import io.weirlog.coordinator.RequestNumber;
 import io.weirlog.coordinator.assignment.MemberId;
 import java.util.List;
@@ -129,7 +130,7 @@ final class Membership {
         heartbeats.session(key, changes.now()).knows(heartbeat.epoch());
         takeIn(group, heartbeat, changes);
         heartbeats.answerWaiter(key, changes);
-        var state = heartbeats.heard(key, changes.now());
+        var state = heartbeats.beat(key, changes.now());
         if (heartbeat.waitMillis() > 0 && state.epoch() == heartbeat.epoch()) {
             var wait = Math.min(heartbeat.waitMillis(), state.heartbeatMillis());
             heartbeats.letWait(
@@ -225,6 +226,12 @@ final class Membership {
                     "group '%s' has no member with the instance id '%s'".formatted(id, instance));
         }
         removeAndRegroup(id, member.get(), changes);
+        return new GroupReply.Done();
+    }
+
+    GroupReply disconnected(GroupRequest.Disconnected closed, Moment now) {
+        classic.disconnected(closed.group(), closed.member(), now);
+        heartbeats.disconnected(new MemberKey(closed.group(), closed.member()), closed.heartbeatMillis(), now);
         return new GroupReply.Done();
     }
 

@@ -167,6 +167,7 @@ final class MixedGroups {
         if (refused.isPresent()) {
             return refused.get();
         }
+        heartbeats.beat(new MemberKey(group.id(), ref.member()), changes.now());
         var current = group.assignment(ref.member());
         return current.epoch() != ref.generation()
                         || !current.revoking().isEmpty()

@@ -121,6 +121,11 @@ final class Rebalance {
                 rules.restMillis(group.members().size(), partitions));
     }
 
+    /// Whether the group waits for its next assignment.
+    boolean isPending(Group group) {
+        return queue.contains(group.id());
+    }
+
     /// Assigns released partitions to their target owners.
     void handOver(Group group, Collection<TopicPartition> free, Changes changes) {
         var heirs = new TreeSet<MemberId>();

@@ -37,6 +37,7 @@ final class RequestChecks {
             case GroupRequest.FetchOffsets fetch -> fetch.partitions().flatMap(RequestChecks::partitions);
             case GroupRequest.Classic(var classic) -> classic(classic);
             case GroupRequest.DescribeGroup _,
+                    GroupRequest.Disconnected _,
                     GroupRequest.DeleteGroup _,
                     GroupRequest.ListGroups _,
                     GroupRequest.EndTransaction _,

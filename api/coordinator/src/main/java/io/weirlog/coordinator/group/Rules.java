@@ -1,6 +1,7 @@
 package io.weirlog.coordinator.group;
 
 import io.weirlog.common.TopicPartition;
+import io.weirlog.coordinator.Silence;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.Optional;
@@ -47,7 +48,7 @@ class Rules {
 
     /// G3: offsets never expire while the group has members, even idle ones (KAFKA-13636).
     ///
-    /// @param hasClassicMembers passed separately, because classic members have no records
+    /// @param hasClassicMembers passed separately, because classic members may have no records
     boolean mayExpire(Group group, boolean hasClassicMembers) {
         return group.members().isEmpty() && !hasClassicMembers;
     }
@@ -88,9 +89,14 @@ class Rules {
         return session.look(metadata, nowMillis);
     }
 
-    /// G4: a member that is silent for its session timeout is removed.
-    boolean isSilentTooLong(long silentMillis, MemberMetadata metadata) {
-        return silentMillis >= metadata.sessionMillis();
+    /// G4: a member that is silent for its timeout is removed.
+    boolean isSilentTooLong(long silentMillis, int timeoutMillis) {
+        return silentMillis >= timeoutMillis;
+    }
+
+    /// G4: a new coordinator continues the stored silence of a member, but leaves it time to return.
+    Silence.Limits silenceLimits() {
+        return Silence.Limits.DEFAULT;
     }
 
     /// G4: a member that holds revoked partitions for its rebalance timeout is removed.

@@ -2,6 +2,8 @@ package io.weirlog.coordinator.group;
 
 import io.weirlog.common.TopicPartition;
 import io.weirlog.coordinator.RequestNumber;
+import io.weirlog.coordinator.SessionExpiry;
+import io.weirlog.coordinator.Silence;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.Optional;
@@ -9,18 +11,19 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 
-/// The in-memory state of a member. Each new coordinator starts it afresh.
+/// The in-memory state of a member. Each new coordinator starts it afresh, apart from a stored silence.
 final class Session {
     /// The revocation time of each partition whose revocation is unacknowledged.
     private final NavigableMap<TopicPartition, Long> revokedAtMillis = new TreeMap<>();
 
-    private long heardAtMillis;
+    private final Silence silence;
     private final SessionExpiry sessionExpiry;
     private Optional<Waiter> waiter = Optional.empty();
 
     /// The newest epoch that the member has named to this coordinator, or has begun by a join or a release.
     private OptionalInt knownEpoch = OptionalInt.empty();
 
+    private OptionalLong movingSinceMillis = OptionalLong.empty();
     private Optional<Report> report = Optional.empty();
     /// A classic member gets its assignment in this version. All clients read the initial one.
     private int subscriptionVersion;
@@ -34,13 +37,25 @@ final class Session {
     /// @param knownEpoch the newest member epoch that the sender knows
     record Waiter(RequestNumber requestNumber, Optional<InstanceId> instance, int knownEpoch, long untilMillis) {}
 
-    Session(long nowMillis) {
-        heardAtMillis = nowMillis;
+    Session(Silence.Limits limits, long nowMillis) {
+        silence = new Silence(limits, nowMillis);
         sessionExpiry = new SessionExpiry(nowMillis);
     }
 
-    void heard(long nowMillis) {
-        heardAtMillis = nowMillis;
+    /// Continues the silence that the previous coordinator has stored.
+    void resume(Silence.Overdue overdue, MemberMetadata metadata) {
+        silence.resume(overdue, metadata.sessionMillis());
+        sessionExpiry.resume(overdueAtMillis(metadata), shorterMillis(metadata));
+    }
+
+    Silence silence() {
+        return silence;
+    }
+
+    /// Returns for how long the member's answers have shown that its partitions move; empty if they do not.
+    OptionalLong movingMillis(boolean isMoving, long nowMillis) {
+        movingSinceMillis = isMoving ? OptionalLong.of(movingSinceMillis.orElse(nowMillis)) : OptionalLong.empty();
+        return isMoving ? OptionalLong.of(nowMillis - movingSinceMillis.getAsLong()) : OptionalLong.empty();
     }
 
     void knows(int epoch) {
@@ -70,7 +85,7 @@ final class Session {
     }
 
     long silentMillis(long nowMillis) {
-        return nowMillis - heardAtMillis;
+        return nowMillis - silence.heardAtMillis();
     }
 
     void revoking(CurrentAssignment current, long nowMillis) {
@@ -97,9 +112,10 @@ final class Session {
         waiter = Optional.empty();
     }
 
-    /// Returns the time of the next expiry check, or the deadline of the waiting heartbeat if that is earlier.
+    /// Returns the time of the next check, or the deadline of the waiting heartbeat if that is earlier.
     long dueAtMillis(MemberMetadata metadata) {
         var due = sessionExpiry.dueAtMillis(overdueAtMillis(metadata), shorterMillis(metadata));
+        due = Math.min(due, silence.stepAtMillis(metadata.sessionMillis()));
         return waiter.isPresent() ? Math.min(due, waiter.get().untilMillis()) : due;
     }
 
@@ -111,14 +127,18 @@ final class Session {
     }
 
     private long overdueAtMillis(MemberMetadata metadata) {
-        var overdue = heardAtMillis + metadata.sessionMillis();
+        var overdue = silence.heardAtMillis() + timeoutMillis(metadata);
         for (var since : revokedAtMillis.values()) {
             overdue = Math.min(overdue, since + metadata.rebalanceMillis());
         }
         return overdue;
     }
 
-    private static int shorterMillis(MemberMetadata metadata) {
-        return Math.min(metadata.sessionMillis(), metadata.rebalanceMillis());
+    int timeoutMillis(MemberMetadata metadata) {
+        return silence.timeoutMillis(metadata.sessionMillis());
+    }
+
+    private int shorterMillis(MemberMetadata metadata) {
+        return Math.min(timeoutMillis(metadata), metadata.rebalanceMillis());
     }
 }

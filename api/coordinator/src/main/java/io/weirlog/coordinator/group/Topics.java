@@ -6,11 +6,13 @@ import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.coordinator.TrashedTopics;
 import java.util.Collections;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 
 /// All topics of the cluster as the metadata have them at one index.
@@ -20,12 +22,18 @@ public final class Topics {
 
     private final long metadataIndex;
     private final boolean recovering;
-    private final boolean queueControls;
-    private final boolean kafkaGroups;
-    private final boolean deletedLetters;
+    private final Set<Feature> features;
     private final TrashedTopics trash;
     private final NavigableMap<String, Topic> byName;
     private final Map<TopicId, String> names;
+
+    /// The features of the cluster's level that coordinators ask for, named as in the metadata.
+    private enum Feature {
+        QUEUE_CONTROLS,
+        KAFKA_GROUPS,
+        DELETED_LETTERS,
+        STORED_MEMBERS
+    }
 
     /// @param growths the first added partition of each growth that groups must read whole, by its metadata index
     /// @param forks the forks of each partition that has some, oldest first
@@ -66,9 +74,7 @@ public final class Topics {
     /// @param recovering whether the cluster is recovering from rolled-back metadata; no offset may expire meanwhile
     public Topics(long metadataIndex, Map<String, Topic> byName, boolean recovering) {
         this.recovering = recovering;
-        this.queueControls = false;
-        this.kafkaGroups = false;
-        this.deletedLetters = false;
+        this.features = Set.of();
         this.trash = TrashedTopics.NONE;
         this.metadataIndex = metadataIndex;
         this.byName = Collections.unmodifiableNavigableMap(new TreeMap<>(byName));
@@ -76,17 +82,9 @@ public final class Topics {
         this.byName.forEach((name, topic) -> names.put(topic.id(), name));
     }
 
-    private Topics(
-            long metadataIndex,
-            Topics same,
-            boolean queueControls,
-            boolean kafkaGroups,
-            boolean deletedLetters,
-            TrashedTopics trash) {
+    private Topics(long metadataIndex, Topics same, Set<Feature> features, TrashedTopics trash) {
         this.trash = trash;
-        this.deletedLetters = deletedLetters;
-        this.kafkaGroups = kafkaGroups;
-        this.queueControls = queueControls;
+        this.features = features;
         this.metadataIndex = metadataIndex;
         this.byName = same.byName;
         this.recovering = same.recovering;
@@ -95,38 +93,52 @@ public final class Topics {
 
     /// Returns a copy for a later metadata index at which no topic has changed.
     public Topics at(long laterIndex) {
-        return new Topics(laterIndex, this, queueControls, kafkaGroups, deletedLetters, trash);
+        return new Topics(laterIndex, this, features, trash);
     }
 
     public Topics withTrash(TrashedTopics other) {
-        return new Topics(metadataIndex, this, queueControls, kafkaGroups, deletedLetters, other);
+        return new Topics(metadataIndex, this, features, other);
     }
 
     public Topics withQueueControls(boolean enabled) {
-        return new Topics(metadataIndex, this, enabled, kafkaGroups, deletedLetters, trash);
+        return with(Feature.QUEUE_CONTROLS, enabled);
     }
 
     public Topics withKafkaGroups(boolean enabled) {
-        return new Topics(metadataIndex, this, queueControls, enabled, deletedLetters, trash);
+        return with(Feature.KAFKA_GROUPS, enabled);
     }
 
     public Topics withDeletedLetters(boolean enabled) {
-        return new Topics(metadataIndex, this, queueControls, kafkaGroups, enabled, trash);
+        return with(Feature.DELETED_LETTERS, enabled);
     }
 
-    /// Whether the cluster's feature level has `DELETED_LETTERS`.
+    public Topics withStoredMembers(boolean enabled) {
+        return with(Feature.STORED_MEMBERS, enabled);
+    }
+
+    private Topics with(Feature feature, boolean enabled) {
+        var next = EnumSet.of(feature);
+        next.addAll(features);
+        if (!enabled) {
+            next.remove(feature);
+        }
+        return new Topics(metadataIndex, this, next, trash);
+    }
+
     public boolean countsDeletedLetters() {
-        return deletedLetters;
+        return features.contains(Feature.DELETED_LETTERS);
     }
 
-    /// Whether the cluster's feature level has `KAFKA_GROUPS`.
     boolean hasKafkaGroups() {
-        return kafkaGroups;
+        return features.contains(Feature.KAFKA_GROUPS);
     }
 
-    /// Whether the cluster's feature level has `QUEUE_CONTROLS`.
+    boolean hasStoredMembers() {
+        return features.contains(Feature.STORED_MEMBERS);
+    }
+
     public boolean hasQueueControls() {
-        return queueControls;
+        return features.contains(Feature.QUEUE_CONTROLS);
     }
 
     boolean isRecovering() {

@@ -127,6 +127,15 @@ final class GroupBench {
         take(machine.step(new GroupEvent.TopicsChanged(now(), newer)));
     }
 
+    /// Raises the feature level to 5.
+    void storeMembers() {
+        topicsBecome(topics.withKafkaGroups(true).withStoredMembers(true));
+    }
+
+    Topics topics() {
+        return topics;
+    }
+
     GroupMachine machine() {
         return machine;
     }

@@ -529,4 +529,21 @@ class GroupMachineTest {
         bench.topicsBecome(new Topics(3, Map.of(), false));
         assertEquals(Map.of(), bench.committed());
     }
+
+    @Test
+    void onlyMembersWhosePartitionsMoveAreAskedToHurry() {
+        var group = new GroupBench(GroupConfig.DEFAULT, 4);
+        var first = group.join("a");
+        assertEquals(OptionalInt.empty(), first.movingHeartbeatMillis());
+        var second = group.join("b");
+        assertEquals(OptionalInt.of(100), second.movingHeartbeatMillis());
+        group.pass(4_000);
+        var waiting = group.beat("b", second.epoch(), second.assigned());
+        assertEquals(OptionalInt.of(500), waiting.movingHeartbeatMillis(), "a slow holder makes the others ask less");
+        var revoking = group.beat("a", first.epoch(), first.assigned());
+        assertEquals(OptionalInt.of(100), revoking.movingHeartbeatMillis());
+        assertEquals(OptionalInt.empty(), group.settle(revoking).movingHeartbeatMillis());
+        assertEquals(OptionalInt.empty(), group.settle(waiting).movingHeartbeatMillis());
+        assertEquals(1_000, GroupConfig.movingHeartbeatMillis(1_000, 0), "a group asks at most 1,000 times a second");
+    }
 }

@@ -34,6 +34,7 @@ final class GroupOracle {
     private final Map<GroupId, Set<UUID>> done = new HashMap<>();
     private final Set<GroupId> deleted = new HashSet<>();
     private final Set<SimMember.Life> lives = new LinkedHashSet<>();
+    private final Map<MemberId, Long> answeredMillis = new HashMap<>();
     private long offsets;
 
     /// Something that must not be.
@@ -69,6 +70,12 @@ final class GroupOracle {
             case GroupRecord.TargetRemoved(var group, var member) -> List.of("target", group, member);
             case GroupRecord.CurrentChanged(var group, var member, var _) -> List.of("current", group, member);
             case GroupRecord.CurrentRemoved(var group, var member) -> List.of("current", group, member);
+            case GroupRecord.ClassicChanged classic -> List.of("classic", classic.group());
+            case GroupRecord.ClassicRemoved(var group) -> List.of("classic", group);
+            case GroupRecord.ClassicMemberChanged changed -> List.of("classic", changed.group(), changed.member());
+            case GroupRecord.ClassicMemberRemoved(var group, var member) -> List.of("classic", group, member);
+            case GroupRecord.SilenceChanged(var group, var member, var _) -> List.of("silence", group, member);
+            case GroupRecord.SilenceRemoved(var group, var member) -> List.of("silence", group, member);
             case GroupRecord.OffsetCommitted(var group, var partition, var _) -> List.of("offset", group, partition);
             case GroupRecord.OffsetRemoved(var group, var partition) -> List.of("offset", group, partition);
             case GroupRecord.OffsetPending(var group, var producer, var partition, var _) ->
@@ -88,6 +95,9 @@ final class GroupOracle {
                     GroupRecord.MemberRemoved _,
                     GroupRecord.TargetRemoved _,
                     GroupRecord.CurrentRemoved _,
+                    GroupRecord.ClassicRemoved _,
+                    GroupRecord.ClassicMemberRemoved _,
+                    GroupRecord.SilenceRemoved _,
                     GroupRecord.OffsetRemoved _,
                     GroupRecord.PendingRemoved _,
                     GroupRecord.KeptRemoved _,
@@ -97,6 +107,9 @@ final class GroupOracle {
                     GroupRecord.MemberChanged _,
                     GroupRecord.TargetChanged _,
                     GroupRecord.CurrentChanged _,
+                    GroupRecord.ClassicChanged _,
+                    GroupRecord.ClassicMemberChanged _,
+                    GroupRecord.SilenceChanged _,
                     GroupRecord.OffsetCommitted _,
                     GroupRecord.OffsetPending _,
                     GroupRecord.TransactionEnded _ -> false;
@@ -126,7 +139,35 @@ final class GroupOracle {
                 committed.apply(record);
                 note(record);
             }
+            committed.checkWhole();
+            group().classic().ifPresent(_ -> checkStoredMembers(group()));
         }
+    }
+
+    /// G5: a stored classic group has no member of an earlier generation, and lacks none while it is stable.
+    private static void checkStoredMembers(Group group) {
+        var counted = group.meta().generations().keySet();
+        var stored = group.classicMembers().keySet();
+        require(
+                group.classic().orElseThrow().isStable() ? counted.equals(stored) : counted.containsAll(stored),
+                "G5: %s are stored in %s",
+                stored,
+                group.meta());
+    }
+
+    /// Notes a reply that has reached its sender.
+    void replied(GroupRequest request, GroupReply reply, long sentMillis) {
+        if (request.bare() instanceof GroupRequest.Heartbeat heartbeat && reply instanceof GroupReply.Membership) {
+            answeredMillis.merge(heartbeat.member(), sentMillis, Math::max);
+        } else if (request.bare() instanceof GroupRequest.Classic(ClassicRequest.Heartbeat(var _, var ref))
+                && reply instanceof GroupReply.Done) {
+            answeredMillis.merge(ref.member(), sentMillis, Math::max);
+        }
+    }
+
+    /// Returns the time since the member sent the last heartbeat that succeeded, at any coordinator.
+    long unansweredMillis(MemberId member) {
+        return sim.nowMillis() - answeredMillis.getOrDefault(member, 0L);
     }
 
     private void check(GroupRecord record) {
@@ -166,6 +207,13 @@ final class GroupOracle {
             sim.count(gone ? "offsets removed with their topic" : "offsets expired");
         } else if (record instanceof GroupRecord.CurrentChanged(var group, var member, var current)) {
             checkEpoch(new MemberKey(group, member), current.epoch());
+        } else if (record instanceof GroupRecord.SilenceChanged(var _, var member, var overdue)) {
+            sim.count("silences stored");
+            require(
+                    overdue.silentMillis() <= unansweredMillis(member),
+                    "G4: %s, but its last heartbeat was %s ms ago",
+                    record,
+                    unansweredMillis(member));
         } else if (record instanceof GroupRecord.GroupRemoved(var group)) {
             epochs.keySet().removeIf(member -> member.group().equals(group));
             sim.classicOracle().removed(group);
@@ -196,7 +244,7 @@ final class GroupOracle {
                 .orElse(Set.of());
     }
 
-    /// The generation of a classic group is in the log, and its members are not.
+    /// The generation of a classic group is in the log at every feature level.
     private Optional<Integer> generation(GroupId group) {
         return committed.group(group).map(one -> one.meta().epoch());
     }

@@ -2,6 +2,7 @@ package io.weirlog.coordinator.group;
 
 import io.weirlog.common.TopicId;
 import io.weirlog.coordinator.MemoryShares;
+import io.weirlog.coordinator.Silence;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
@@ -21,6 +22,9 @@ final class GroupSim {
     static final GroupId GROUP = new GroupId("readers");
     /// Has offsets, and never a member.
     static final GroupId TOOLS = new GroupId("tools");
+
+    /// The limits of the product, scaled down like the sessions.
+    static final Silence.Limits SILENCE = new Silence.Limits(800, 700, 200, 1_000, 600);
 
     static final int RPC_TIMEOUT_MILLIS = 1_500;
     private static final int RESEND_MILLIS = 150;
@@ -54,6 +58,9 @@ final class GroupSim {
     private int epochs;
     private long wallAheadMillis = WALL_START_MILLIS;
     private boolean calm;
+    private boolean storesMembers;
+    /// Whether members find their coordinator at the first attempt.
+    private boolean isQuiet;
 
     enum Protocol {
         GRPC,
@@ -102,8 +109,13 @@ final class GroupSim {
         oracle = new GroupOracle(this);
     }
 
-    Result run() {
+    /// Runs the cluster at feature level 5.
+    GroupSim storingMembers() {
+        storesMembers = true;
+        return this;
+    }
 
+    Result run() {
         for (int i = 0; i < plan.brokers(); i++) {
             brokers.add(new SimGroupBroker(this, i));
         }
@@ -142,10 +154,14 @@ final class GroupSim {
         return new Result(queue.traceHash(), queue.events(), queue.nowMillis(), coverage);
     }
 
-    /// A group without events stays as it is.
+    /// A group without events stays as it is. A stored one also outlasts a change of its coordinator.
     private void staysAtRest(long sinceMillis, IntSupplier checkedGeneration) {
         queue.runUntil(sinceMillis);
         var generation = checkedGeneration.getAsInt();
+        if (storesMembers) {
+            isQuiet = true;
+            elect();
+        }
         queue.runUntil(sinceMillis + QUIET_MILLIS);
         if (checkedGeneration.getAsInt() != generation) {
             throw new GroupOracle.Violation(
@@ -255,7 +271,9 @@ final class GroupSim {
     }
 
     Topics currentTopics() {
-        return new Topics(metadataIndex, topics, false).withKafkaGroups(protocol == Protocol.MIXED);
+        return new Topics(metadataIndex, topics, false)
+                .withKafkaGroups(protocol == Protocol.MIXED || storesMembers)
+                .withStoredMembers(storesMembers);
     }
 
     /// Sends a request to a broker; just one of the two is called.
@@ -271,7 +289,13 @@ final class GroupSim {
             long millisMax,
             BiConsumer<GroupReply, Integer> onReply,
             Runnable onFailure) {
-        var call = new Call(onReply, onFailure);
+        long sentMillis = nowMillis();
+        var call = new Call(
+                (reply, epoch) -> {
+                    oracle.replied(request, reply, sentMillis);
+                    onReply.accept(reply, epoch);
+                },
+                onFailure);
         queue.after(millisMax, () -> call.end(onFailure));
         travel(() -> {
             broker.arrived(request);
@@ -316,7 +340,10 @@ final class GroupSim {
     GroupMachine newMachine() {
         var config = new GroupConfig(
                 1 << 30, 100, 1_000, 60_000, 60_000, 700, plan.retentionMillis(), plan.restMillis(), 5_000);
-        return new GroupMachine(config, config::memoryBytes, switches.rules(plan.restMillis()));
+        return new GroupMachine(
+                config,
+                config::memoryBytes,
+                switches.rules(plan.restMillis(), storesMembers ? SILENCE : Silence.Limits.DEFAULT));
     }
 
     /// The records of a log, as they are left when some of it was compacted. A replica that was away has an
@@ -412,7 +439,7 @@ final class GroupSim {
 
     /// Returns the leader, except in one call of `odds`, which returns any broker.
     SimGroupBroker likelyLeader(int odds) {
-        return random().nextInt(odds) > 0
+        return isQuiet || random().nextInt(odds) > 0
                 ? leader()
                 : brokers().get(random().nextInt(brokers().size()));
     }

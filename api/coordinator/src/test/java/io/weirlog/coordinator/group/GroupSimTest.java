@@ -8,10 +8,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.LongFunction;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /// Runs groups under as many seeds as asked for, `-Dweirlog.groups.seeds=N`, from `-Dweirlog.seeds.first=F` on; a seed
 /// that fails is printed, and fails again with `-Dweirlog.groups.seed=S`.
@@ -112,19 +115,43 @@ class GroupSimTest {
                         "refused: UNRELEASED_INSTANCE"));
     }
 
+    /// Feature level 5, at which classic members and silences are stored.
+    @ParameterizedTest
+    @EnumSource
+    void storedGroupsOutlastTheirCoordinator(GroupSim.Protocol protocol) {
+        runStoredGroups(Seeds.first(QUICK_SEEDS / 10), protocol);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    @Tag("long")
+    void storedGroupsOutlastTheirCoordinatorWithAllSeeds(GroupSim.Protocol protocol) {
+        runStoredGroups(Seeds.first(SEEDS / 10), protocol);
+    }
+
+    private static void runStoredGroups(LongStream seeds, GroupSim.Protocol protocol) {
+        run(
+                seeds,
+                seed -> sim(seed, protocol).storingMembers(),
+                List.of("commits acknowledged", "silences stored", "silences continued"));
+    }
+
     private static LongStream withFailedSeeds(int count) {
         return LongStream.concat(Seeds.first(count), LongStream.of(FAILED_SEEDS));
     }
 
     private static void run(LongStream seeds, GroupSim.Protocol protocol, List<String> mustHappen) {
+        run(seeds, seed -> sim(seed, protocol), mustHappen);
+    }
+
+    private static void run(LongStream seeds, LongFunction<GroupSim> sims, List<String> mustHappen) {
         var only = Long.getLong("weirlog.groups.seed");
         if (only != null) {
-            run(only, protocol);
+            sims.apply(only).run();
             return;
         }
         var started = System.nanoTime();
-        var outcomes =
-                seeds.parallel().mapToObj(seed -> outcome(seed, protocol)).toList();
+        var outcomes = seeds.parallel().mapToObj(seed -> outcome(seed, sims)).toList();
         var failures = outcomes.stream()
                 .flatMap(outcome -> outcome instanceof Outcome.Failed(var what) ? Stream.of(what) : Stream.empty())
                 .toList();
@@ -135,11 +162,11 @@ class GroupSimTest {
         }
     }
 
-    private static Outcome outcome(long seed, GroupSim.Protocol protocol) {
+    private static Outcome outcome(long seed, LongFunction<GroupSim> sims) {
         try {
-            var result = run(seed, protocol);
+            var result = sims.apply(seed).run();
             if (seed % 100 == 0) {
-                assertEquals(result.traceHash(), run(seed, protocol).traceHash(), "the second run differs");
+                assertEquals(result.traceHash(), sims.apply(seed).run().traceHash(), "the second run differs");
             }
             return new Outcome.AtRest(result);
         } catch (Exception | Error e) {
@@ -147,8 +174,8 @@ class GroupSimTest {
         }
     }
 
-    private static GroupSim.Result run(long seed, GroupSim.Protocol protocol) {
-        return new GroupSim(seed, new GroupSwitches(Optional.empty()), protocol).run();
+    private static GroupSim sim(long seed, GroupSim.Protocol protocol) {
+        return new GroupSim(seed, new GroupSwitches(Optional.empty()), protocol);
     }
 
     private static Map<String, Long> report(List<Outcome> outcomes, double seconds) {

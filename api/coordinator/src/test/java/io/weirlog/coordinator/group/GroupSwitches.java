@@ -4,6 +4,7 @@ import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.Offset;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.coordinator.HeldAnswers;
+import io.weirlog.coordinator.Silence;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
@@ -22,8 +23,8 @@ final class GroupSwitches {
     }
 
     /// @param restMillis of a group, however small
-    Rules rules(int restMillis) {
-        return bug.isEmpty() ? new RestingRules(restMillis) : new BuggyRules(bug.get(), restMillis);
+    Rules rules(int restMillis, Silence.Limits limits) {
+        return bug.isEmpty() ? new RestingRules(restMillis, limits) : new BuggyRules(bug.get(), restMillis, limits);
     }
 
     HeldAnswers<GroupResult.Answer> heldAnswers(LeaderEpoch epoch, Offset end) {
@@ -51,9 +52,16 @@ final class GroupSwitches {
 
     private static class RestingRules extends Rules {
         private final int restMillis;
+        private final Silence.Limits limits;
 
-        RestingRules(int restMillis) {
+        RestingRules(int restMillis, Silence.Limits limits) {
             this.restMillis = restMillis;
+            this.limits = limits;
+        }
+
+        @Override
+        Silence.Limits silenceLimits() {
+            return limits;
         }
 
         @Override
@@ -65,8 +73,8 @@ final class GroupSwitches {
     private static final class BuggyRules extends RestingRules {
         private final GroupBug bug;
 
-        BuggyRules(GroupBug bug, int restMillis) {
-            super(restMillis);
+        BuggyRules(GroupBug bug, int restMillis, Silence.Limits limits) {
+            super(restMillis, limits);
             this.bug = bug;
         }
 
@@ -146,8 +154,8 @@ final class GroupSwitches {
         }
 
         @Override
-        boolean isSilentTooLong(long silentMillis, MemberMetadata metadata) {
-            return bug != GroupBug.NO_SESSION_TIMEOUT && super.isSilentTooLong(silentMillis, metadata);
+        boolean isSilentTooLong(long silentMillis, int timeoutMillis) {
+            return bug != GroupBug.NO_SESSION_TIMEOUT && super.isSilentTooLong(silentMillis, timeoutMillis);
         }
 
         @Override

@@ -4,11 +4,13 @@ import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.Offset;
 import io.weirlog.coordinator.HeldAnswers;
 import io.weirlog.coordinator.RequestNumber;
+import io.weirlog.coordinator.Silence;
 import io.weirlog.coordinator.assignment.MemberId;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 
 /// A coordinator as [GroupResult] wants it to be: the machine, the log, and answers that wait.
 final class SimCoordinator {
@@ -22,6 +24,7 @@ final class SimCoordinator {
     private final HeldAnswers<GroupResult.Answer> held;
     private final Map<RequestNumber, GroupSim.Call> calls = new HashMap<>();
     private final Map<MemberId, CurrentAssignment> currents = new HashMap<>();
+    private final Map<MemberId, Silence.Overdue> inherited = new HashMap<>();
     private long answersSinceMillis;
     private long tickets;
     private long ticks;
@@ -36,6 +39,12 @@ final class SimCoordinator {
         sim.compacted(broker.log()).forEach(record -> {
             machine.replay(record);
             note(record);
+        });
+        machine.records().forEach(record -> {
+            if (record instanceof GroupRecord.SilenceChanged(var _, var member, var overdue)) {
+                sim.count("silences continued");
+                inherited.put(member, overdue);
+            }
         });
         sim.checkReplay("a compacted log", machine, broker.log());
         held = sim.switches()
@@ -102,15 +111,28 @@ final class SimCoordinator {
     }
 
     /// G4: who keeps nothing back is fenced for its silence only, and that lasts for a session of this coordinator.
+    /// A stored silence counts towards it, but the member has time to return.
     private void checkFencing(GroupRecord record) {
         if (record instanceof GroupRecord.MemberRemoved(var _, var member)) {
             var current = Objects.requireNonNull(currents.get(member));
-            var since = Math.max(answersSinceMillis, broker.silentSinceMillis(member, current));
+            long storedMillis = Optional.ofNullable(inherited.get(member))
+                    .map(one -> Math.min(
+                            one.silentMillis(), sim.plan().sessionMillis() - GroupSim.SILENCE.returnMillisMin()))
+                    .orElse(0);
+            long arrivedMillis = broker.silentSinceMillis(member, current);
+            var since = arrivedMillis > answersSinceMillis ? arrivedMillis : answersSinceMillis - storedMillis;
             if (current.revoking().isEmpty()
                     && sim.nowMillis() - since < sim.plan().sessionMillis()) {
                 throw new GroupOracle.Violation("G4: %s is fenced after %d ms, and its session is %d ms long"
                         .formatted(member, sim.nowMillis() - since, sim.plan().sessionMillis()));
             }
+            GroupOracle.require(
+                    !current.revoking().isEmpty()
+                            || sim.oracle().unansweredMillis(member)
+                                    >= sim.plan().sessionMillis()
+                            || broker != sim.leader(),
+                    "G4: %s is fenced within a session of its last heartbeat",
+                    member);
             sim.count("members fenced");
         }
     }

@@ -16,11 +16,13 @@ import io.weirlog.kafka.share.ConsumerGroups;
 import io.weirlog.metadata.access.Operation;
 import io.weirlog.metadata.access.ResourceType;
 import io.weirlog.metadata.core.Feature;
+import io.weirlog.metadata.core.SafeDefaults;
 import io.weirlog.server.listener.ServedBroker;
 import java.util.Collection;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
@@ -46,13 +48,21 @@ public final class ConsumerGroupHeartbeatHandler
 
     private final ConsumerMembers members;
     private final ConsumerGroups consumerGroups;
+    private final MemberConnections connections;
 
-    public ConsumerGroupHeartbeatHandler(ServedBroker broker, ConsumerMembers members, ConsumerGroups consumerGroups) {
+    private record Answered(GroupReply.Membership member, boolean withAssignment) {}
+
+    public ConsumerGroupHeartbeatHandler(
+            ServedBroker broker,
+            ConsumerMembers members,
+            ConsumerGroups consumerGroups,
+            MemberConnections connections) {
         super(broker, ApiKeys.CONSUMER_GROUP_HEARTBEAT, 0, 1, (data, _) -> new ConsumerGroupHeartbeatResponse(data));
         requires(Operation.READ, ResourceType.GROUP, ConsumerGroupHeartbeatRequestData::groupId);
         declares(Operation.DESCRIBE, ResourceType.TOPIC);
         this.members = members;
         this.consumerGroups = consumerGroups;
+        this.connections = connections;
     }
 
     @Override
@@ -134,7 +144,7 @@ public final class ConsumerGroupHeartbeatHandler
                         .thenApply(reply -> {
                             var joined = (GroupReply.Membership) reply;
                             members.joined(group, member, ConsumerMember.joined(metadata, joined));
-                            return response(joined, true);
+                            return new Answered(joined, true);
                         }));
     }
 
@@ -143,7 +153,7 @@ public final class ConsumerGroupHeartbeatHandler
             GroupId group,
             MemberMetadata sent,
             RequestContext context,
-            Function<MemberMetadata, CompletableFuture<ConsumerGroupHeartbeatResponseData>> call) {
+            Function<MemberMetadata, CompletableFuture<Answered>> call) {
         var metadata = sent.kafka().isEmpty()
                         && Feature.KAFKA_GROUPS.isIn(topics.image().featureLevel())
                 ? sent.with(ConsumerOptions.details(context.client()))
@@ -154,14 +164,28 @@ public final class ConsumerGroupHeartbeatHandler
                         timeouts -> {
                             var narrowed = metadata.with(members.visibleMatches.narrow(
                                     metadata.subscription(), topics.image(), context.authorizer()));
-                            return timeouts.isEmpty()
-                                    ? call.apply(narrowed)
-                                    : call.apply(narrowed.withSessionMillis(
-                                                    timeouts.get().sessionMillis()))
-                                            .thenApply(response -> response.setHeartbeatIntervalMs(
-                                                    timeouts.get().heartbeatMillis()));
+                            var timed = timeouts.map(set -> narrowed.withSessionMillis(set.sessionMillis()));
+                            return call.apply(timed.orElse(narrowed)).thenApply(answered -> {
+                                var member = answered.member();
+                                int millis = heartbeatMillis(member, timeouts);
+                                connections.heard(group, member.member(), OptionalInt.of(millis), context);
+                                return response(member, answered.withAssignment())
+                                        .setHeartbeatIntervalMs(millis);
+                            });
                         },
                         broker.dependencies().executor());
+    }
+
+    /// These members learn of a change only by their next heartbeat, so the interval decides how fast partitions move.
+    private int heartbeatMillis(GroupReply.Membership member, Optional<ConsumerGroups.Timeouts> timeouts) {
+        int millis = timeouts.map(ConsumerGroups.Timeouts::heartbeatMillis).orElse(member.heartbeatMillis());
+        if (timeouts.filter(ConsumerGroups.Timeouts::setsHeartbeat).isPresent()) {
+            return millis;
+        }
+        if (SafeDefaults.isOn(topics.image().state())) {
+            millis = (int) Math.min(millis, members.briskHeartbeatMillis());
+        }
+        return Math.min(millis, member.movingHeartbeatMillis().orElse(millis));
     }
 
     /// The member as this broker knows it, or as the group describes it if the coordinator has just moved here.
@@ -198,7 +222,7 @@ public final class ConsumerGroupHeartbeatHandler
                 : Errors.UNKNOWN_MEMBER_ID.exception("the group has no such member: join again");
     }
 
-    private CompletableFuture<ConsumerGroupHeartbeatResponseData> stay(
+    private CompletableFuture<Answered> stay(
             GroupId group,
             MemberId member,
             ConsumerMember known,
@@ -224,7 +248,7 @@ public final class ConsumerGroupHeartbeatHandler
             var now = (GroupReply.Membership) reply;
             members.answered(group, member, known.after(metadata, epoch, held, now));
             // Resend the assignment with a repeated subscription: a response may have been lost.
-            return response(now, now.epoch() != epoch || request.subscribedTopicNames() != null);
+            return new Answered(now, now.epoch() != epoch || request.subscribedTopicNames() != null);
         });
     }
 
@@ -243,8 +267,7 @@ public final class ConsumerGroupHeartbeatHandler
     private static ConsumerGroupHeartbeatResponseData response(GroupReply.Membership member, boolean withAssignment) {
         var answer = new ConsumerGroupHeartbeatResponseData()
                 .setMemberId(member.member().value())
-                .setMemberEpoch(member.epoch())
-                .setHeartbeatIntervalMs(member.heartbeatMillis());
+                .setMemberEpoch(member.epoch());
         return withAssignment ? answer.setAssignment(assignment(member.assigned())) : answer;
     }
 

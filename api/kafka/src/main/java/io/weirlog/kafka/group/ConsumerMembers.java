@@ -14,6 +14,9 @@ public final class ConsumerMembers {
     /// How long an entry is cached after its last update. The coordinator removes a silent member before that.
     private static final Duration KEPT = Duration.ofMillis(2L * GroupConfig.SESSION_MILLIS_DEFAULT);
 
+    private static final long BRISK_MILLIS_MIN = 1_000;
+    private static final long BRISK_MILLIS_PER_MEMBER = 4;
+
     private static final long ENTRY_BYTES = 1_000;
     private static final long PARTITION_BYTES = 64;
 
@@ -42,6 +45,12 @@ public final class ConsumerMembers {
                 + chars
                 + metadata.subscription().heapBytes()
                 + PARTITION_BYTES * member.held().size());
+    }
+
+    /// Returns the heartbeat interval at rest for the safe defaults. It grows with the number of members at this
+    /// broker, so that their heartbeats keep a fixed rate until they reach the usual interval.
+    long briskHeartbeatMillis() {
+        return Math.max(BRISK_MILLIS_MIN, members.size() * BRISK_MILLIS_PER_MEMBER);
     }
 
     Optional<ConsumerMember> find(GroupId group, MemberId member) {

@@ -21,6 +21,7 @@ import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
@@ -43,11 +44,13 @@ public final class JoinGroupHandler extends GroupHandler<JoinGroupRequestData, J
     private static final int SKIPS_SINCE = 9;
 
     private final ConsumerGroups consumerGroups;
+    private final MemberConnections connections;
 
-    public JoinGroupHandler(ServedBroker broker, ConsumerGroups consumerGroups) {
+    public JoinGroupHandler(ServedBroker broker, ConsumerGroups consumerGroups, MemberConnections connections) {
         super(broker, ApiKeys.JOIN_GROUP, 0, 9, JoinGroupResponse::new);
         requires(Operation.READ, ResourceType.GROUP, JoinGroupRequestData::groupId);
         this.consumerGroups = consumerGroups;
+        this.connections = connections;
     }
 
     @Override
@@ -66,6 +69,7 @@ public final class JoinGroupHandler extends GroupHandler<JoinGroupRequestData, J
         var waitMillisMax = Math.clamp(options.rebalanceMillis(), 0, REBALANCE_MILLIS_MAX) + LATE_MILLIS;
         return groups.checking(consumerGroups)
                 .await(join, context, waitMillisMax)
+                .whenComplete((_, _) -> connections.heard(join.group(), join.member(), OptionalInt.empty(), context))
                 .thenApply(reply -> Reply.of(joined(reply)));
     }
 

@@ -33,7 +33,8 @@ public final class ConsumerGroups {
     private final LongSupplier nanoTime;
     private final LogRateLimiter warnings = new LogRateLimiter(10, Duration.ofMinutes(1));
 
-    public record Timeouts(int sessionMillis, int heartbeatMillis) {}
+    /// @param setsHeartbeat whether the group's configs have the interval, which then holds at all times
+    public record Timeouts(int sessionMillis, int heartbeatMillis, boolean setsHeartbeat) {}
 
     ConsumerGroups(ShareQueues queues, NodeConfig config, LongSupplier nanoTime) {
         this.queues = queues;
@@ -101,7 +102,10 @@ public final class ConsumerGroups {
     private Timeouts timeouts(QueueSettings settings) {
         int session = Math.clamp(GroupConfigKey.CONSUMER_SESSION.number(settings), sessionMillisMin, sessionMillisMax);
         int heartbeat = GroupConfigKey.CONSUMER_HEARTBEAT.number(settings);
-        return new Timeouts(session, heartbeat < session ? heartbeat : session / 3);
+        return new Timeouts(
+                session,
+                heartbeat < session ? heartbeat : session / 3,
+                GroupConfigKey.CONSUMER_HEARTBEAT.isSet(settings));
     }
 
     /// @param patch the configs that a request changes

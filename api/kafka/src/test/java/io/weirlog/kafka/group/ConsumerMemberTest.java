@@ -12,6 +12,7 @@ import io.weirlog.coordinator.group.MemberMetadata;
 import io.weirlog.coordinator.group.Subscription;
 import java.util.NavigableSet;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.TreeSet;
 import java.util.UUID;
@@ -36,7 +37,13 @@ class ConsumerMemberTest {
 
     private static GroupReply.Membership assigned(int epoch, int... partitions) {
         return new GroupReply.Membership(
-                new MemberId("member"), epoch, partitions(partitions), partitions(), OptionalLong.empty(), 1_000);
+                new MemberId("member"),
+                epoch,
+                partitions(partitions),
+                partitions(),
+                OptionalLong.empty(),
+                1_000,
+                OptionalInt.empty());
     }
 
     @Test
@@ -115,5 +122,15 @@ class ConsumerMemberTest {
         members.joined(group, new MemberId("next"), large);
         assertEquals(Optional.empty(), members.find(group, new MemberId("former")));
         assertEquals(Optional.of(large), members.find(group, new MemberId("next")));
+    }
+
+    @Test
+    void theIntervalAtRestGrowsWithTheMembersOfTheBroker() {
+        var members = new ConsumerMembers(1 << 30);
+        assertEquals(1_000, members.briskHeartbeatMillis());
+        for (int i = 0; i < 1_000; i++) {
+            members.joined(new GroupId("group-" + i), new MemberId("member"), member);
+        }
+        assertEquals(4_000, members.briskHeartbeatMillis());
     }
 }

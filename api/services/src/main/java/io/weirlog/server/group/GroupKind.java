@@ -81,6 +81,7 @@ public final class GroupKind implements CoordinatorKind<GroupRequest, GroupReply
             case GroupRequest.Heartbeat _,
                     GroupRequest.Join _,
                     GroupRequest.Leave _,
+                    GroupRequest.Disconnected _,
                     GroupRequest.RemoveInstance _,
                     GroupRequest.FetchOffsets _,
                     GroupRequest.DescribeGroup _,

@@ -52,7 +52,8 @@ final class GroupMachineAdapter implements CoordinatorMachine<GroupRequest, Grou
                 && requested.request().bare() instanceof GroupRequest.Classic(ClassicRequest.Heartbeat _);
         var outcome = machine.step(groupEvent(event));
         logLimit(outcome, event.now());
-        return decision(outcome, isHeartbeat);
+        // G4: a heartbeat that ends a stored silence waits, or the next coordinator could continue that silence.
+        return decision(outcome, isHeartbeat && outcome.parts().isEmpty());
     }
 
     /// Most answers of Kafka's protocol have no message, so only the log can name the limit and the user.
@@ -81,9 +82,8 @@ final class GroupMachineAdapter implements CoordinatorMachine<GroupRequest, Grou
                 : Optional.empty();
     }
 
-    /// Returns whether the reply to a classic heartbeat must wait for a commit. Members of classic groups are not
-    /// stored in records, and a member learns its generation only after that is committed. So neither a success nor
-    /// a request to rejoin has to wait.
+    /// Returns whether the reply to a classic heartbeat must wait for a commit. A member learns its generation
+    /// and its assignment only after they are committed. So neither a success nor a request to rejoin has to wait.
     private static boolean restsOnRecords(GroupReply reply) {
         return !(reply instanceof GroupReply.Done
                 || (reply instanceof GroupReply.Refused refused && refused.reason() == GroupError.REBALANCING));

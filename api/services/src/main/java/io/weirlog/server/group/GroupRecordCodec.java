@@ -5,6 +5,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.weirlog.common.InvariantViolation;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.coordinator.KeyedRecord;
+import io.weirlog.coordinator.Silence;
 import io.weirlog.coordinator.assignment.AssignorKind;
 import io.weirlog.coordinator.assignment.MemberId;
 import io.weirlog.coordinator.group.CommittedOffset;
@@ -30,6 +31,7 @@ import io.weirlog.storage.v1.GroupOffsetRecord;
 import io.weirlog.storage.v1.GroupPendingOffsetKeyRecord;
 import io.weirlog.storage.v1.GroupPendingOffsetRecord;
 import io.weirlog.storage.v1.GroupSelfKeyRecord;
+import io.weirlog.storage.v1.GroupSilenceRecord;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -57,6 +59,14 @@ public final class GroupRecordCodec {
             case GroupRecord.CurrentChanged(var _, var member, var current) ->
                 encoded(key.setCurrent(key(member)), GroupPartitions.current(current));
             case GroupRecord.CurrentRemoved(var _, var member) -> tombstone(key.setCurrent(key(member)));
+            case GroupRecord.ClassicChanged classic -> encoded(key.setClassic(self()), ClassicValues.encode(classic));
+            case GroupRecord.ClassicRemoved _ -> tombstone(key.setClassic(self()));
+            case GroupRecord.ClassicMemberChanged changed ->
+                encoded(key.setClassicMember(key(changed.member())), ClassicValues.encode(changed));
+            case GroupRecord.ClassicMemberRemoved(var _, var member) -> tombstone(key.setClassicMember(key(member)));
+            case GroupRecord.SilenceChanged(var _, var member, var overdue) ->
+                encoded(key.setSilence(key(member)), value(overdue));
+            case GroupRecord.SilenceRemoved(var _, var member) -> tombstone(key.setSilence(key(member)));
             case GroupRecord.OffsetCommitted(var _, var partition, var offset) ->
                 encoded(key.setOffset(key(partition)), value(offset));
             case GroupRecord.OffsetRemoved(var _, var partition) -> tombstone(key.setOffset(key(partition)));
@@ -97,6 +107,11 @@ public final class GroupRecordCodec {
             case TARGET -> new GroupRecord.TargetChanged(group, member(key.getTarget()), GroupPartitions.target(value));
             case CURRENT ->
                 new GroupRecord.CurrentChanged(group, member(key.getCurrent()), GroupPartitions.current(value));
+            case CLASSIC -> ClassicValues.group(group, value);
+            case CLASSIC_MEMBER -> ClassicValues.member(group, member(key.getClassicMember()), value);
+            case SILENCE ->
+                new GroupRecord.SilenceChanged(
+                        group, member(key.getSilence()), overdue(GroupSilenceRecord.parseFrom(value)));
             case OFFSET ->
                 new GroupRecord.OffsetCommitted(
                         group, partition(key.getOffset()), offset(GroupOffsetRecord.parseFrom(value)));
@@ -116,6 +131,9 @@ public final class GroupRecordCodec {
             case MEMBER -> new GroupRecord.MemberRemoved(group, member(key.getMember()));
             case TARGET -> new GroupRecord.TargetRemoved(group, member(key.getTarget()));
             case CURRENT -> new GroupRecord.CurrentRemoved(group, member(key.getCurrent()));
+            case CLASSIC -> new GroupRecord.ClassicRemoved(group);
+            case CLASSIC_MEMBER -> new GroupRecord.ClassicMemberRemoved(group, member(key.getClassicMember()));
+            case SILENCE -> new GroupRecord.SilenceRemoved(group, member(key.getSilence()));
             case OFFSET -> new GroupRecord.OffsetRemoved(group, partition(key.getOffset()));
             case KEPT_OFFSET -> new GroupRecord.KeptRemoved(group, partition(key.getKeptOffset()));
             case PENDING_OFFSET -> {
@@ -289,6 +307,17 @@ public final class GroupRecordCodec {
                                 kafka.getReleased(),
                                 kafka.getClassicProtocolsList(),
                                 kafka.getAbstains())));
+    }
+
+    private static GroupSilenceRecord value(Silence.Overdue overdue) {
+        return GroupSilenceRecord.newBuilder()
+                .setSilentMillis(overdue.silentMillis())
+                .setHeartbeatMillis(overdue.heartbeatMillis())
+                .build();
+    }
+
+    private static Silence.Overdue overdue(GroupSilenceRecord record) {
+        return new Silence.Overdue(record.getSilentMillis(), record.getHeartbeatMillis());
     }
 
     private static GroupOffsetRecord value(CommittedOffset offset) {

@@ -61,6 +61,7 @@ public final class LocalGroups {
             case GroupRequest.Join join -> ask(join.group(), request);
             case GroupRequest.Heartbeat heartbeat -> ask(heartbeat.group(), request);
             case GroupRequest.Leave leave -> ask(leave.group(), request);
+            case GroupRequest.Disconnected closed -> ask(closed.group(), request);
             case GroupRequest.RemoveInstance remove -> ask(remove.group(), request);
             case GroupRequest.CommitOffsets commit -> ask(commit.group(), request);
             case GroupRequest.FetchOffsets fetch -> ask(fetch.group(), request);

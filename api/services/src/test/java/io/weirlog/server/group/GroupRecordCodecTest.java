@@ -6,8 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import com.google.protobuf.ByteString;
 import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
+import io.weirlog.coordinator.Silence;
 import io.weirlog.coordinator.assignment.AssignorKind;
 import io.weirlog.coordinator.assignment.MemberId;
+import io.weirlog.coordinator.group.ClassicMetadata;
 import io.weirlog.coordinator.group.CommittedOffset;
 import io.weirlog.coordinator.group.CurrentAssignment;
 import io.weirlog.coordinator.group.GroupId;
@@ -17,6 +19,7 @@ import io.weirlog.coordinator.group.InstanceId;
 import io.weirlog.coordinator.group.KafkaMember;
 import io.weirlog.coordinator.group.LastTransaction;
 import io.weirlog.coordinator.group.MemberMetadata;
+import io.weirlog.coordinator.group.OpaqueBytes;
 import io.weirlog.coordinator.group.PendingOffset;
 import io.weirlog.coordinator.group.Subscription;
 import io.weirlog.metadata.codec.MalformedRecordException;
@@ -27,6 +30,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Random;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
@@ -289,5 +293,42 @@ class GroupRecordCodecTest {
             var encoded = GroupRecordCodec.encode(record);
             assertEquals(record, GroupRecordCodec.decode(encoded.key(), encoded.value()));
         }
+    }
+
+    @Test
+    void classicGroupsAndSilencesHaveFixedBytes() throws MalformedRecordException {
+        var classic = new GroupRecord.ClassicChanged(GROUP, "range", Optional.of(MEMBER), true);
+        var leaderless = new GroupRecord.ClassicChanged(GROUP, "range", Optional.empty(), false);
+        var protocol = new ClassicMetadata.Protocol("range", OpaqueBytes.of(new byte[] {1, 2}));
+        var metadata = new ClassicMetadata(
+                Optional.of(new InstanceId("i")),
+                "c",
+                "h",
+                45_000,
+                -1,
+                "consumer",
+                List.of(protocol),
+                Set.of("b", "a"));
+        var member =
+                new GroupRecord.ClassicMemberChanged(GROUP, MEMBER, metadata, OpaqueBytes.of(new byte[] {3}), true);
+        var silence = new GroupRecord.SilenceChanged(GROUP, MEMBER, new Silence.Overdue(6_000, 3_000));
+        var group = "0a0772656164657273";
+        assertBytes(group + "5200", "0a0572616e676512036d2d311801", classic, new GroupRecord.ClassicRemoved(GROUP));
+        assertBytes(group + "5200", "0a0572616e6765", leaderless, new GroupRecord.ClassicRemoved(GROUP));
+        assertBytes(
+                group + "5a050a036d2d31",
+                "0a01691201631a016820c8df0228013208636f6e73756d65723a0b0a0572616e6765120201024201614201624a01035001",
+                member,
+                new GroupRecord.ClassicMemberRemoved(GROUP, MEMBER));
+        assertBytes(group + "62050a036d2d31", "08f02e10b817", silence, new GroupRecord.SilenceRemoved(GROUP, MEMBER));
+    }
+
+    private static void assertBytes(String key, String value, GroupRecord record, GroupRecord tombstone)
+            throws MalformedRecordException {
+        assertKey(key, record, tombstone);
+        assertEquals(Optional.of(hex(value)), GroupRecordCodec.encode(record).value());
+        assertEquals(Optional.empty(), GroupRecordCodec.encode(tombstone).value());
+        assertEquals(record, GroupRecordCodec.decode(hex(key), Optional.of(hex(value))));
+        assertEquals(tombstone, GroupRecordCodec.decode(hex(key), Optional.empty()));
     }
 }
