@@ -72,7 +72,7 @@ final class OpenPort implements AutoCloseable {
     /// Opens a port that does not serve yet.
     OpenPort(Throttle throttle, KafkaListener.Timing timing, int connectionsMax, List<StubHandler> rows)
             throws IOException {
-        var limits = new NodeConfig.ClientLimits(connectionsMax, connectionsMax, 1000, 100);
+        var limits = new NodeConfig.ClientLimits(connectionsMax, connectionsMax, 1000, 100, Duration.ofSeconds(30));
         var apis = new HandlerRegistry(
                 List.copyOf(rows),
                 new HandlerRegistry.Identity("cluster", 1),

@@ -307,11 +307,13 @@ public record NodeConfig(
     /// @param connectionsPerAddressMax the open connections from one address
     /// @param callsPerAddressMax calls that the clients at one address may have open, streams among them
     /// @param requestMemoryPercentPerAddress one address's share of the request memory; 100: no limit
+    /// @param silenceMax how long a gRPC connection stays open without a sign of its client
     public record ClientLimits(
             int connectionsMax,
             int connectionsPerAddressMax,
             int callsPerAddressMax,
-            int requestMemoryPercentPerAddress) {}
+            int requestMemoryPercentPerAddress,
+            Duration silenceMax) {}
 
     /// The settings of a broker's partition logs.
     ///

@@ -268,7 +268,8 @@ public final class NodeConfigLoader {
                         value(settings, RequestKeys.CLIENT_MAX_CONNECTIONS),
                         value(settings, RequestKeys.CLIENT_MAX_CONNECTIONS_PER_ADDRESS),
                         value(settings, RequestKeys.CLIENT_MAX_CALLS_PER_ADDRESS),
-                        value(settings, RequestKeys.REQUEST_MEMORY_PERCENT_PER_ADDRESS)));
+                        value(settings, RequestKeys.REQUEST_MEMORY_PERCENT_PER_ADDRESS),
+                        value(settings, RequestKeys.CLIENT_SILENCE_TIMEOUT)));
         return new NodeConfig(
                 new BrokerId(value(settings, NodeKeys.NODE_ID)),
                 value(settings, NodeKeys.ROLES),

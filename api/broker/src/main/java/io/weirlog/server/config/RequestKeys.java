@@ -144,6 +144,12 @@ public final class RequestKeys {
             "10000",
             "How many calls, streams included, clients at one address may have open. Further calls get OVERLOADED."
                     + " Clients behind one proxy share an address.");
+    public static final ConfigKey<Duration> CLIENT_SILENCE_TIMEOUT = KEYS.key(
+            "client.silence.timeout",
+            ConfigTypes.duration(Duration.ofSeconds(3), Duration.ofHours(1)),
+            "30s",
+            "How long a gRPC client may be silent before its connection closes, which ends its memberships and stops"
+                    + " extending its leases. The broker pings it after a third of this time.");
     public static final ConfigKey<Duration> SHUTDOWN_GRACE = KEYS.key(
             "shutdown.grace",
             ConfigTypes.duration(Duration.ZERO, Duration.ofHours(1)),

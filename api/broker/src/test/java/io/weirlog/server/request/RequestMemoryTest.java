@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.weirlog.server.config.NodeConfig;
 import io.weirlog.server.request.RequestMemory.Room;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -18,8 +19,8 @@ class RequestMemoryTest {
     private static final Optional<ClientIdentity> NOBODY = Optional.empty();
 
     private static RequestMemory memory(int percent) {
-        var limits =
-                new NodeConfig.Limits(1, LARGEST, MEMORY, 1, 1, 1, 0, new NodeConfig.ClientLimits(1, 1, 1, percent));
+        var limits = new NodeConfig.Limits(
+                1, LARGEST, MEMORY, 1, 1, 1, 0, new NodeConfig.ClientLimits(1, 1, 1, percent, Duration.ofSeconds(30)));
         return new RequestMemory(MEMORY, limits.requestMemoryBytesPerAddress());
     }
 

@@ -45,10 +45,6 @@ public final class GrpcListener implements ClientListener {
     /// Room in a message for everything that is not the batch.
     private static final int ENVELOPE_BYTES = 64 * 1024;
 
-    /// The idle time before a keepalive ping. A vanished client keeps its partitions until its connection closes.
-    private static final int CLIENT_ASKED_AFTER_SECONDS = 10;
-    /// The keepalive timeout. It allows a slow link to deliver the data queued ahead of the ping.
-    private static final int CLIENT_ANSWER_SECONDS_MAX = 20;
     /// A connection may open this many calls beyond its address's limit, so that they are refused with a reason. The
     /// client queues any further calls until others end.
     private static final int REFUSED_CALLS_MAX = 100;
@@ -81,6 +77,8 @@ public final class GrpcListener implements ClientListener {
             Executor executor)
             throws IOException {
         this.streams = streams;
+        // The answer to a ping gets most of the time, because a slow link must first deliver the data ahead of it.
+        var silenceMillis = limits.clients().silenceMax().toMillis();
         var builder = threads.serve(NettyServerBuilder.forAddress(address, security))
                 .executor(executor)
                 .callExecutor(new ByMethod())
@@ -94,8 +92,8 @@ public final class GrpcListener implements ClientListener {
                 .flowControlWindow(ReceiveWindows.BYTES_MIN)
                 .permitKeepAliveTime(10, TimeUnit.SECONDS)
                 .permitKeepAliveWithoutCalls(true)
-                .keepAliveTime(CLIENT_ASKED_AFTER_SECONDS, TimeUnit.SECONDS)
-                .keepAliveTimeout(CLIENT_ANSWER_SECONDS_MAX, TimeUnit.SECONDS);
+                .keepAliveTime(silenceMillis / 3, TimeUnit.MILLISECONDS)
+                .keepAliveTimeout(silenceMillis - silenceMillis / 3, TimeUnit.MILLISECONDS);
         var readable = new RequestDecoder(FixedPool.HEAP_BYTES);
         for (var service :
                 List.of(health.getHealthService(), ProtoReflectionServiceV1.newInstance(), olderReflection())) {

@@ -81,7 +81,7 @@ class InboundRequestLimiterTest {
     private final CompletableFuture<UnreadAnswers> endedUnread = new CompletableFuture<>();
     private final SimpleMeterRegistry registry = new SimpleMeterRegistry();
     private final ClientConnections connections =
-            new ClientConnections(new NodeConfig.ClientLimits(100, 100, 100, 50), registry);
+            new ClientConnections(new NodeConfig.ClientLimits(100, 100, 100, 50, Duration.ofSeconds(30)), registry);
     private final List<AutoCloseable> open = new ArrayList<>();
 
     @AfterEach
