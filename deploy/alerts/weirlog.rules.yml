@@ -87,6 +87,15 @@ groups:
           explain: weirlog explain cluster
           runbook: docs/metrics.md#weirlogbrokersfenced
 
+      - alert: WeirlogBrokerDemoted
+        expr: max by (cluster) (weirlog_cluster_brokers_demoted) > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: 'a broker is slow, or a link between two brokers is broken'
+          explain: weirlog explain cluster
+          runbook: docs/metrics.md#weirlogbrokerdemoted
+
       - alert: WeirlogVersionsDiffer
         expr: count by (cluster) (count by (cluster, version) (weirlog_version)) > 1
         for: 1h

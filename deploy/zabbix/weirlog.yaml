@@ -79,6 +79,25 @@ zabbix_export:
               priority: WARNING
               description: 'To see the cause: weirlog explain cluster. What to do: docs/metrics.md#weirlogbrokersfenced'
               tags: [{tag: alert, value: WeirlogBrokersFenced}]
+        - uuid: 4f367f6ac8c84c85b1c38c4a3d9f0151
+          name: 'Demoted brokers'
+          key: weirlog.cluster.brokers.demoted
+          type: DEPENDENT
+          delay: '0'
+          value_type: FLOAT
+          master_item: {key: weirlog.metrics}
+          preprocessing:
+            - type: PROMETHEUS_PATTERN
+              parameters: ['weirlog_cluster_brokers_demoted', value, '']
+              error_handler: DISCARD_VALUE
+          tags: [{tag: component, value: cluster}]
+          triggers:
+            - uuid: dcd1304656e949d28f8a24a187ad940e
+              name: 'Weirlog: a broker is slow, or a link between two brokers is broken'
+              expression: 'min(/Weirlog by HTTP/weirlog.cluster.brokers.demoted,1m)>0'
+              priority: WARNING
+              description: 'To see the cause: weirlog explain cluster. What to do: docs/metrics.md#weirlogbrokerdemoted'
+              tags: [{tag: alert, value: WeirlogBrokerDemoted}]
         - uuid: 669a9639fc5749e3a70c8561b51686b1
           name: 'Partitions of the cluster'
           key: weirlog.cluster.partitions

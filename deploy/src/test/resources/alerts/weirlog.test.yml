@@ -218,6 +218,17 @@ tests:
       - expr: 'count(ALERTS{alertname="WeirlogBrokersFenced",alertstate="firing"})'
         eval_time: 7m
         exp_samples: [{labels: '{}', value: 1}]
+  # A link breaks for a moment, and later for good.
+  - interval: 1m
+    input_series:
+      - {series: 'weirlog_cluster_brokers_demoted{instance="i1",node="1"}', values: '0 1 0 1x10'}
+    promql_expr_test:
+      - expr: 'count(ALERTS{alertname="WeirlogBrokerDemoted",alertstate="firing"})'
+        eval_time: 2m
+        exp_samples: []
+      - expr: 'count(ALERTS{alertname="WeirlogBrokerDemoted",alertstate="firing"})'
+        eval_time: 5m
+        exp_samples: [{labels: '{}', value: 1}]
   # An upgrade stops half-way.
   - interval: 1m
     input_series:

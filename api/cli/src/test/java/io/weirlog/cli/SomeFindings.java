@@ -77,6 +77,8 @@ final class SomeFindings {
                 new ClusterFinding.SilentControllers(List.of(1), 3),
                 new ClusterFinding.OutOfService(BROKER, Optional.empty(), 5),
                 new ClusterFinding.Silent(BROKER),
+                new ClusterFinding.LinkLate(new BrokerId(7), BROKER, "node-1:7172", true, 9_000, "Connection refused"),
+                new ClusterFinding.Demoted(BROKER),
                 new ArchiveFinding.StoreFails(BROKER, "the bucket does not exist", Optional.empty()),
                 new ArchiveFinding.Behind(topic, 1, Duration.ofHours(1), ""),
                 new ArchiveFinding.FolderTaken("another history has written to the folder"),

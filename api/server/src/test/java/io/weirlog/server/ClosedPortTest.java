@@ -7,14 +7,17 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.weirlog.server.config.NodeKeys;
 import io.weirlog.server.config.StorageKeys;
 import io.weirlog.server.fixture.TestCluster;
+import io.weirlog.server.fixture.TestLinks;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.testing.LossyProxy;
 import io.weirlog.v1.CreateTopicRequest;
+import io.weirlog.v1.DescribeClusterRequest;
 import io.weirlog.v1.Replicas;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -22,7 +25,7 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A broker sends heartbeats, but the other brokers get no answers from its port.
+/// A node can call the others, but they get no answers from its internal port.
 @Timeout(180)
 @EnabledOnOs(value = OS.LINUX, disabledReason = "only Linux has loopback addresses beside 127.0.0.1")
 @Tag("slow")
@@ -34,6 +37,7 @@ class ClosedPortTest {
     void itLosesItsLeadershipsUntilItAnswersAgain(@TempDir Path folder) throws Exception {
         var cluster = new TestCluster(folder, 3, 1)
                 .with(StorageKeys.REPLICA_LAG_TIME_MAX_MS, "600000")
+                .with(NodeKeys.HTTP_PORT, "0")
                 .with(CLOSED, NodeKeys.INTERNAL_HOST, "127.0.0.1")
                 .with(CLOSED, NodeKeys.INTERNAL_ADVERTISED_HOST, PROXY_HOST);
         int port = cluster.config(CLOSED).network().internalPort();
@@ -50,14 +54,46 @@ class ClosedPortTest {
             await(() -> roles(node, "led").equals("1 leads [1, 3]"));
             await(() -> roles(node, "idle").equals("1 leads [1, 3]"));
             await(() -> roles(node, "pair").equals("1 leads [2, 1]"));
-            assertTrue(node.appendToLeader("led", 0, "a").getFirst().hasAppended());
-            assertTrue(node.appendToLeader("pair", 0, "a").getFirst().hasAppended());
+            await(() -> node.append("led", 0, "a").getFirst().hasAppended());
+            await(() -> node.append("pair", 0, "a").getFirst().hasAppended());
+            var health = node.client().admin().checkHealth().toString();
+            assertTrue(health.contains("from broker 3 to broker 2 at " + PROXY_HOST + ":" + port), health);
+            assertTrue(health.contains("DEMOTED_BROKERS"), health);
+            assertEquals(1, node.samples("weirlog_links_broken", "").sum());
+            assertEquals(1, node.samples("weirlog_cluster_brokers_demoted", "").sum());
             assertEquals("1 leads [1, 3]", roles(node, "idle"));
 
             proxy.cut();
 
             await(() -> roles(node, "idle").equals("1 leads [1, 2, 3]"));
         }
+    }
+
+    @Test
+    void anActiveControllerThatNobodyCanCallHandsOver(@TempDir Path folder) throws Exception {
+        var cluster = new TestCluster(folder, 3, 3).with(StorageKeys.REPLICA_LAG_TIME_MAX_MS, "600000");
+        try (var links = new TestLinks(cluster, 3);
+                cluster) {
+            cluster.startAll();
+            var found = new AtomicInteger();
+            await(() -> found.updateAndGet(_ -> activeController(cluster.node(1))) != 0);
+            int closed = found.get();
+            int next = closed % 3 + 1;
+            var node = cluster.node(next);
+            create(node, "led", closed, next, next % 3 + 1);
+
+            links.closePort(closed);
+
+            await(() -> roles(node, "led").endsWith(" leads " + List.of(next, next % 3 + 1)));
+            await(() -> node.append("led", 0, "a").getFirst().hasAppended());
+            links.heal();
+        }
+    }
+
+    private static int activeController(TestNode node) {
+        return node.cluster()
+                .describeCluster(DescribeClusterRequest.getDefaultInstance())
+                .getActiveControllerId();
     }
 
     private static void create(TestNode node, String topic, Integer... replicas) {

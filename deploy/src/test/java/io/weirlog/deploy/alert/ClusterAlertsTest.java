@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("side-by-side")
 class ClusterAlertsTest implements Watched {
     private static final int NODES = 3;
+    private static final int STALLS_MAX = 120;
     private static final String LOSSY = "lossy";
 
     @TempDir
@@ -81,6 +83,19 @@ class ClusterAlertsTest implements Watched {
     })
     void aNodeIsKilled() throws Exception {
         cluster.kill(3);
+    }
+
+    /// The demotion outlasts the fault by some seconds.
+    @Fires("WeirlogBrokerDemoted")
+    void aNodeRunsOnlyNowAndThen() throws Exception {
+        var alerts = Set.of("WeirlogBrokerDemoted");
+        boolean told = false;
+        for (var times = 0; times < STALLS_MAX && !told; times++) {
+            cluster.pause(3);
+            told = prometheus().tells(alerts, Duration.ofMillis(700));
+            cluster.resume(3);
+            told |= prometheus().tells(alerts, Duration.ofMillis(200));
+        }
     }
 
     @Fires("WeirlogNoActiveController")

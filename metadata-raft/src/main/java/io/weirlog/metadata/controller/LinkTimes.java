@@ -5,7 +5,7 @@ package io.weirlog.metadata.controller;
 ///
 /// @param sessionMillis `broker.session.timeout.ms`
 public record LinkTimes(long sessionMillis) {
-    private static final long SESSION_MILLIS_MIN = 3_000;
+    private static final long SESSION_MILLIS_MIN = LinkDelay.BROKEN_MILLIS_MIN * 6 / 5;
 
     public LinkTimes {
         sessionMillis = Math.max(sessionMillis, SESSION_MILLIS_MIN);

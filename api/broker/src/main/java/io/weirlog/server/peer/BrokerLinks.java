@@ -8,6 +8,7 @@ import io.grpc.stub.StreamObserver;
 import io.weirlog.common.BrokerEpoch;
 import io.weirlog.common.BrokerId;
 import io.weirlog.internal.v1.LinkServiceGrpc;
+import io.weirlog.internal.v1.LinkVitals;
 import io.weirlog.internal.v1.ProbeRequest;
 import io.weirlog.internal.v1.ProbeResponse;
 import io.weirlog.metadata.MetadataImage;
@@ -15,6 +16,7 @@ import io.weirlog.metadata.MetadataListener;
 import io.weirlog.metadata.controller.Demotion;
 import io.weirlog.metadata.controller.LinkDelay;
 import io.weirlog.metadata.controller.LinkReport;
+import io.weirlog.metadata.controller.LinkTimes;
 import io.weirlog.metadata.core.Feature;
 import io.weirlog.metadata.image.Endpoint;
 import io.weirlog.scheduler.Scheduler;
@@ -43,16 +45,28 @@ public final class BrokerLinks implements MetadataListener, AutoCloseable {
     private final NodeIdentity identity;
     private final NodeConnections connections;
     private final Verdicts verdicts;
+    private final LinkTimes times;
+    private final Runnable unreachable;
     private final ScheduledFuture<?> ticks;
     /// Guarded by this object.
     private final LinkWatch watch = new LinkWatch(nowMillis());
 
     private volatile MetadataImage image = MetadataImage.EMPTY;
     private volatile Optional<Demotion> demotion = Optional.empty();
+    /// When `unreachable` may run again. Only the timer uses it.
+    private long nextAlarmMillis = nowMillis();
 
     /// @param timer runs short tasks
+    /// @param unreachable runs now and then while most other brokers cannot call this one. It must not block
     public BrokerLinks(
-            NodeIdentity identity, NodeConnections connections, Verdicts verdicts, ScheduledExecutorService timer) {
+            NodeIdentity identity,
+            NodeConnections connections,
+            Verdicts verdicts,
+            LinkTimes times,
+            ScheduledExecutorService timer,
+            Runnable unreachable) {
+        this.times = times;
+        this.unreachable = unreachable;
         this.identity = identity;
         this.connections = connections;
         this.verdicts = verdicts;
@@ -72,16 +86,25 @@ public final class BrokerLinks implements MetadataListener, AutoCloseable {
 
     private synchronized ProbeResponse answer(ProbeRequest request) {
         identity.require(request.getCaller());
-        watch.calledBy(nowMillis(), new BrokerId(request.getCaller().getFromNodeId()));
-        return ProbeResponse.getDefaultInstance();
+        var caller = new BrokerId(request.getCaller().getFromNodeId());
+        watch.calledBy(nowMillis(), caller);
+        return ProbeResponse.newBuilder()
+                .setWaitMillis(watch.waitMillis(nowMillis(), caller))
+                .build();
     }
 
     private void tick() {
         var known = image;
         var others = others(known);
         List<LinkWatch.Probe> due;
+        boolean isUnreachable;
         synchronized (this) {
             due = watch.tick(nowMillis(), others);
+            isUnreachable = watch.isUnreachable(nowMillis(), times.freshMillis());
+        }
+        if (isUnreachable && nowMillis() >= nextAlarmMillis) {
+            nextAlarmMillis = nowMillis() + times.freshMillis();
+            unreachable.run();
         }
         due.forEach(probe -> send(probe, address(known, probe.to()).orElseThrow()));
     }
@@ -124,18 +147,21 @@ public final class BrokerLinks implements MetadataListener, AutoCloseable {
 
     private final class Answer implements StreamObserver<ProbeResponse> {
         private final LinkWatch.Probe probe;
+        private long reverseWaitMillis;
 
         Answer(LinkWatch.Probe probe) {
             this.probe = probe;
         }
 
         @Override
-        public void onNext(ProbeResponse response) {}
+        public void onNext(ProbeResponse response) {
+            reverseWaitMillis = response.getWaitMillis();
+        }
 
         @Override
         public void onCompleted() {
             synchronized (BrokerLinks.this) {
-                watch.answered(nowMillis(), probe);
+                watch.answered(nowMillis(), probe, reverseWaitMillis);
             }
         }
 
@@ -172,6 +198,26 @@ public final class BrokerLinks implements MetadataListener, AutoCloseable {
         return watch.delays(nowMillis());
     }
 
+    /// Returns the broken and slow links of this broker, and the demoted broker, for health checks and metrics.
+    public synchronized LinkVitals vitals() {
+        var vitals = LinkVitals.newBuilder();
+        demotion().ifPresent(told -> vitals.setDemotedBrokerId(told.broker().value()));
+        for (var delay : delays()) {
+            boolean broken = delay.waitMillis() >= times.brokenMillis();
+            if (broken || delay.usualMillis() >= times.slowMillis()) {
+                vitals.addLinksBuilder()
+                        .setBrokerId(delay.to().value())
+                        .setAddress(address(image, delay.to())
+                                .map(Endpoint::toString)
+                                .orElse(""))
+                        .setBroken(broken)
+                        .setWaitMillis(broken ? delay.waitMillis() : delay.usualMillis())
+                        .setError(watch.error(delay.to()).orElse(""));
+            }
+        }
+        return vitals.build();
+    }
+
     /// Receives the active controller's verdict.
     public void demote(Optional<Demotion> verdict) {
         demotion = verdict;
@@ -179,7 +225,7 @@ public final class BrokerLinks implements MetadataListener, AutoCloseable {
     }
 
     /// Returns the active controller's last verdict, unless it has expired.
-    public Optional<Demotion> demotion() {
+    private Optional<Demotion> demotion() {
         return demotion.filter(told -> verdicts.current().demoted().contains(told.broker()));
     }
 

@@ -51,6 +51,8 @@ final class LinkWatch {
         long sentMillis;
         long answeredMillis;
         long calledMillis;
+        /// The other broker's wait for this one, as of its last answer.
+        long reverseWaitMillis;
 
         Link(BrokerEpoch epoch, long nowMillis) {
             this.epoch = epoch;
@@ -110,7 +112,8 @@ final class LinkWatch {
         return probe;
     }
 
-    void answered(long nowMillis, Probe probe) {
+    /// @param reverseWaitMillis the other broker's [#waitMillis] for this one
+    void answered(long nowMillis, Probe probe, long reverseWaitMillis) {
         awaiting(probe).ifPresent(link -> {
             long own = ownMillis(nowMillis);
             long waited = own - link.waitingSinceMillis.orElse(own);
@@ -121,6 +124,7 @@ final class LinkWatch {
             link.waitingSinceMillis = OptionalLong.empty();
             link.error = Optional.empty();
             link.answeredMillis = own;
+            link.reverseWaitMillis = reverseWaitMillis;
         });
     }
 
@@ -144,14 +148,32 @@ final class LinkWatch {
         link(broker).ifPresent(link -> link.calledMillis = ownMillis(nowMillis));
     }
 
+    /// Returns how long this broker has been waiting for an answer from that one.
+    long waitMillis(long nowMillis, BrokerId broker) {
+        long own = ownMillis(nowMillis);
+        return link(broker)
+                .map(link -> own - link.waitingSinceMillis.orElse(own))
+                .orElse(0L);
+    }
+
+    /// Whether most other brokers answer this one, and say that they wait for it, although none of their probes has
+    /// arrived for this long.
+    boolean isUnreachable(long nowMillis, long silenceMillis) {
+        long own = ownMillis(nowMillis);
+        long waiting = links.values().stream()
+                .filter(link -> own - link.answeredMillis < silenceMillis && own - link.calledMillis >= silenceMillis)
+                .filter(link -> link.reverseWaitMillis >= INTERVAL_MILLIS)
+                .count();
+        return 2 * waiting > links.size();
+    }
+
     /// Returns the links whose delay is worth reporting.
     List<LinkDelay> delays(long nowMillis) {
-        long own = ownMillis(nowMillis);
         return links.entrySet().stream()
                 .map(link -> new LinkDelay(
                         link.getKey(),
                         link.getValue().epoch,
-                        own - link.getValue().waitingSinceMillis.orElse(own),
+                        waitMillis(nowMillis, link.getKey()),
                         link.getValue().usualMillis()))
                 .filter(delay -> Math.max(delay.waitMillis(), delay.usualMillis()) >= LinkDelay.REPORTED_MILLIS_MIN)
                 .toList();

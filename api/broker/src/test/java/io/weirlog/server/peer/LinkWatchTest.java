@@ -1,6 +1,7 @@
 package io.weirlog.server.peer;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.common.BrokerEpoch;
@@ -25,6 +26,7 @@ class LinkWatchTest {
     private final Map<BrokerId, BrokerEpoch> others = new TreeMap<>(Map.of(OTHER, EPOCH));
     private final List<LinkWatch.Probe> inFlight = new ArrayList<>();
     private long nowMillis;
+    private long reverseWaitMillis;
     private int sent;
 
     /// @param answers the times at which the other brokers run
@@ -35,7 +37,7 @@ class LinkWatchTest {
             sent += probes.size();
             inFlight.addAll(probes);
             if (answers.test(nowMillis)) {
-                inFlight.forEach(probe -> watch.answered(nowMillis, probe));
+                inFlight.forEach(probe -> watch.answered(nowMillis, probe, reverseWaitMillis));
                 inFlight.clear();
             }
         }
@@ -79,6 +81,25 @@ class LinkWatchTest {
     }
 
     @Test
+    void aBrokerIsUnreachableIfMostOthersWaitForItAndTheirProbesDoNotArrive() {
+        var third = new BrokerId(3);
+        others.put(third, EPOCH);
+        run(3_000, _ -> true);
+        assertFalse(watch.isUnreachable(nowMillis, 1_500), "the others do not try");
+
+        reverseWaitMillis = 2_000;
+        run(500, _ -> true);
+        assertTrue(watch.isUnreachable(nowMillis, 1_500));
+
+        watch.calledBy(nowMillis, third);
+        run(1_400, _ -> true);
+        assertFalse(watch.isUnreachable(nowMillis, 1_500));
+
+        run(2_000, _ -> false);
+        assertFalse(watch.isUnreachable(nowMillis, 1_500), "the others may be dead");
+    }
+
+    @Test
     void theOwnPauseDoesNotCount() {
         run(100, _ -> false);
         nowMillis += 60_000;
@@ -105,7 +126,7 @@ class LinkWatchTest {
         var old = inFlight.removeFirst();
         others.put(OTHER, new BrokerEpoch(8));
         run(300, _ -> false);
-        watch.answered(nowMillis, old);
+        watch.answered(nowMillis, old, 0);
 
         assertEquals(new LinkDelay(OTHER, new BrokerEpoch(8), 200, 0), delay());
     }

@@ -22,6 +22,7 @@ public final class AppendCauses {
         snapshot.name(id).ifPresent(name -> findings.addAll(QuotaCauses.of(snapshot, name.topic())));
         var partition = PartitionCauses.of(snapshot, id);
         partition.stream().filter(AppendCauses::refuses).forEach(findings::add);
+        findings.addAll(LinkCauses.ofPartitions(snapshot, snapshot.image().partition(id).stream()));
         findings.addAll(SetupCauses.ofLeaders(snapshot.image(), snapshot.image().partition(id).stream()));
         snapshot.name(id).ifPresent(name -> {
             for (var report : snapshot.answers().reports()) {

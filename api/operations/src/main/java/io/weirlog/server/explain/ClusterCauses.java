@@ -33,14 +33,12 @@ public final class ClusterCauses {
         reports.forEach(report -> findings.addAll(failed(report)));
         reports.forEach(report -> findings.addAll(late(report)));
         reports.forEach(report -> findings.addAll(full(report)));
+        findings.addAll(LinkCauses.of(snapshot));
         reports.forEach(report -> loading(report, now).ifPresent(findings::add));
         reports.forEach(report -> findings.addAll(VitalCauses.of(report)));
         findings.addAll(VitalCauses.restarts(snapshot.times()));
-        snapshot.answers().silent().stream()
-                .filter(broker -> snapshot.image()
-                        .broker(broker)
-                        .filter(BrokerImage::fenced)
-                        .isEmpty())
+        snapshot.silentInService().stream()
+                .filter(broker -> !LinkCauses.explainsSilenceOf(snapshot, broker))
                 .forEach(broker -> findings.add(new ClusterFinding.Silent(broker)));
         snapshot.flapping().forEach((broker, count) -> findings.add(new ClusterFinding.ReplicasFlap(broker, count)));
         var lacking = lacking(snapshot.image());
@@ -63,7 +61,9 @@ public final class ClusterCauses {
     public static List<Finding> ofBroker(Snapshot snapshot, BrokerId broker, Instant now) {
         var findings = new ArrayList<Finding>();
         for (var finding : of(snapshot, now)) {
-            if (broker(finding).equals(Optional.of(broker)) || finding instanceof ClusterFinding.NoActiveController) {
+            if (broker(finding).equals(Optional.of(broker))
+                    || (finding instanceof ClusterFinding.LinkLate link && link.touches(broker))
+                    || finding instanceof ClusterFinding.NoActiveController) {
                 findings.add(finding);
             }
         }
@@ -94,7 +94,7 @@ public final class ClusterCauses {
             if (broker.fenced()) {
                 away.add(new ClusterFinding.OutOfService(
                         broker.id(), snapshot.times().outOfService(broker.id()), 0));
-            } else if (snapshot.isSilent(broker.id())) {
+            } else if (snapshot.isSilent(broker.id()) && !LinkCauses.explainsSilenceOf(snapshot, broker.id())) {
                 away.add(new ClusterFinding.Silent(broker.id()));
             }
         }
@@ -120,6 +120,8 @@ public final class ClusterCauses {
             case ClusterFinding.Restarts one -> Optional.of(one.broker());
             case ClusterFinding.OutOfService one -> Optional.of(one.broker());
             case ClusterFinding.Silent(var broker) -> Optional.of(broker);
+            case ClusterFinding.LinkLate one -> Optional.of(one.to());
+            case ClusterFinding.Demoted(var broker) -> Optional.of(broker);
             case ClusterFinding.DirectoryFailed one -> Optional.of(one.broker());
             case ClusterFinding.DirectoryLate one -> Optional.of(one.broker());
             case ClusterFinding.DirectoryFull one -> Optional.of(one.broker());

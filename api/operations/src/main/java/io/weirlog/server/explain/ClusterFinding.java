@@ -26,6 +26,21 @@ public sealed interface ClusterFinding extends Finding {
     /// The broker is not fenced, but did not answer.
     record Silent(BrokerId broker) implements ClusterFinding {}
 
+    /// One broker's calls to another are slow, or get no answer.
+    ///
+    /// @param address the host and port that `from` calls
+    /// @param waitMillis the current wait of a broken link, or the usual wait of a slow one
+    /// @param error why the last probe failed; may be empty
+    record LinkLate(BrokerId from, BrokerId to, String address, boolean isBroken, long waitMillis, String error)
+            implements ClusterFinding {
+        boolean touches(BrokerId broker) {
+            return from.equals(broker) || to.equals(broker);
+        }
+    }
+
+    /// The broker leads only what no other can, because of a [LinkLate] that may have ended.
+    record Demoted(BrokerId broker) implements ClusterFinding {}
+
     /// @param directory the path, a colon and the reason
     record DirectoryFailed(BrokerId broker, String directory, Optional<Since> since, Optional<DirectoryAdvice> advice)
             implements ClusterFinding {}

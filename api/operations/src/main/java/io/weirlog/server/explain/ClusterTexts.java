@@ -6,6 +6,7 @@ import io.weirlog.server.InternalTopics;
 import io.weirlog.server.config.Units;
 import io.weirlog.server.status.Vitals;
 import io.weirlog.v1.FindingKind;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -61,6 +62,8 @@ final class ClusterTexts {
                         List.of(evacuate(broker)),
                         about(broker, directory));
             case ClusterFinding.DirectoryLate one -> late(one);
+            case ClusterFinding.LinkLate one -> link(one);
+            case ClusterFinding.Demoted(var broker) -> demoted(broker);
             case ClusterFinding.DirectoryFull(var broker, var directory, var _, var topics) ->
                 new FindingText(
                         FindingKind.FINDING_KIND_DIRECTORY_FULL,
@@ -208,6 +211,44 @@ final class ClusterTexts {
                         + " disks serve meanwhile. The broker recovers automatically once the disk responds in time.",
                 List.of(Commands.weirlog("broker describe", one.broker())),
                 about(one.broker(), one.directory()));
+    }
+
+    private static FindingText link(ClusterFinding.LinkLate one) {
+        var callee = "broker " + one.to() + " at " + one.address();
+        var about = Map.of(
+                "broker_id", one.to().toString(), "from_broker_id", one.from().toString(), "address", one.address());
+        if (!one.isBroken()) {
+            return new FindingText(
+                    FindingKind.FINDING_KIND_LINK_LATE,
+                    "The calls of broker " + one.from() + " to " + callee + " are slow.",
+                    "Several probes of the last seconds have taken " + one.waitMillis() + " ms or longer.",
+                    "Check broker " + one.to() + " for a CPU limit, swapping and long garbage collections, and the"
+                            + " network between the two for lost packets.",
+                    List.of(Commands.weirlog("broker describe", one.to())),
+                    about);
+        }
+        return new FindingText(
+                FindingKind.FINDING_KIND_LINK_LATE,
+                "Broker " + one.from() + " cannot reach " + callee + ".",
+                "Its probes have had no answer for " + FindingTexts.time(Duration.ofMillis(one.waitMillis()))
+                        + ", although broker " + one.to() + " is in service."
+                        + (one.error().isEmpty() ? "" : " The last error was: " + one.error() + "."),
+                "Connect to " + one.address() + " from the machine of broker " + one.from() + ". Check firewalls,"
+                        + " network policies and routes, and internal.advertised.host of broker " + one.to()
+                        + ". The brokers reconnect by themselves.",
+                List.of(Commands.weirlog("broker describe", one.to())),
+                about);
+    }
+
+    private static FindingText demoted(BrokerId broker) {
+        return new FindingText(
+                FindingKind.FINDING_KIND_BROKER_DEMOTED,
+                "Broker " + broker + " is demoted: it leads only what no other broker can.",
+                "It is or was slow, or at one end of a broken link.",
+                "Repair any link that is reported. The demotion ends by itself once the broker's links have"
+                        + " been good for a while, which takes longer after each relapse.",
+                List.of(Commands.weirlog("explain broker", broker)),
+                about(broker));
     }
 
     private static FindingText outOfService(ClusterFinding.OutOfService one) {

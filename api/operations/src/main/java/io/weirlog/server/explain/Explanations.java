@@ -61,11 +61,13 @@ public final class Explanations {
                 more);
     }
 
-    /// Returns whether the finding about a down or silent broker covers this follower, as it may thousands of others.
+    /// Returns whether the finding about its broker covers this follower, as it may thousands of others.
     private static boolean isToldByBroker(PartitionFinding finding) {
         return finding instanceof PartitionFinding.OutOfSync(var _, var _, var leads, var _, var trouble)
                 && !leads
-                && (trouble instanceof ReplicaTrouble.OutOfService || trouble instanceof ReplicaTrouble.Silent);
+                && (trouble instanceof ReplicaTrouble.OutOfService
+                        || trouble instanceof ReplicaTrouble.Silent
+                        || trouble instanceof ReplicaTrouble.Demoted);
     }
 
     /// Returns the partitions that brokers report as offline or damaged, which the metadata may not show.
@@ -120,6 +122,7 @@ public final class Explanations {
         partitions(snapshot, with(looked, failed)).stream()
                 .filter(finding -> !isAtWork(finding, now))
                 .forEach(findings::add);
+        findings.addAll(LinkCauses.ofPartitions(snapshot, topic.partitions().stream()));
         findings.addAll(SetupCauses.ofLeaders(snapshot.image(), topic.partitions().stream()));
         findings.addAll(
                 HealCauses.of(snapshot, replica -> replica.partition().topicId().equals(topic.id())));
@@ -145,7 +148,9 @@ public final class Explanations {
     public static Explanation partition(Snapshot snapshot, TopicPartition id) {
         var setup = SetupCauses.ofLeaders(snapshot.image(), snapshot.image().partition(id).stream());
         var unhealed = HealCauses.of(snapshot, replica -> replica.partition().equals(id));
-        return Explanation.of(state(snapshot, id), both(partitions(snapshot, List.of(id)), both(unhealed, setup)), 0);
+        var links = LinkCauses.ofPartitions(snapshot, snapshot.image().partition(id).stream());
+        var own = partitions(snapshot, List.of(id));
+        return Explanation.of(state(snapshot, id), both(both(own, links), both(unhealed, setup)), 0);
     }
 
     public static Explanation append(Snapshot snapshot, TopicPartition id) {

@@ -145,6 +145,9 @@ public final class PartitionCauses {
         if (!snapshot.isInService(replica)) {
             return new ReplicaTrouble.OutOfService();
         }
+        if (outage.isEmpty() && LinkCauses.demoted(snapshot).equals(Optional.of(replica))) {
+            return new ReplicaTrouble.Demoted();
+        }
         if (snapshot.isSilent(replica)) {
             return new ReplicaTrouble.Silent();
         }

@@ -61,6 +61,8 @@ public sealed interface PartitionFinding extends Finding {
 
         record Silent() implements ReplicaTrouble {}
 
+        record Demoted() implements ReplicaTrouble {}
+
         record Opening() implements ReplicaTrouble {}
 
         record Failed(String message) implements ReplicaTrouble {}

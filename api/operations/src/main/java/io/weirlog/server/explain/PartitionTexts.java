@@ -156,6 +156,7 @@ public final class PartitionTexts {
         return switch (trouble) {
             case ReplicaTrouble.OutOfService() -> "The broker is down.";
             case ReplicaTrouble.Silent() -> "The broker does not answer.";
+            case ReplicaTrouble.Demoted() -> "The broker is demoted: it is slow, or at one end of a broken link.";
             case ReplicaTrouble.Opening() -> "Its log is being opened.";
             case ReplicaTrouble.Failed(var message) -> "The replica is offline: " + message;
             case ReplicaTrouble.DiskFull(var message) -> message;
@@ -170,6 +171,7 @@ public final class PartitionTexts {
         return switch (trouble) {
             case ReplicaTrouble.OutOfService(), ReplicaTrouble.Silent() ->
                 "Bring the broker back, or move its partitions to others.";
+            case ReplicaTrouble.Demoted() -> "Repair the broker's links. The replica then rejoins automatically.";
             case ReplicaTrouble.Opening() ->
                 "Wait. After a crash, the log's tail is recovered. If that takes long, the disk is slow.";
             case ReplicaTrouble.Failed(var _) ->

@@ -13,11 +13,13 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// Traces findings to the broker, disk or recovery that causes them. A finding with several causes gets the first.
+/// Traces findings to the broker, link, disk or recovery that causes them. Of several causes, the first counts.
 final class RootCauses {
     private final MetadataImage image;
     private final Map<BrokerId, Finding> away = new HashMap<>();
     private final Map<BrokerId, Finding> late = new HashMap<>();
+    private final Map<BrokerId, Finding> demoted = new HashMap<>();
+    private final List<ClusterFinding.LinkLate> links = new ArrayList<>();
     private final List<ClusterFinding.DirectoryFailed> failed = new ArrayList<>();
     private final List<ClusterFinding.DirectoryFull> full = new ArrayList<>();
     private final Map<Replica, ReplicaTrouble> troubles = new HashMap<>();
@@ -34,6 +36,8 @@ final class RootCauses {
                 case ClusterFinding.OutOfService one -> away.put(one.broker(), one);
                 case ClusterFinding.Silent one -> away.put(one.broker(), one);
                 case ClusterFinding.DirectoryLate one -> late.putIfAbsent(one.broker(), one);
+                case ClusterFinding.LinkLate one -> links.add(one);
+                case ClusterFinding.Demoted one -> demoted.put(one.broker(), one);
                 case ClusterFinding.DirectoryFailed one -> failed.add(one);
                 case ClusterFinding.DirectoryFull one -> full.add(one);
                 case PartitionFinding.OutOfSync one ->
@@ -60,7 +64,9 @@ final class RootCauses {
             case ClusterFinding.SilentControllers(var silent, var _)
             when silent.stream().map(BrokerId::new).allMatch(away::containsKey) ->
                 silent.stream().findFirst().map(BrokerId::new).flatMap(this::away);
-            case ClusterFinding.ReplicasFlap one -> away(one.broker()).or(() -> late(one.broker()));
+            case ClusterFinding.Demoted(var broker) -> first(links, link -> link.touches(broker));
+            case ClusterFinding.ReplicasFlap one ->
+                away(one.broker()).or(() -> late(one.broker())).or(() -> demoted(one.broker()));
             case PartitionFinding.AppendTimes one -> late(one.broker());
             default -> Optional.empty();
         };
@@ -80,7 +86,8 @@ final class RootCauses {
     private Optional<Finding> ofReplica(PartitionName partition, BrokerId broker) {
         return away(broker)
                 .or(() -> Optional.ofNullable(troubles.get(new Replica(partition, broker)))
-                        .flatMap(trouble -> ofDisk(broker, trouble)));
+                        .flatMap(trouble -> ofDisk(broker, trouble)))
+                .or(() -> demoted(broker));
     }
 
     private Optional<Finding> ofDisk(BrokerId broker, ReplicaTrouble trouble) {
@@ -93,7 +100,7 @@ final class RootCauses {
                                 && blames(message, one.directory().split(": ", 2)[0]));
             case ReplicaTrouble.DiskFull _ -> first(full, one -> one.broker().equals(broker));
             case ReplicaTrouble.Behind _, ReplicaTrouble.Opening _, ReplicaTrouble.Unknown _ -> late(broker);
-            case ReplicaTrouble.OutOfService _, ReplicaTrouble.Silent _ -> Optional.empty();
+            case ReplicaTrouble.OutOfService _, ReplicaTrouble.Silent _, ReplicaTrouble.Demoted _ -> Optional.empty();
         };
     }
 
@@ -113,6 +120,10 @@ final class RootCauses {
 
     private Optional<Finding> away(BrokerId broker) {
         return Optional.ofNullable(away.get(broker));
+    }
+
+    private Optional<Finding> demoted(BrokerId broker) {
+        return Optional.ofNullable(demoted.get(broker)).map(found -> of(found).orElse(found));
     }
 
     private Optional<Finding> late(BrokerId broker) {

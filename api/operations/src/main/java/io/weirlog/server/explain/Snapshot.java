@@ -69,6 +69,14 @@ public record Snapshot(
                 || voters.filter(all -> all.silent().contains(node.value())).isPresent();
     }
 
+    /// Returns the brokers that did not answer, and have not been fenced meanwhile.
+    public List<BrokerId> silentInService() {
+        return answers.silent().stream()
+                .filter(broker ->
+                        image.broker(broker).filter(BrokerImage::fenced).isEmpty())
+                .toList();
+    }
+
     /// Returns the groups that their coordinators have found stuck or far behind, the worst first.
     public Stream<LaggingGroup> laggingGroups() {
         return answers.reports().stream()

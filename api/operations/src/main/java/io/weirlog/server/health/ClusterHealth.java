@@ -56,6 +56,7 @@ public final class ClusterHealth {
         health.addLeaderless();
         CutRecords.problem(snapshot).ifPresent(health.problems::add);
         health.addReported();
+        health.addLinks();
         health.addReplicas();
         return health.problems;
     }
@@ -118,7 +119,28 @@ public final class ClusterHealth {
                 HealthProblemKind.HEALTH_PROBLEM_KIND_SILENT_BROKERS,
                 "broker is not fenced, but did not report its status",
                 "brokers are not fenced, but did not report their status",
-                found(ClusterFinding.Silent.class, one -> "broker " + one.broker()));
+                snapshot.silentInService().stream()
+                        .map(broker -> "broker " + broker)
+                        .toList());
+    }
+
+    private void addLinks() {
+        add(
+                HealthProblemKind.HEALTH_PROBLEM_KIND_LATE_LINKS,
+                "link between brokers is broken or slow",
+                "links between brokers are broken or slow",
+                found(ClusterFinding.LinkLate.class, ClusterHealth::name));
+        add(
+                HealthProblemKind.HEALTH_PROBLEM_KIND_DEMOTED_BROKERS,
+                "broker is demoted until its links have been good for a while",
+                "brokers are demoted until their links have been good for a while",
+                found(ClusterFinding.Demoted.class, one -> "broker " + one.broker()));
+    }
+
+    private static String name(ClusterFinding.LinkLate link) {
+        var state = link.isBroken() ? "no answer" : "answers take " + link.waitMillis() + " ms";
+        return "from broker " + link.from() + " to broker " + link.to() + " at " + link.address() + " ("
+                + (link.error().isEmpty() ? state : link.error()) + ")";
     }
 
     private <F extends ClusterFinding> List<String> found(Class<F> kind, Function<F, String> name) {

@@ -3,6 +3,7 @@ package io.weirlog.server.status;
 import io.weirlog.internal.v1.ArchiveVitals;
 import io.weirlog.internal.v1.BrokerVitals;
 import io.weirlog.internal.v1.KeptTail;
+import io.weirlog.internal.v1.LinkVitals;
 import java.util.List;
 import java.util.Map;
 
@@ -25,7 +26,8 @@ public record Vitals(
         Map<String, Long> lateDirectories,
         Map<String, Long> scrubAges,
         ArchiveVitals archive,
-        List<KeptTail> keptTails) {
+        List<KeptTail> keptTails,
+        LinkVitals links) {
     public static final Vitals UNKNOWN = of(BrokerVitals.getDefaultInstance());
 
     /// @param hoursToFull infinite if the disk does not fill
@@ -79,7 +81,8 @@ public record Vitals(
                 message.getLateDirectoriesMap(),
                 message.getScrubAgesMap(),
                 message.getArchive(),
-                message.getKeptTailsList());
+                message.getKeptTailsList(),
+                message.getLinks());
     }
 
     BrokerVitals message() {
@@ -93,6 +96,7 @@ public record Vitals(
                 .putAllLateDirectories(lateDirectories)
                 .putAllScrubAges(scrubAges)
                 .addAllKeptTails(keptTails)
+                .setLinks(links)
                 .setArchive(archive);
         rooms.forEach(room -> message.addRoomsBuilder()
                 .setDirectory(room.directory())

@@ -8,6 +8,7 @@ import io.weirlog.replication.ReplicaManager;
 import io.weirlog.replication.directory.KeptTails;
 import io.weirlog.replication.partition.BadInput;
 import io.weirlog.server.partition.TopicLookup;
+import io.weirlog.server.peer.BrokerLinks;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -34,13 +35,19 @@ public final class VitalsReader {
     private final TopicLookup topics;
     private final ReplicaManager partitions;
     private final ArchiveReporter archive;
+    private final BrokerLinks links;
 
     public VitalsReader(
-            MeterRegistry registry, TopicLookup topics, ReplicaManager partitions, ArchiveReporter archive) {
+            MeterRegistry registry,
+            TopicLookup topics,
+            ReplicaManager partitions,
+            ArchiveReporter archive,
+            BrokerLinks links) {
         this.registry = registry;
         this.topics = topics;
         this.partitions = partitions;
         this.archive = archive;
+        this.links = links;
     }
 
     Vitals now() {
@@ -55,7 +62,8 @@ public final class VitalsReader {
                 lateDirectories(),
                 scrubAges(),
                 archive.now(),
-                keptTails());
+                keptTails(),
+                links.vitals());
     }
 
     private List<KeptTail> keptTails() {

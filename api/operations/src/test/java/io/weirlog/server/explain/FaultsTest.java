@@ -9,6 +9,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.internal.v1.ArchiveVitals;
+import io.weirlog.internal.v1.LinkVitals;
+import io.weirlog.internal.v1.TroubledLink;
 import io.weirlog.replication.core.ReplicaLag;
 import io.weirlog.replication.partition.ReplicaDamage;
 import io.weirlog.server.metrics.SlowestAppends;
@@ -99,6 +101,72 @@ class FaultsTest {
         assertEquals("3", cluster.about().get("broker_id"));
     }
 
+    private static Vitals vitals(LinkVitals.Builder links) {
+        var archive = ArchiveVitals.getDefaultInstance();
+        return new Vitals(0, 0, 0, 0, 0, Map.of(), List.of(), Map.of(), Map.of(), archive, List.of(), links.build());
+    }
+
+    private static LinkVitals.Builder linkToTwo(boolean broken, long waitMillis, String error) {
+        return LinkVitals.newBuilder()
+                .addLinks(TroubledLink.newBuilder()
+                        .setBrokerId(2)
+                        .setAddress("node-2:7172")
+                        .setBroken(broken)
+                        .setWaitMillis(waitMillis)
+                        .setError(error));
+    }
+
+    private static List<FindingKind> kinds(Explanation explanation) {
+        return explanation.findings().stream()
+                .map(one -> FindingTexts.of(one).kind())
+                .toList();
+    }
+
+    @Test
+    void aBrokenLinkExplainsADemotedAndSilentBroker() {
+        scene.becomes(Optional.of(ONE), ONE, THREE)
+                .with(vitals(linkToTwo(true, 7_000, "Connection refused").setDemotedBrokerId(2)))
+                .says(ONE, WELL)
+                .silent(TWO);
+        var snapshot = scene.snapshot();
+
+        var cluster = Explanations.cluster(snapshot, List.of(ORDERS), 0, List.of(), LATER);
+        var link = FindingKind.FINDING_KIND_LINK_LATE;
+        assertEquals(List.of(link, FindingKind.FINDING_KIND_BROKER_DEMOTED), kinds(cluster));
+        assertEquals(1, cluster.roots().size());
+        var told = FindingTexts.of(cluster.findings().getFirst());
+        assertEquals("Broker 1 cannot reach broker 2 at node-2:7172.", told.what());
+        assertSays("Connection refused", told.cause());
+        assertSays("Check firewalls", told.remedy());
+        var orders = snapshot.image().topic("orders").orElseThrow();
+        assertEquals(
+                cluster.roots().getFirst().finding(),
+                Explanations.topic(snapshot, orders, List.of(ORDERS), 0, LATER)
+                        .roots()
+                        .getLast()
+                        .finding());
+        assertEquals(
+                link,
+                kinds(Explanations.broker(snapshot, ONE, List.of(), 0, LATER)).getFirst());
+        assertEquals(link, kinds(Explanations.append(snapshot, ORDERS)).getFirst());
+        assertSays(
+                "is demoted",
+                FindingTexts.of(Explanations.partition(snapshot, ORDERS)
+                                .findings()
+                                .getFirst())
+                        .cause());
+    }
+
+    @Test
+    void aSlowLinkCountsOnlyIfOneOfItsEndsIsDemoted() {
+        scene.with(vitals(linkToTwo(false, 850, ""))).says(ONE, WELL);
+        assertEquals(List.of(), kinds(Explanations.cluster(scene.snapshot(), List.of(), 0, List.of(), LATER)));
+
+        scene.with(vitals(LinkVitals.newBuilder().setDemotedBrokerId(2))).says(THREE, WELL);
+        var found = Explanations.cluster(scene.snapshot(), List.of(), 0, List.of(), LATER);
+        assertSays("850 ms", FindingTexts.of(found.findings().getFirst()).cause());
+    }
+
     @Test
     void aDiskHangs() {
         scene.with(new Vitals(
@@ -112,7 +180,8 @@ class FaultsTest {
                         Map.of("/data/a", 4_200L),
                         Map.of(),
                         ArchiveVitals.getDefaultInstance(),
-                        List.of()))
+                        List.of(),
+                        LinkVitals.getDefaultInstance()))
                 .says(TWO, WELL);
         var told = FindingTexts.of(Explanations.broker(scene.snapshot(), TWO, List.of(), 0, LATER)
                 .findings()
@@ -290,7 +359,8 @@ class FaultsTest {
                 Map.of(),
                 Map.of("/data/a", 14 * 86_400L, "/data/b", 14 * 86_400L + 1),
                 ArchiveVitals.getDefaultInstance(),
-                List.of());
+                List.of(),
+                LinkVitals.getDefaultInstance());
         scene.with(vitals).says(TWO, WELL);
         var told = Explanations.broker(scene.snapshot(), TWO, List.of(), 0, LATER).findings().stream()
                 .map(FindingTexts::of)

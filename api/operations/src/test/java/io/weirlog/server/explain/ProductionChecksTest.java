@@ -9,6 +9,7 @@ import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.TopicId;
 import io.weirlog.internal.v1.ArchiveVitals;
 import io.weirlog.internal.v1.ClientTroubles;
+import io.weirlog.internal.v1.LinkVitals;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.command.MetadataEvent;
 import io.weirlog.metadata.core.MetadataState;
@@ -240,7 +241,18 @@ class ProductionChecksTest {
     private BrokerReport report(BrokerId id) {
         var led = ArchiveVitals.newBuilder().addAllTopics(id.value() == 1 ? List.of(archive.build()) : List.of());
         var vitals = new Vitals(
-                used, limit, used, limit, 0, Map.of(), List.of(), Map.of(), Map.of(), led.build(), List.of());
+                used,
+                limit,
+                used,
+                limit,
+                0,
+                Map.of(),
+                List.of(),
+                Map.of(),
+                Map.of(),
+                led.build(),
+                List.of(),
+                LinkVitals.getDefaultInstance());
         return new BrokerReport(
                 id,
                 Map.of(),

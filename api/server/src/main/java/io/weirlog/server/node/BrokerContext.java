@@ -1,6 +1,7 @@
 package io.weirlog.server.node;
 
 import io.micrometer.core.instrument.MeterRegistry;
+import io.weirlog.metadata.controller.LinkTimes;
 import io.weirlog.replication.ReplicaManager;
 import io.weirlog.server.BuildInfo;
 import io.weirlog.server.ClusterClock;
@@ -92,6 +93,12 @@ final class BrokerContext {
         resources.opened(relay.follow(metadata.feed()));
         openings = new TopicOpenings(identity, metadata.feed(), publisher, metadata.connections(), executor);
         fanOut = new BrokerFanOut(identity, metadata.connections(), executor);
-        links = resources.opened(new BrokerLinks(identity, metadata.connections(), verdicts, relay.timers()));
+        links = resources.opened(new BrokerLinks(
+                identity,
+                metadata.connections(),
+                verdicts,
+                new LinkTimes(config.cluster().liveness().sessionTimeoutMillis()),
+                relay.timers(),
+                metadata::unreachable));
     }
 }

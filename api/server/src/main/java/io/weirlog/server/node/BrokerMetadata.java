@@ -42,6 +42,9 @@ public interface BrokerMetadata {
 
     Controllers controllers();
 
+    /// Reports that most other brokers cannot call this node. It does not block.
+    default void unreachable() {}
+
     NodeConnections connections();
 
     NodeTls tls();

@@ -382,6 +382,16 @@ final class NodeMetadata implements BrokerMetadata, AutoCloseable {
         }
     }
 
+    /// Raft has its own port, so this node would stay the active controller, and fence the brokers that it misses.
+    @Override
+    public void unreachable() {
+        quorum.filter(member -> member.role() instanceof QuorumRole.Active).ifPresent(member -> {
+            LOG.warn("most brokers cannot reach internal.port of this node: asking another controller to take over");
+            var _ = CompletableFuture.completedFuture(HAND_OVER_MAX)
+                    .thenComposeAsync(member::handOver, Thread::startVirtualThread);
+        });
+    }
+
     /// Waits until the other controllers form a majority without this one, for example after one of them has restarted.
     void awaitDispensable(Duration timeout) {
         long beginNanos = System.nanoTime();

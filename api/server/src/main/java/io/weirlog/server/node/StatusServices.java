@@ -2,7 +2,9 @@ package io.weirlog.server.node;
 
 import io.grpc.ServerServiceDefinition;
 import io.weirlog.internal.v1.ClientTroubles;
+import io.weirlog.internal.v1.TroubledLink;
 import io.weirlog.metadata.MetadataListener;
+import io.weirlog.server.MeterSet;
 import io.weirlog.server.balance.BalanceCalls;
 import io.weirlog.server.balance.HealObstacles;
 import io.weirlog.server.config.LagDetail;
@@ -142,6 +144,17 @@ final class StatusServices implements BrokerPart {
             broker.resources.opened(new QueueMeters(
                     coordinators.queues.coordinators(), broker.registry, broker.history, logs.groupLagInterval()));
         }
+        var links = broker.resources.opened(new MeterSet(broker.registry));
+        links.gauge(
+                "weirlog.links.broken",
+                "Brokers in service that do not answer the probes of this one",
+                () -> broker.links.vitals().getLinksList().stream()
+                        .filter(TroubledLink::getBroken)
+                        .count());
+        links.gauge(
+                "weirlog.cluster.brokers.demoted",
+                "Brokers that are demoted, because they are slow or at one end of a broken link",
+                () -> broker.verdicts.current().demoted().size());
         broker.resources.opened(new DelayMeters(coordinators.delayed, broker.registry, timers));
         broker.resources.opened(broker.history.sample(broker.partitions.traffic()::totals, timers));
         broker.monitor.users().forgetIdleOn(timers);
@@ -179,7 +192,7 @@ final class StatusServices implements BrokerPart {
                         .addAllThrottled(quotas.throttled())
                         .addAllExpired(data.appends.expired().recent(broker.topics.image(), broker.clock.wallMillis()))
                         .build(),
-                new VitalsReader(broker.registry, broker.topics, broker.partitions, archive));
+                new VitalsReader(broker.registry, broker.topics, broker.partitions, archive, broker.links));
     }
 
     private static LocalObservations observe(BrokerContext broker, ClientPorts.Limits limits, DelayedCounts delayed) {
