@@ -8,7 +8,12 @@ const AVOID_MS = 30_000;
 /** The configured id, and the random identity, which is empty below feature level 4. */
 export type ClusterName = Pick<DescribeClusterResponse, 'clusterId' | 'clusterIdentity'>;
 
+/** The cluster's verdict on the brokers at an address. */
+export type Standing = 'sound' | 'shunned' | 'fenced';
+
 interface Listener {
+  standing(address: string): Standing;
+  followed(): void;
   warn(context: string, error: WeirlogError): void;
   forgot(address: string): void;
 }
@@ -40,6 +45,10 @@ export class Addresses {
     this.#keep([]);
   }
 
+  get cluster(): ClusterName | undefined {
+    return this.#cluster;
+  }
+
   get count(): number {
     return this.#known.size;
   }
@@ -48,16 +57,22 @@ export class Addresses {
     return this.given.includes(address);
   }
 
-  isUsable(address: string, now: number): boolean {
-    return (this.#known.get(address)?.failedAt ?? Infinity) < now - AVOID_MS;
+  /** Returns the known addresses, and the advertised ones unless they are forbidden. */
+  allowed(advertised: string[]): string[] {
+    return [...new Set([...this.#known.keys(), ...(this.options.bootstrapOnly ? [] : advertised.filter(Boolean))])];
   }
 
-  /** Returns the preferred address if it is usable, or else the one whose last failure is the oldest. */
+  isUsable(address: string, now: number): boolean {
+    return !this.#failedLately(address, now) && this.listener.standing(address) !== 'fenced';
+  }
+
+  /** Returns the preferred address if it is usable. Otherwise the best standing decides, and then the oldest failure. */
   choose(prefer: string, now: number): string {
     if (this.isUsable(prefer, now)) return prefer;
     return [...this.#known]
       .filter(([address, { foreign }]) => !foreign || this.isUsable(address, now))
-      .reduce((best, next) => (next[1].failedAt < best[1].failedAt ? next : best))[0];
+      .map(([address, { failedAt }]) => ({ address, failedAt, rank: this.#rank(address, now) }))
+      .reduce((best, next) => ((next.rank - best.rank || next.failedAt - best.failedAt) < 0 ? next : best)).address;
   }
 
   /** Returns the next usable address in turn, which is this one if there is no other. */
@@ -69,6 +84,10 @@ export class Addresses {
   failed(address: string, now: number): void {
     const state = this.#known.get(address);
     if (state) state.failedAt = now;
+  }
+
+  recovered(address: string): void {
+    this.failed(address, -Infinity);
   }
 
   /** Returns the cluster that must answer at this address, unless any may. */
@@ -106,10 +125,21 @@ export class Addresses {
     return failure('UNREACHABLE', `the advertised address ${message}`);
   }
 
+  #failedLately(address: string, now: number): boolean {
+    return (this.#known.get(address)?.failedAt ?? Infinity) >= now - AVOID_MS;
+  }
+
+  #rank(address: string, now: number): number {
+    const standing = this.listener.standing(address);
+    if (standing === 'fenced') return 3;
+    return this.#failedLately(address, now) ? 2 : Number(standing === 'shunned');
+  }
+
   #follow(address: string, { clusterId }: ClusterName): void {
     const warning = failure('CLUSTER_MISMATCH', `${address} now leads to a new cluster, '${clusterId}'`);
     this.listener.warn('the client changes its cluster, since sameCluster is not set', warning);
     this.generation++;
+    this.listener.followed();
     this.#keep([]);
     for (const other of this.given) {
       if (other !== address) this.listener.forgot(other);

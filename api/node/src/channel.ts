@@ -1,4 +1,4 @@
-import { connect, isIP, type Socket } from 'node:net';
+import { connect, isIP, Socket } from 'node:net';
 import * as grpc from '@grpc/grpc-js';
 import { currentCredentials } from './credentials';
 import type { ClientOptions } from './options';
@@ -40,6 +40,8 @@ export class Channel {
   /** A broker has answered, so the program's calls may be in flight. */
   established = false;
   readonly #sockets = new Set<Socket>();
+  #holdsProcess = false;
+  #destroyed = false;
 
   static async open(address: string, tls: ClientOptions['tls'], signal: AbortSignal): Promise<Channel> {
     const host = address.replace(/^\[|\]?:\d+$/g, '');
@@ -60,10 +62,17 @@ export class Channel {
     return this.established ? state === grpc.connectivityState.READY : state !== grpc.connectivityState.SHUTDOWN;
   }
 
-  /** Calls in flight continue. */
-  close(): void {
+  /** Sets whether the channel keeps the process alive. gRPC would do so for any open call, also for a watch. */
+  holdProcess(holds: boolean): void {
+    this.#holdsProcess = holds;
+    for (const socket of this.#sockets) Socket.prototype[holds ? 'ref' : 'unref'].call(socket);
+  }
+
+  /** Unsent bytes are dropped if the peer `hangs`, because they would keep the process alive. */
+  close(hangs = false): void {
     this.client.close();
-    if (!this.established) this.#sockets.forEach((socket) => socket.destroy());
+    this.#destroyed ||= hangs || !this.established;
+    if (this.#destroyed) this.#sockets.forEach((socket) => socket.destroy());
   }
 
   /** gRPC never closes a socket whose peer is silent in the TLS handshake. Only credentials get to see the sockets. */
@@ -72,9 +81,15 @@ export class Channel {
     credentials._createSecureConnector = (...parameters) => {
       const connector = create(...parameters);
       const secure = connector.connect.bind(connector);
-      connector.connect = (socket) => {
+      connector.connect = async (socket) => {
+        if (this.#destroyed) throw new Error('the channel was closed during the TCP handshake');
         this.#sockets.add(socket.once('close', () => this.#sockets.delete(socket)));
-        return secure(socket.setKeepAlive(true, KEEPALIVE_MS));
+        const secured = await secure(socket.setKeepAlive(true, KEEPALIVE_MS));
+        secured.socket.ref = () => {
+          this.holdProcess(this.#holdsProcess);
+          return secured.socket;
+        };
+        return secured;
       };
       return connector;
     };

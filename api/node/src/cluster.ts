@@ -1,5 +1,6 @@
 import { Addresses } from './addresses';
-import { Connection, type Limits } from './connection';
+import type { Connection, Limits } from './connection';
+import { Connections } from './connections';
 import type { TopicLeaders } from './contract';
 import { validateTls } from './credentials';
 import { AccessError, amended, asFailure, closed, failure, type Reason, type WeirlogError } from './errors';
@@ -52,7 +53,7 @@ export class Cluster {
   readonly tracing?: Tracing;
   readonly #options: ClientOptions;
   readonly #addresses: Addresses;
-  readonly #connections = new Map<string, Connection>();
+  readonly #connections: Connections;
   readonly #warnedAt = new Map<string, number>();
   readonly #life = lifetime();
   readonly #createdAt = performance.now();
@@ -76,8 +77,11 @@ export class Cluster {
     this.tracing = tracing ? new Tracing(clientId, traceBaggage) : undefined;
     this.#addresses = new Addresses(parseAddresses(addresses), { bootstrapOnly, sameCluster }, {
       warn: (context, error) => this.warn(context, error),
-      forgot: (address) => this.#disconnect(address),
+      forgot: (address) => this.#connections.retire(address),
+      standing: (address) => this.#connections.standing(address),
+      followed: () => this.#connections.clusterChanged(),
     });
+    this.#connections = new Connections(this.#options, this.#life.signal, this.#addresses);
   }
 
   /** Rises when the client follows a given address to another cluster. */
@@ -91,10 +95,10 @@ export class Cluster {
     return at > this.#createdAt && performance.now() > at + INTERRUPTED_MS;
   }
 
-  /** Returns the connection to this very broker, unless it is unknown, has failed lately, or is of another cluster. */
+  /** Returns the connection to this very broker, unless it is unknown, fenced, of another cluster, or has failed lately. */
   direct(address: string): Connection | undefined {
     const usable = !this.#life.signal.aborted && this.#addresses.isUsable(address, performance.now());
-    return usable ? this.#connection(address) : undefined;
+    return usable ? this.#connections.get(address) : undefined;
   }
 
   call<M extends Method>(method: M, request: Request<M>, options?: RetryOptions): Promise<Response<M>> {
@@ -119,8 +123,9 @@ export class Cluster {
       let connection;
       try {
         signal.throwIfAborted();
-        connection = this.#connection(address);
-        const limits = { deadline: Math.min(deadline, performance.now() + attemptMs), signal };
+        connection = this.#connections.get(address);
+        const pinned = once || address === options.prefer;
+        const limits = { deadline: Math.min(deadline, performance.now() + attemptMs), signal, pinned };
         return await attempt(connection, limits);
       } catch (thrown) {
         let error = asFailure(thrown);
@@ -159,12 +164,9 @@ export class Cluster {
     }
   }
 
-  /** Sends the next requests elsewhere if the error concerns the broker itself. It says nothing about a newer connection. */
+  /** Sends the next requests elsewhere if the error concerns the broker itself. */
   failed(connection: Connection, error: WeirlogError): void {
-    const { address } = connection;
-    if (!OF_BROKER.has(error.reason) || this.#connections.get(address) !== connection) return;
-    this.#addresses.failed(address, performance.now());
-    this.#disconnect(address);
+    if (OF_BROKER.has(error.reason)) this.#connections.failed(connection);
   }
 
   warn(context: string, thrown: unknown): void {
@@ -185,7 +187,7 @@ export class Cluster {
 
   close(): void {
     this.#life.abort(closed('client'));
-    for (const address of this.#connections.keys()) this.#disconnect(address);
+    this.#connections.close();
   }
 
   #lookUp(topic: string, options: RetryOptions): Promise<TopicLeaders> {
@@ -219,20 +221,5 @@ export class Cluster {
       if (this.interrupted || performance.now() + REASON_MS > deadline) throw error;
       return true;
     }
-  }
-
-  #connection(address: string): Connection {
-    this.#life.signal.throwIfAborted();
-    const current = this.#connections.get(address);
-    if (current && !current.isLost) return current;
-    current?.retire();
-    const connection = current?.successor() ?? new Connection(address, this.#options, this.#life.signal, this.#addresses);
-    this.#connections.set(address, connection);
-    return connection;
-  }
-
-  #disconnect(address: string): void {
-    this.#connections.get(address)?.retire();
-    this.#connections.delete(address);
   }
 }

@@ -1,22 +1,37 @@
 import * as grpc from '@grpc/grpc-js';
 import type { Addresses, ClusterName } from './addresses';
+import { Call, MOVE_MS, moved, SLOW_MS } from './call';
 import { Channel, CONNECT_MS } from './channel';
+import type { WatchBrokersResponse } from './contract';
 import { currentToken } from './credentials';
 import { amended, asFailure, failure, type WeirlogError } from './errors';
 import type { ClientOptions } from './options';
 import { fromStatus } from './problems';
 import { scram } from './scram';
 import { Stream } from './stream';
-import { onAbort, within } from './waiting';
+import type { Verdict } from './verdict';
+import { lifetime, onAbort, within } from './waiting';
 import { codec, type Method, type Request, type Response } from './wire';
 
 /** A broker cancels a call at its deadline, and may be this much ahead of the client's timer. */
 const DEADLINE_SLACK_MS = 50;
+const WATCH = 'ClusterService/WatchBrokers';
 
 /** The limits of one attempt. `deadline` is a time of `performance.now()`. */
 export interface Limits {
   deadline: number;
   signal: AbortSignal;
+  /** The call stays at a shunned broker, because that leads its partition or because it must not be repeated. */
+  pinned?: boolean;
+}
+
+/** The parts of a client that all its connections share. */
+export interface Owner {
+  readonly options: ClientOptions;
+  readonly life: AbortSignal;
+  readonly addresses: Addresses;
+  callBegan(): void;
+  closed(connection: Connection): void;
 }
 
 /**
@@ -24,21 +39,26 @@ export interface Limits {
  * Behind a load balancer the calls of one channel may reach different brokers, so one can fail while the others go on.
  */
 export class Connection {
-  readonly #options: ClientOptions;
-  readonly #addresses: Addresses;
-  readonly #life: AbortSignal;
+  readonly seen = new Set<number>();
+  answered = false;
+  /** Only a watch uses the connection. */
+  isSpare = true;
+  readonly #owner: Owner;
+  readonly #life = lifetime();
+  readonly #calls = new Set<Call>();
   #channel?: Channel;
   /** The cluster at the channel's other end, once it is accepted. */
   #cluster?: ClusterName;
+  #opening?: Promise<void>;
   #connecting?: Promise<void>;
   #session?: string;
-  #calls = 0;
   #retired = false;
+  #wasCut = false;
 
-  constructor(readonly address: string, options: ClientOptions, life: AbortSignal, addresses: Addresses) {
-    this.#options = options;
-    this.#life = life;
-    this.#addresses = addresses;
+  /** The connection continues the login of its predecessor. */
+  constructor(readonly address: string, owner: Owner, predecessor?: Connection) {
+    this.#owner = owner;
+    this.#session = predecessor && predecessor.#session;
   }
 
   /** The channel has had a connection, and takes no more calls. */
@@ -46,41 +66,104 @@ export class Connection {
     return this.#channel?.established === true && !this.#channel.isUsable;
   }
 
-  /** Returns a connection with a new channel, which continues this one's login. */
-  successor(): Connection {
-    const next = new Connection(this.address, this.#options, this.#life, this.#addresses);
-    next.#session = this.#session;
-    return next;
+  get oldestCallAt(): number {
+    const [oldest] = this.#calls;
+    return oldest?.began ?? Infinity;
   }
 
   async call<M extends Method>(method: M, request: Request<M>, limits: Limits): Promise<Response<M>> {
-    return this.#unary(method, request, await this.#prepare(limits), limits);
+    const [call, ended] = this.#begin(limits);
+    const forget = onAbort(limits.signal, () => call.end(asFailure(limits.signal.reason)));
+    const own = { deadline: limits.deadline, signal: call.signal };
+    try {
+      return await this.#unary(method, request, await this.#prepare(own), own);
+    } finally {
+      forget();
+      ended();
+    }
   }
 
-  /** Opens a stream, and returns it with the answer to its first request. */
+  /** Opens a stream, and returns it with the answer to its first request. The limits apply only to that. */
   async open<M extends Method>(method: M, first: Request<M>, limits: Limits): Promise<[Stream<M>, Response<M>]> {
-    const stream = this.#stream(method, await this.#prepare(limits));
+    const [call, ended] = this.#begin(limits);
+    const forget = onAbort(limits.signal, () => call.end(asFailure(limits.signal.reason)));
+    const own = { deadline: limits.deadline, signal: call.signal };
+    let stream;
     try {
-      return [stream, await this.#within(stream.exchange(first), limits)];
+      stream = this.#stream(method, await this.#prepare(own), call);
+      void stream.ended.then(ended);
+      return [stream, await this.#within(stream.exchange(first), own)];
     } catch (error) {
-      stream.cancel();
+      if (stream) stream.cancel();
+      else ended();
       throw error;
+    } finally {
+      forget();
     }
+  }
+
+  /** Passes on the messages of a `WatchBrokers` stream, and throws the cause of its end. It does not count as a call. */
+  async watch(listener: (message: WatchBrokersResponse) => void, signal: AbortSignal): Promise<never> {
+    await this.#open();
+    const headers = await this.#headers(this.#owner.addresses.cluster, { deadline: performance.now() + CONNECT_MS, signal });
+    const [client, channel] = [this.#client, this.#channel!];
+    const stream = this.#noting(client.makeServerStreamRequest(...codec(WATCH), {}, headers));
+    stream.on('error', () => {}).on('data', (message: WatchBrokersResponse) => {
+      channel.established = true;
+      listener(message);
+    });
+    const forget = [signal, this.#life.signal].map((one) => onAbort(one, () => stream.cancel()));
+    const end = await new Promise<grpc.StatusObject>((resolve) => stream.on('status', resolve));
+    forget.forEach((one) => one());
+    throw this.#explain(end, WATCH);
   }
 
   /** Closes the channel after the last of the program's calls. */
   retire(): void {
     this.#retired = true;
-    if (this.#calls === 0 || !this.#channel?.established) this.#channel?.close();
+    this.isSpare = false;
+    if (this.#calls.size > 0) return;
+    this.#life.abort(failure('UNREACHABLE', `the connection to ${this.address} was closed`));
+    this.#channel?.close(this.#wasCut);
+    this.#owner.closed(this);
   }
 
-  /** Counts a call, and returns the function for its end. */
-  #begin(): () => void {
-    this.#calls++;
-    return () => {
-      this.#calls--;
+  /** Retires the connection, and ends the calls at a fenced broker as if that had been killed. */
+  cut(id: number, isOnlyPeer: boolean): void {
+    const error = failure('UNREACHABLE', `the cluster has fenced broker ${id} at ${this.address}: check that broker`);
+    for (const call of this.#calls) {
+      // A call that another broker may be serving gets the time for a usual answer.
+      call.atAge(isOnlyPeer || call.at === id ? 0 : SLOW_MS, () => (call.at ?? id) === id && call.end(error));
+    }
+    this.#wasCut = isOnlyPeer;
+    this.retire();
+  }
+
+  moveCalls(verdict: Verdict): void {
+    for (const call of this.#calls) {
+      const { onShunned, at } = call;
+      const ids = at === undefined ? [...this.seen] : [at];
+      if (ids.length === 0 || !ids.every((id) => verdict.shunned.has(id))) continue;
+      call.onShunned = undefined;
+      onShunned?.();
+    }
+  }
+
+  /** Returns a new call, and the function for its end. */
+  #begin({ pinned }: Limits): [Call, () => void] {
+    const { life } = this.#owner;
+    const call = new Call();
+    if (!pinned) call.onShunned = () => call.atAge(MOVE_MS, () => call.end(moved(this.address)));
+    const forget = onAbort(life, () => call.end(asFailure(life.reason)));
+    this.#calls.add(call);
+    this.#channel?.holdProcess(true);
+    this.#owner.callBegan();
+    return [call, () => {
+      forget();
+      this.#calls.delete(call);
+      this.#channel?.holdProcess(this.#calls.size > 0);
       if (this.#retired) this.retire();
-    };
+    }];
   }
 
   /** Connects before a request is sent, so that a write to an unreachable broker has a certain outcome. */
@@ -89,6 +172,7 @@ export class Connection {
       if (!this.#isReady) this.#connecting ??= this.#connect().finally(() => (this.#connecting = undefined));
       if (this.#connecting) await this.#within(this.#connecting, limits);
       const headers = await this.#headers(this.#cluster, limits);
+      limits.signal.throwIfAborted();
       if (!this.#isReady) throw this.#lost();
       return headers;
     } catch (error) {
@@ -97,29 +181,43 @@ export class Connection {
   }
 
   async #connect(): Promise<void> {
-    const limits = () => ({ deadline: performance.now() + CONNECT_MS, signal: this.#life });
+    const { addresses } = this.#owner;
     this.#cluster = undefined;
-    if (!this.#channel?.established) {
-      this.#channel?.close();
-      this.#channel = await Channel.open(this.address, this.#options.tls, this.#life);
-      if (this.#retired) this.#channel.close();
+    try {
+      await this.#open();
+      const headers = await this.#headers(addresses.expectedAt(this.address), this.#step);
+      const found = await this.#unary('ClusterService/DescribeCluster', {}, headers, this.#step);
+      addresses.learn(this.address, found);
+      this.#cluster = found;
+      this.#channel!.established = true;
+    } finally {
+      // The next attempt reads the certificates again.
+      if (!this.#channel?.established) {
+        this.#channel?.close();
+        this.#channel = undefined;
+      }
     }
-    const expected = this.#addresses.expectedAt(this.address);
-    if (this.#options.user !== undefined && this.#session === undefined) {
-      const { user = '', password = '' } = this.#options;
-      const stream = this.#stream('AccessService/Login', await this.#headers(expected, limits()));
-      const exchange = (text: string) => this.#within(
-        stream.exchange({ mechanism: 'PASSWORD_MECHANISM_SCRAM_SHA_256', message: Buffer.from(text) }), limits());
-      this.#session = await scram(user, password, exchange).finally(() => stream.cancel());
-    }
-    const found = await this.#unary('ClusterService/DescribeCluster', {}, await this.#headers(expected, limits()), limits());
-    this.#addresses.learn(this.address, found);
-    this.#cluster = found;
-    this.#channel.established = true;
+  }
+
+  /** Opens the channel and logs in, as far as that is needed. */
+  #open(): Promise<void> {
+    return (this.#opening ??= this.#logIn().finally(() => (this.#opening = undefined)));
+  }
+
+  async #logIn(): Promise<void> {
+    const { options: { tls, user, password = '' }, addresses } = this.#owner;
+    this.#channel ??= await Channel.open(this.address, tls, this.#life.signal);
+    this.#channel.holdProcess(this.#calls.size > 0);
+    if (this.#life.signal.aborted) this.#channel.close();
+    if (user === undefined || this.#session !== undefined) return;
+    const stream = this.#stream('AccessService/Login', await this.#headers(addresses.expectedAt(this.address), this.#step));
+    const exchange = (text: string) => this.#within(
+      stream.exchange({ mechanism: 'PASSWORD_MECHANISM_SCRAM_SHA_256', message: Buffer.from(text) }), this.#step);
+    this.#session = await scram(user, password, exchange).finally(() => stream.cancel());
   }
 
   async #headers(cluster: ClusterName | undefined, { deadline, signal }: Limits): Promise<grpc.Metadata> {
-    const { token = this.#session, clientId = '' } = this.#options;
+    const { token = this.#session, clientId = '' } = this.#owner.options;
     const headers = new grpc.Metadata();
     headers.set('weirlog-client-id', clientId);
     if (cluster?.clusterIdentity) headers.set('weirlog-cluster-identity', cluster.clusterIdentity);
@@ -136,34 +234,42 @@ export class Connection {
     return new Promise<Response<M>>((resolve, reject) => {
       const call = this.#client.makeUnaryRequest(...codec(method), request, headers, options, (error, response) => {
         forget();
-        ended();
         if (!error) return resolve(response!);
         if (error.code === grpc.status.CANCELLED && performance.now() > deadline - DEADLINE_SLACK_MS) {
           error.code = grpc.status.DEADLINE_EXCEEDED;
         }
         reject(signal.aborted ? amended(signal.reason, { outcome: 'UNKNOWN' }) : this.#explain(error, method));
       });
-      const ended = this.#begin();
+      this.#noting(call);
       const forget = onAbort(signal, () => call.cancel());
     });
   }
 
-  #stream<M extends Method>(method: M, headers: grpc.Metadata): Stream<M> {
-    const call = this.#client.makeBidiStreamRequest(...codec(method), headers);
-    const stream = new Stream<M>(this, call, (end) => this.#explain(end, method));
-    void stream.ended.then(this.#begin());
-    void stream.ended.then(onAbort(this.#life, () => stream.cancel(asFailure(this.#life.reason))));
-    return stream;
+  #stream<M extends Method>(method: M, headers: grpc.Metadata, call = new Call()): Stream<M> {
+    const duplex = this.#noting(this.#client.makeBidiStreamRequest(...codec(method), headers), call);
+    return new Stream<M>(this, call, duplex, (end) => this.#explain(end, method));
+  }
+
+  /** Notes which broker answers. */
+  #noting<T extends NodeJS.EventEmitter>(source: T, call?: Call): T {
+    return source.once('metadata', (headers: grpc.Metadata) => {
+      const id = Number.parseInt(String(headers.get('weirlog-broker-id')[0]));
+      this.answered = true;
+      if (Number.isNaN(id)) return;
+      this.seen.add(id);
+      if (call) call.at = id;
+    });
   }
 
   #explain(end: grpc.StatusObject, method: Method): WeirlogError {
+    const { options, addresses } = this.#owner;
     const error = fromStatus(end, this.address);
-    if (error.reason === 'CLUSTER_MISMATCH') {
+    if (error.reason === 'CLUSTER_MISMATCH' && method !== WATCH && !this.isSpare) {
       // Behind a proxy the cluster can change while the connection stays.
       this.#cluster = undefined;
-      return this.#addresses.mismatch(this.address);
+      return addresses.mismatch(this.address);
     }
-    if (end.code !== grpc.status.UNAUTHENTICATED || !this.#options.user || method === 'AccessService/Login') return error;
+    if (end.code !== grpc.status.UNAUTHENTICATED || !options.user || method === 'AccessService/Login') return error;
     // The session has ended. The retry logs in again, and fails for good if the password has changed.
     this.#session = undefined;
     return amended(error, { retryAfterMs: 0 });
@@ -179,13 +285,18 @@ export class Connection {
     return failure('UNREACHABLE', `the connection to ${this.address} was lost`);
   }
 
+  /** The limits of one step of connecting, which all waiting calls share. */
+  get #step(): Limits {
+    return { deadline: performance.now() + CONNECT_MS, signal: this.#life.signal };
+  }
+
   get #client(): grpc.Client {
     if (!this.#channel?.isUsable) throw this.#lost();
     return this.#channel.client;
   }
 
   get #isReady(): boolean {
-    const loggedIn = this.#options.user === undefined || this.#session !== undefined;
+    const loggedIn = this.#owner.options.user === undefined || this.#session !== undefined;
     return loggedIn && this.#cluster !== undefined && this.#channel?.isUsable === true;
   }
 }

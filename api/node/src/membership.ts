@@ -44,6 +44,8 @@ export class Membership {
   /** The dropped records by partition, until the program has heard of them. */
   readonly #dropped = new Map<string, Dropped>();
   #listenersRunning = 0;
+  /** The stream's broker is shunned. */
+  #moving = false;
   #leaving = false;
 
   constructor(
@@ -53,7 +55,7 @@ export class Membership {
   ) {}
 
   get hasChanges(): boolean {
-    return this.#changes.length > 0;
+    return this.#moving || this.#changes.length > 0;
   }
 
   get inListener(): boolean {
@@ -76,6 +78,13 @@ export class Membership {
     this.#memberId = memberId;
     this.#memberEpoch = 0;
     this.#changes = [];
+    this.#moving = false;
+  }
+
+  /** Makes the next {@link step} commit, and continue at another broker. */
+  move(): void {
+    this.#moving = true;
+    this.#commits?.hurry();
   }
 
   receive(message: ConsumeResponse): void {
@@ -86,6 +95,10 @@ export class Membership {
 
   /** Handles the oldest change. */
   async step(routes: Routes): Promise<void> {
+    if (this.#moving) {
+      this.#moving = false;
+      return this.#release(this.assignment.readings, false).finally(() => routes.call.move());
+    }
     const { assigned, revoking, draining, sources } = this.#changes.shift()!;
     for (const { assignment, address } of sources?.partitions ?? []) {
       const reading = this.#numbered.get(assignment);

@@ -213,7 +213,7 @@ export class Routes {
     const { signal } = link.life;
     const partitions = { partitions: [toRequest(first)] };
     const initial = { ...toInitial(this.cluster.clientId, this.settings), partitions, routing: 'ROUTING_LEADER_ONLY' } as const;
-    const limits = { deadline: performance.now() + this.cluster.timeoutMs, signal };
+    const limits = { deadline: performance.now() + this.cluster.timeoutMs, signal, pinned: true };
     const [call] = await link.connection.open('ConsumerService/Consume', { initial }, limits);
     if (signal.aborted) return call.cancel();
     const stream = (link.stream = new ConsumeStream(call, false));

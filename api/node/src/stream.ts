@@ -1,7 +1,8 @@
 import type { ClientDuplexStream, StatusObject } from '@grpc/grpc-js';
+import { type Call, moved } from './call';
 import type { Connection } from './connection';
-import { failure, type WeirlogError } from './errors';
-import { Condition, within } from './waiting';
+import { asFailure, failure, type WeirlogError } from './errors';
+import { Condition, onAbort, within } from './waiting';
 import type { Method, Request, Response } from './wire';
 
 /** Brokers send a heartbeat at least every 10 s. */
@@ -26,6 +27,7 @@ export class Stream<M extends Method> {
 
   constructor(
     readonly connection: Connection,
+    private readonly entry: Call,
     call: ClientDuplexStream<Request<M>, Response<M>>,
     explain: (end: StatusObject) => WeirlogError,
   ) {
@@ -35,6 +37,7 @@ export class Stream<M extends Method> {
     call.on('error', () => {}); // The status follows.
     // The status can overtake messages that wait in the call's buffer.
     call.on('status', (end: StatusObject) => setImmediate(() => this.cancel(explain(end))));
+    onAbort(entry.signal, () => this.cancel(asFailure(entry.signal.reason)));
   }
 
   get error(): WeirlogError | undefined {
@@ -59,6 +62,16 @@ export class Stream<M extends Method> {
   listen(listener: (message: Response<M>) => void): void {
     this.#listener = listener;
     this.#unread.splice(0).forEach(listener);
+  }
+
+  /** Replaces the reaction to a shunned broker, which is to {@link move} the stream. */
+  onShunned(action: () => void): void {
+    this.entry.onShunned = action;
+  }
+
+  /** Ends the stream, so that its owner opens one at another broker. */
+  move(): void {
+    this.cancel(moved(this.connection.address));
   }
 
   /** Ends the requests, and gives the broker a moment to act on them. */

@@ -12,7 +12,7 @@ async function member(t) {
   const consumer = client.consumer('t', { group: 'g' });
   const nextOffset = async () => {
     cluster.append(1);
-    return (await consumer.poll({ maxRecords: 1 }))[0]?.offset;
+    return (await consumer.poll({ maxRecords: 1, waitMs: 30_000 }))[0]?.offset;
   };
   return { cluster, client, nextOffset };
 }

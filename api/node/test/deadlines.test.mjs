@@ -1,22 +1,12 @@
 import assert from 'node:assert/strict';
-import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import net from 'node:net';
 import { test } from 'node:test';
 import { FakeBroker, refuse } from './fake-broker.mjs';
-import { brokerTest, connect, eventually, listen, numbers } from './support.mjs';
+import { brokerTest, connect, eventually, listen, numbers, program } from './support.mjs';
 
 /** Shorter than the defaults for which these programs must not wait. */
 const prompt = { timeout: 25_000 };
-
-function program(t, source) {
-  const text = `import { Client, shutdownSignal } from 'weirlog'; ${source}`;
-  const child = spawn(process.execPath, ['--input-type=module', '-e', text], { cwd: new URL('.', import.meta.url) });
-  t.after(() => child.kill('SIGKILL'));
-  let output = '';
-  for (const stream of [child.stdout, child.stderr]) stream.on('data', (data) => (output += data));
-  return { child, ended: once(child, 'close').then(([code]) => [code, output]) };
-}
 
 /** Returns the address of a listener with a full backlog, which drops further packets. */
 async function droppingAddress(t) {
@@ -45,6 +35,15 @@ for (const [name, tls, start] of [
     assert.deepEqual(await ended, [0, 'TimeoutError\n']);
   });
 }
+
+test('a process ends after a close in the TCP handshake', prompt, async (t) => {
+  const { ended } = program(t, `
+    const client = new Client('${(await listen(t, () => {})).address}', { tls: true });
+    let sockets = 0;
+    (await import('node:diagnostics_channel')).subscribe('net.client.socket', () => ++sockets === 2 && client.close());
+    await client.topics.list().catch(({ name }) => console.log(name));`);
+  assert.deepEqual(await ended, [0, 'ClosedError\n']);
+});
 
 test('one Ctrl-C ends a program whose broker is down', prompt, async (t) => {
   const broker = await FakeBroker.start(t);

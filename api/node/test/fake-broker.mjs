@@ -122,6 +122,7 @@ export class FakeBroker {
       return refuse(stream, { code: 9, reason: 'CLUSTER_MISMATCH' });
     }
     const [, service, name] = String(headers[':path']).split('/');
+    if (!this.methods[name]) return refuse(stream, { code: 12 });
     const { resolvedRequestType, resolvedResponseType } = root.lookupService(service).methods[name];
     const response = this.methods[name](resolvedRequestType?.decode(body.subarray(PREFIX_BYTES)), stream);
     if (!response || !resolvedResponseType) return;

@@ -36,6 +36,19 @@ class ScriptedCluster {
   streams = new Set();
   /** The `id` and the `call` of each `Work` stream so far. */
   workers = [];
+  /** The `id` and the `call` of each open `WatchBrokers` stream. */
+  watches = new Set();
+  /** The ids of the brokers with each standing. */
+  fenced = [];
+  demoted = [];
+  /** Brokers before 0.5.0 have neither the watch nor the header that names them. */
+  isOld = false;
+  refusedWatches = 0;
+  /** The id of a broker that answers no commit. */
+  mute;
+  /** The id of the broker that took each append. */
+  appendedAt = [];
+  #metadataIndex = 0;
 
   /** Sets fields, and lets the streams react. */
   change(fields = {}) {
@@ -45,6 +58,13 @@ class ScriptedCluster {
         if (stream.hasCredit && !cursor.paused && !cursor.halted) this.#serve(stream, assignment, cursor);
       }
     }
+  }
+
+  /** Sets `fenced` or `demoted`, and tells the watches. */
+  judge(fields) {
+    Object.assign(this, fields);
+    this.#metadataIndex++;
+    for (const watch of this.watches) this.#tell(watch);
   }
 
   append(count, epoch = 0) {
@@ -67,18 +87,35 @@ class ScriptedCluster {
 
   async start(id) {
     const server = (this.servers[id] = new grpc.Server());
-    const serve = (service, name, kind, handler) => server.register(`/weirlog.v1.${service}/${name}`, handler,
+    const introducing = (handler) => (call, answer) => {
+      const headers = new grpc.Metadata();
+      if (!this.isOld) headers.set('weirlog-broker-id', `${id}`);
+      call.sendMetadata(headers);
+      handler(call, answer);
+    };
+    const serve = (service, name, kind, handler) => server.register(`/weirlog.v1.${service}/${name}`, introducing(handler),
       (message) => encode(`${name}Response`, message), (bytes) => decode(`${name}Request`, bytes), kind);
     serve('ClusterService', 'DescribeCluster', 'unary', (_, answer) => answer(null, {
       clusterId: 'scripted',
       brokers: this.addresses.map((_, brokerId) => this.#broker(brokerId)),
       topics: [{ ...PLACE, topicId, partitions: [{ leader: this.#broker(this.leader) }] }],
     }));
+    serve('ClusterService', 'WatchBrokers', 'serverStream', (call) => {
+      if (this.isOld) return ++this.refusedWatches && call.emit('error', { code: grpc.status.UNIMPLEMENTED });
+      const watch = { id, call };
+      this.watches.add(watch);
+      call.on('cancelled', () => this.watches.delete(watch));
+      this.#tell(watch);
+    });
+    serve('ProducerService', 'InitProducer', 'unary', (_, answer) => answer(null, { producerId: 1 }));
+    serve('ProducerService', 'Append', 'unary', (_, answer) => answer(null, {
+      results: [{ appended: { baseOffset: this.appendedAt.push(id) - 1 }, leader: this.#broker(this.leader) }],
+    }));
     serve('ConsumerService', 'ListOffsets', 'unary', (_, answer) => answer(null, {
       offsets: [this.leader === undefined ? { problem: { reason: 'ERROR_REASON_NO_LEADER' } } : { offset: this.log.length }],
     }));
     serve('TransactionService', 'Write', 'unary', ({ request }, answer) => {
-      this.written = request.offsets.offsets;
+      this.written = request.offsets?.offsets;
       answer(null, {});
     });
     serve('ConsumerService', 'Consume', 'bidi', (call) => {
@@ -87,12 +124,19 @@ class ScriptedCluster {
       call.on('data', (request) => this.#receive(stream, request));
       call.on('end', () => this.streams.delete(stream) && call.end()).on('cancelled', () => this.streams.delete(stream));
     });
-    serve('QueueService', 'Work', 'bidi', (call) => call.once('data', () => {
+    serve('QueueService', 'Work', 'bidi', (call) => call.on('data', ({ update }) => {
+      if (update) return call.write({ settled: { updateId: update.updateId } });
       this.workers.push({ id, call });
       call.write({ initial: {} });
     }));
     const port = await promisify(server.bindAsync).call(server, '127.0.0.1:0', grpc.ServerCredentials.createInsecure());
     this.addresses[id] = `127.0.0.1:${port}`;
+  }
+
+  #tell({ id, call }) {
+    const brokers = this.addresses.map((address, brokerId) =>
+      ({ brokerId, address, fenced: this.fenced.includes(brokerId), demoted: this.demoted.includes(brokerId) }));
+    call.write({ brokerId: id, metadataIndex: this.#metadataIndex, brokers });
   }
 
   #broker(brokerId) {
@@ -120,7 +164,7 @@ class ScriptedCluster {
       const { assignment, position: { offset }, lastLeaderEpoch: epoch, epochReadFrom, seekId } = seek;
       cursors.set(assignment, { offset, epoch, epochReadFrom, seekId, paused: cursors.get(assignment).paused });
     }
-    if (commit) {
+    if (commit && this.mute !== id) {
       [this.committed] = commit.positions;
       call.write({ committed: commit });
     }

@@ -1,4 +1,5 @@
 // LibrariesTest in deploy starts the nodes, and names them in WEIRLOG_TEST_* variables.
+import { spawn } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import net from 'node:net';
@@ -30,6 +31,15 @@ export function brokerTest(name, topicOptions, body) {
     };
     await body({ t, client, topic, fill, read, warnings });
   });
+}
+
+export function program(t, source) {
+  const text = `import { Client, shutdownSignal } from 'weirlog'; ${source}`;
+  const child = spawn(process.execPath, ['--input-type=module', '-e', text], { cwd: new URL('.', import.meta.url) });
+  t.after(() => child.kill('SIGKILL'));
+  let output = '';
+  for (const stream of [child.stdout, child.stderr]) stream.on('data', (data) => (output += data));
+  return { child, ended: once(child, 'close').then(([code]) => [code, output]) };
 }
 
 /** Listens on loopback. `stop` also cuts the connections. */

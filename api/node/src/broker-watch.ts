@@ -1,0 +1,188 @@
+import { SLOW_MS } from './call';
+import type { Connection } from './connection';
+import type { WatchBrokersResponse } from './contract';
+import { AccessError, asFailure } from './errors';
+import { isTransient } from './problems';
+import { Verdict } from './verdict';
+import { lifetime } from './waiting';
+
+/** The watches end after this time without a slow call. */
+const IDLE_MS = 60_000;
+/** Another watch is opened if the last one is silent for this long. */
+const STAGGER_MS = 500;
+/** The time for a watch's first message. The first few tries at a balancer get less, because the next may fare better. */
+const PATIENCE_MS = { usual: 3000, atBalancer: 1000 };
+const HASTY_TRIES = 3;
+/** The pause of a candidate doubles with each failure. A tunnel never gives a second broker, and each try may log in. */
+const PAUSE_MS = { min: 100, max: 300_000, refused: 60_000 };
+/** A watch that has lasted this long clears its candidate's failures. */
+const STEADY_MS = 10_000;
+const TICK_MS = 100;
+
+export interface Watched {
+  /** Returns the addresses that the client may use, given those that the brokers advertise. */
+  addresses(advertised: string[]): string[];
+  /** Returns the connections that take new calls, the one with the oldest call first. */
+  inUse(): Connection[];
+  /** Returns when the oldest open call began, or `Infinity`. */
+  oldestCallAt(): number;
+  openSpare(address: string): Connection;
+  judged(before: Verdict, byMessage: boolean): void;
+}
+
+interface Candidate {
+  readonly key: string;
+  readonly address: string;
+  /** Without a connection in use, the watch gets a spare one. */
+  readonly inUse?: Connection;
+  readonly atBalancer?: boolean;
+}
+
+interface Watch {
+  readonly key: string;
+  readonly connection: Connection;
+  readonly began: number;
+  readonly answerBy: number;
+  readonly life: AbortController;
+  last?: WatchBrokersResponse;
+}
+
+/**
+ * Keeps a `WatchBrokers` stream at two different brokers, so that one of them reports when the other hangs.
+ *
+ * Watches are opened only while a call is slow, so short programs send nothing. They hold no process, and their
+ * failures stay in this class.
+ */
+export class BrokerWatch {
+  verdict = new Verdict();
+  readonly #watches = new Set<Watch>();
+  readonly #pauses = new Map<string, { failures: number; until: number }>();
+  readonly #turn = Math.random();
+  #neededAt = -Infinity;
+  #refusedUntil = -Infinity;
+  #timer?: NodeJS.Timeout;
+
+  constructor(private readonly client: Watched) {}
+
+  /** The connections over which a sound broker answers. */
+  get sound(): Connection[] {
+    return [...this.#watches].filter(({ last }) => last && this.verdict.isSound(last.brokerId)).map((one) => one.connection);
+  }
+
+  callBegan(): void {
+    this.#timer ??= setTimeout(() => this.#update(), SLOW_MS).unref();
+  }
+
+  /** Ends the watches, and forgets what they have said. */
+  reset(): void {
+    for (const watch of this.#watches) this.#drop(watch);
+    this.#pauses.clear();
+    this.#refusedUntil = -Infinity;
+    this.verdict = new Verdict();
+  }
+
+  close(): void {
+    this.reset();
+    clearTimeout(this.#timer);
+  }
+
+  get #messages(): WatchBrokersResponse[] {
+    return [...this.#watches].flatMap(({ last }) => last ?? []);
+  }
+
+  get #isComplete(): boolean {
+    return this.#messages.length >= (this.verdict.brokers.length === 1 ? 1 : 2);
+  }
+
+  #update(): void {
+    const now = performance.now();
+    const slowAt = this.client.oldestCallAt() + SLOW_MS;
+    if (now >= slowAt) this.#neededAt = now;
+    if (now - this.#neededAt >= IDLE_MS) this.reset();
+    const silent = () => [...this.#watches].filter(({ last }) => !last);
+    for (const watch of silent()) {
+      // A connection that is still opening would keep the process alive.
+      if (slowAt === Infinity || this.#isComplete) this.#drop(watch);
+      else if (now >= watch.answerBy) this.#giveUp(watch);
+    }
+    if (now >= slowAt && !this.#isComplete && silent().every(({ began }) => now - began >= STAGGER_MS)) this.#openNext(now);
+    clearTimeout(this.#timer);
+    const times = [now + (silent().length > 0 ? TICK_MS : SLOW_MS), slowAt, ...[...this.#pauses.values()].map(({ until }) => until)];
+    const rests = slowAt === Infinity && this.#watches.size === 0;
+    this.#timer = rests ? undefined : setTimeout(() => this.#update(), Math.min(...times.filter((at) => at > now)) - now).unref();
+  }
+
+  /** Returns the connections in use, then other addresses, and then more connections through a balancer. */
+  #candidates(): Candidate[] {
+    const { verdict } = this;
+    const watches = [...this.#watches];
+    const watched = this.#messages.map(({ brokerId }) => brokerId);
+    const isWatched = (ids: readonly number[]) => ids.length === 1 && watched.includes(ids[0]);
+    const inUse = this.client.inUse();
+    const taken = new Set([...inUse, ...watches.map(({ connection }) => connection)].map(({ address }) => address));
+    const known = this.client.addresses(verdict.brokers.map(({ address }) => address));
+    const start = Math.floor(this.#turn * known.length);
+    return [
+      ...inUse.filter((one) => !watches.some(({ connection }) => connection === one) && !isWatched([...one.seen]))
+        .map((one) => ({ key: one.address, address: one.address, inUse: one })),
+      ...[...known.slice(start), ...known.slice(0, start)]
+        .filter((address) => !taken.has(address) && !isWatched(verdict.at(address)))
+        .map((address) => ({ key: address, address })),
+      ...known.filter((address) => taken.has(address) && verdict.at(address).length !== 1)
+        .map((address) => ({ key: `another at ${address}`, address, atBalancer: true })),
+    ].filter(({ address }) => !verdict.isFencedAt(address));
+  }
+
+  #openNext(now: number): void {
+    const failuresOf = ({ key }: Candidate) => this.#pauses.get(key)?.failures ?? 0;
+    const next = this.#candidates().filter(({ key }) => now >= (this.#pauses.get(key)?.until ?? 0))
+      .sort((a, b) => failuresOf(a) - failuresOf(b)).at(0);
+    if (!next || now < this.#refusedUntil) return;
+    const connection = next.inUse ?? this.client.openSpare(next.address);
+    const patienceMs = next.atBalancer && failuresOf(next) < HASTY_TRIES ? PATIENCE_MS.atBalancer : PATIENCE_MS.usual;
+    const watch: Watch = { key: next.key, connection, began: now, answerBy: now + patienceMs, life: lifetime() };
+    this.#watches.add(watch);
+    connection.watch((message) => this.#receive(watch, message), watch.life.signal).catch((thrown) => {
+      if (!this.#watches.has(watch)) return;
+      const error = asFailure(thrown);
+      const refused = !watch.last && !isTransient(error);
+      // All brokers of an older cluster would refuse, and so would all others for this login.
+      if (refused && this.#messages.length === 0 && (error.reason === 'UNSUPPORTED' || error instanceof AccessError)) {
+        this.#refusedUntil = performance.now() + PAUSE_MS.refused;
+      }
+      this.#giveUp(watch, refused);
+      this.#judge(false);
+    });
+  }
+
+  #receive(watch: Watch, message: WatchBrokersResponse): void {
+    if (!this.#watches.has(watch)) return;
+    if (!watch.last && this.#messages.some(({ brokerId }) => brokerId === message.brokerId)) this.#giveUp(watch);
+    else watch.last = message;
+    this.#judge(true);
+  }
+
+  #judge(byMessage: boolean): void {
+    const before = this.verdict;
+    this.verdict = new Verdict(this.#messages);
+    if (this.verdict.isNewsAfter(before)) this.#pauses.clear();
+    this.client.judged(before, byMessage);
+    this.#update();
+  }
+
+  #giveUp(watch: Watch, refused = false): void {
+    this.#drop(watch);
+    const now = performance.now();
+    // Addresses come and go, so old pauses are forgotten.
+    for (const [key, { until }] of this.#pauses) if (now - until > IDLE_MS) this.#pauses.delete(key);
+    const failures = now - watch.began < STEADY_MS ? this.#pauses.get(watch.key)?.failures ?? 0 : 0;
+    const pauseMs = refused ? PAUSE_MS.refused : Math.min(PAUSE_MS.max, PAUSE_MS.min * 2 ** failures);
+    this.#pauses.set(watch.key, { failures: failures + 1, until: now + pauseMs });
+  }
+
+  #drop(watch: Watch): void {
+    this.#watches.delete(watch);
+    watch.life.abort();
+    if (watch.connection.isSpare) watch.connection.retire();
+  }
+}
