@@ -146,6 +146,8 @@ class ModelBroker:
         name = call.method.rpartition("/")[2]
         if self.down:
             return grpc.stream_stream_rpc_method_handler(lambda _, to: to.abort(grpc.StatusCode.UNAVAILABLE, "down"))
+        if name == "WatchBrokers":
+            return None
         if name == "Consume":
             return grpc.stream_stream_rpc_method_handler(self._consume)
         return grpc.unary_unary_rpc_method_handler(lambda request, _: self._answer(name, request).SerializeToString())

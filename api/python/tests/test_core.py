@@ -57,6 +57,8 @@ class ValuesTest(unittest.TestCase):
 class FaultyLeader:
     """Stands for the cluster. It numbers records as a leader does, and fails at random."""
 
+    address = "leader"
+
     def __init__(self, chance):
         self.chance, self.log, self.next_sequence = chance, [], {}
 
@@ -66,7 +68,7 @@ class FaultyLeader:
         except Failure as failure:
             raise failure.error(maybe_stored=failure.uncertain) from None
 
-    async def call(self, _method, request, response, *_):
+    async def call(self, _method, request, response, *_, **_options):
         request = producer_pb2.AppendRequest.FromString(request)
         values, writer = [record.value for record in request.records.records], request.producer
         fault = self.chance.choice(["forget", "refuse", "lose request", "lose answer", *[None] * 8])

@@ -24,7 +24,7 @@ class SecurityTest(unittest.TestCase):
     def test_a_password_logs_in_again_when_its_token_has_ended(self):
         client, topic = self.client(user="ann", password="secret"), new_name()
         client.create_topic(topic)
-        client._session.cluster._connections[ADDRESS].token = "ended"
+        client._session.cluster._pool.in_use[ADDRESS].token = "ended"
         self.assertEqual(0, client.append(topic, 0, ["a"]).offset)
 
     def test_wrong_logins(self):

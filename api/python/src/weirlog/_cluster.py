@@ -15,6 +15,7 @@ from typing import Literal
 from google.protobuf.message import Message
 
 from ._connection import Connection, R
+from ._connections import AVOID_SECONDS, Connections
 from ._errors import AccessError, ClosedError, NotFoundError, WeirlogError
 from ._failure import Failure
 from ._identity import Identity
@@ -27,7 +28,6 @@ from ._transport import Transport
 
 METADATA_MAX_AGE = 60.0
 _ATTEMPT_SECONDS = 10.0
-_AVOID_SECONDS = 30.0
 # A broker may not know a new topic or partition yet.
 _PROPAGATION_SECONDS = 1.0
 # A topic counts as unknown if no broker says within this time why the metadata leaves it out.
@@ -69,16 +69,12 @@ class Cluster:
         self.tracing: Tracing | None = None
         self.timeout = timeout
         self._bootstrap = list(addresses)
-        self._addresses = list(addresses)
         self._same_cluster = same_cluster
         self._login = login
-        self._connections: dict[str, Connection] = {}
-        # These include the retired connections that still have calls.
-        self._open: set[Connection] = set()
-        self._failed_at: dict[str, float] = {}
+        self._pool = Connections(addresses, transport, login, bootstrap_only=bootstrap_only)
+        self.usable, self.avoid = self._pool.usable, self._pool.avoid
         self._foreign_at: dict[str, float] = {}
         self._warned_at: dict[str, float] = {}
-        self._identity: Identity | None = None
         self._closed = asyncio.Event()
 
     def warn_of_append(self, topic: str, warning: str) -> None:
@@ -161,25 +157,14 @@ class Cluster:
             if not await self._may_be_visible(topic, deadline) or monotonic() + 0.1 >= deadline:
                 raise unknown
 
-    def usable(self, address: str) -> bool:
-        """Returns whether the client knows the address, may use it, and has not seen it fail lately."""
-        return address in self._addresses and monotonic() - self._failed_at.get(address, -inf) >= _AVOID_SECONDS
-
     @property
     def reachable(self) -> bool:
-        return any(map(self.usable, self._addresses))
-
-    def avoid(self, address: str) -> None:
-        self._failed_at[address] = monotonic()
-        if connection := self._connections.get(address):
-            connection.verified_at = -inf  # Another process may answer next.
+        return any(map(self.usable, self._pool.addresses))
 
     def close(self) -> None:
         self._closed.set()
         self._login.close()
-        self._connections.clear()
-        for connection in list(self._open):
-            connection.close()
+        self._pool.close()
 
     async def _may_be_visible(self, topic: str, deadline: float) -> bool:
         """Returns whether another lookup may find a topic that the metadata has left out.
@@ -211,19 +196,19 @@ class Cluster:
     def _may_pass(self, failure: Failure, attempts: int, started: float) -> bool:
         if failure.reason in ("UNKNOWN_TOPIC", "UNKNOWN_PARTITION"):
             return monotonic() - started < _PROPAGATION_SECONDS
-        if failure.reason == "TLS_FAILED" and self._identity is None:
-            return attempts < len(self._addresses)
+        if failure.reason == "TLS_FAILED" and self._pool.identity is None:
+            return attempts < len(self._pool.addresses)
         return failure.transient
 
     async def _attempt(self, attempt: Attempt[T], to: Connection, started: float, deadline: float) -> T:
         token, sent = None, False
         try:
             if unverified := monotonic() - to.verified_at > METADATA_MAX_AGE:
-                to.expected = None if self._may_adopt(to) else self._identity
+                to.expected = None if self._may_adopt(to) else self._pool.identity
             token = await self._login.apply(to, deadline - monotonic())
             if unverified:
                 await self._describe(to, [], deadline - monotonic())
-            to.expected, sent = self._identity, True
+            to.expected, sent = self._pool.identity, True
             result = await attempt(to, deadline - monotonic())
         except Failure as failure:
             failure.uncertain &= sent
@@ -231,7 +216,7 @@ class Cluster:
                 self._login.on_failure(to, token, failure, started)
             self._on_failure(to, failure)
             raise
-        self._failed_at.pop(to.address, None)
+        self._pool.failed_at.pop(to.address, None)
         return result
 
     def _on_failure(self, to: Connection, failure: Failure) -> None:
@@ -240,25 +225,25 @@ class Cluster:
         elif failure.reason in ("UNAVAILABLE", "TLS_FAILED"):
             to.keep_connecting()
         if failure.of_broker:
-            self.avoid(to.address)
+            self.avoid(to)
         # A channel reconnects by itself, but always with its first certificate.
         broken = failure.reason in ("UNAVAILABLE", "TLS_FAILED", "LOGIN_EXPIRED")
-        if broken and self._connections.get(to.address) is to and to.tls_files != self.transport.tls_files():
-            self._connections.pop(to.address).retire()
+        if broken and self._pool.in_use.get(to.address) is to and to.tls_files != self.transport.tls_files():
+            self._pool.retire(to.address)
 
     def _on_mismatch(self, to: Connection, failure: Failure) -> None:
         """Has every broker asked again for its cluster, which may have been made anew."""
-        for connection in self._connections.values():
+        for connection in self._pool.in_use.values():
             connection.verified_at = -inf
         failure.uncertain = False
-        failure.message = f"{to.address} does not belong to the cluster {self._identity}"
+        failure.message = f"{to.address} does not belong to the cluster {self._pool.identity}"
         if to.address not in self._bootstrap:
             if to.address not in self._foreign_at:
                 log.warning("%s and is avoided: check the advertised addresses, or set bootstrap_only", failure.message)
             self._foreign_at[to.address] = monotonic()
             failure.reason = "UNAVAILABLE"
         elif self._same_cluster:
-            self.avoid(to.address)
+            self.avoid(to)
         else:
             failure.retry_delay = 0
 
@@ -270,39 +255,37 @@ class Cluster:
         found = await to.call("ClusterService/DescribeCluster", request, cluster_pb2.DescribeClusterResponse, timeout)
         self._verify(to, Identity(found.cluster_id, found.cluster_identity))
         if not self.bootstrap_only:
-            self._addresses = list(dict.fromkeys(self._bootstrap + [broker.address for broker in found.brokers]))
-        for gone in self._connections.keys() - {to.address, *self._addresses}:
-            self._connections.pop(gone).retire()
-            self._failed_at.pop(gone, None)
+            self._pool.addresses = list(dict.fromkeys(self._bootstrap + [broker.address for broker in found.brokers]))
+        for gone in self._pool.in_use.keys() - {to.address, *self._pool.addresses}:
+            self._pool.retire(gone)
+            self._pool.failed_at.pop(gone, None)
             self._foreign_at.pop(gone, None)
         return found
 
     def _verify(self, to: Connection, found: Identity) -> None:
-        if self._identity and not self._identity.admits(found):
+        if self._pool.identity and not self._pool.identity.admits(found):
             if not self._may_adopt(to):
                 raise Failure("CLUSTER_MISMATCH", f"{to.address} belongs to the cluster {found}")
-            log.warning("the client follows %s from the cluster %s to %s", to.address, self._identity, found)
+            log.warning("the client follows %s from the cluster %s to %s", to.address, self._pool.identity, found)
+            self._pool.watch.reset()
             self._foreign_at.clear()
-            self._failed_at = {one: at for one, at in self._failed_at.items() if one in self._bootstrap}
-            for connection in self._connections.values():
+            self._pool.failed_at = {one: at for one, at in self._pool.failed_at.items() if one in self._bootstrap}
+            for connection in self._pool.in_use.values():
                 connection.verified_at = -inf
         if to.address in self._bootstrap:
-            self._identity = found
+            self._pool.identity = found
         self._foreign_at.pop(to.address, None)
         to.verified_at = monotonic()
 
     def _after(self, address: str) -> str:
         """Returns the next usable address in turn, which is this one if there is no other."""
-        start = self._addresses.index(address) + 1 if address in self._addresses else 0
-        return next(filter(self.usable, self._addresses[start:] + self._addresses[:start]), address)
+        known = self._pool.addresses
+        start = known.index(address) + 1 if address in known else 0
+        return next(filter(self.usable, known[start:] + known[:start]), address)
 
     def _connection(self, prefer: str) -> Connection:
-        """Returns the preferred broker if it is usable, or else the one whose last failure is the oldest."""
-        address = prefer
-        if not self.usable(prefer):
-            own = [one for one in self._addresses if monotonic() - self._foreign_at.get(one, -inf) >= _AVOID_SECONDS]
-            address = min(own, key=lambda one: self._failed_at.get(one, -inf))
-        if address not in self._connections:
-            self._connections[address] = Connection(address, self.transport, self._open.discard)
-            self._open.add(self._connections[address])
-        return self._connections[address]
+        """Returns the preferred broker if it is usable, or else the best one."""
+        if self.usable(prefer):
+            return self._pool.get(prefer)
+        own = [one for one in self._pool.addresses if monotonic() - self._foreign_at.get(one, -inf) >= AVOID_SECONDS]
+        return self._pool.get(self._pool.best(own))

@@ -14,12 +14,15 @@ from typing import Generic, TypeVar
 import grpc
 from google.protobuf.message import Message
 
+from ._call import Call
 from ._failure import Failure, of_call
 from ._identity import Identity
+from ._proto import cluster_pb2
 from ._runtime import from_any_thread, under_gevent
 from ._transport import Transport
 
 R = TypeVar("R", bound=Message)
+Headers = list[tuple[str, str]]
 
 _PROBE_SECONDS = 30.0
 
@@ -32,14 +35,16 @@ def _blocks_gevent() -> bool:
 class Stream(Generic[R]):
     """A bidirectional call. Any thread may send. The credit that the caller grants bounds the inbox."""
 
-    def __init__(self, method: grpc.StreamStreamMultiCallable, connection: "Connection") -> None:
-        self.address = connection.address
+    def __init__(self, method: grpc.StreamStreamMultiCallable, connection: "Connection", headers: Headers) -> None:
+        self.connection = connection
+        self.entry = entry = Call(self._fail, connection.address, pinned=False)
         self._route, self._transport = connection.route, connection.transport
         self._outbox: queue.SimpleQueue[bytes | None] = queue.SimpleQueue()
         self._inbox: asyncio.Queue[R | Failure] = asyncio.Queue()
         self._deliver = from_any_thread(self._inbox.put_nowait)
-        self._ended = from_any_thread(connection.end_call)
-        self._call = method(self._requests(), metadata=connection.metadata())
+        self._answered = from_any_thread(lambda found: connection.note_answer(entry, found))
+        self._ended = from_any_thread(lambda failure: connection.end_call(entry, failure))
+        self._call = method(self._requests(), metadata=headers)
         self._call.add_callback(self._transport.note_thread)
         threading.Thread(target=self._read, name="weirlog-stream", daemon=True).start()
 
@@ -47,7 +52,7 @@ class Stream(Generic[R]):
         """None ends the client's side."""
         self._outbox.put(None if request is None else request.SerializeToString())
 
-    async def receive(self, timeout: float) -> R:
+    async def receive(self, timeout: float | None) -> R:
         try:
             async with asyncio.timeout(timeout):
                 received = await self._inbox.get()
@@ -61,6 +66,10 @@ class Stream(Generic[R]):
         self._call.cancel()
         self.send(None)
 
+    def _fail(self, failure: Failure) -> None:
+        self._inbox.put_nowait(failure)
+        self.cancel()
+
     def _requests(self) -> Iterator[bytes]:
         self._transport.note_thread()
         while (request := self._outbox.get()) is not None:
@@ -68,24 +77,29 @@ class Stream(Generic[R]):
 
     def _read(self) -> None:
         self._transport.note_thread()
-        end = Failure("UNAVAILABLE", f"{self.address} has ended the stream")
+        end = Failure("UNAVAILABLE", f"{self.connection.address} has ended the stream")
+        broken = None
         try:
-            for response in self._call:
+            for number, response in enumerate(self._call):
+                if not number:
+                    self._answered(self._call.initial_metadata())
                 self._deliver(response)
         except grpc.RpcError as call:
-            end = of_call(call, self._route)
+            end = broken = of_call(call, self._route)
         except ValueError:
             pass  # The channel was closed between two reads.
         finally:
             self.send(None)  # gRPC's thread would wait for further requests.
+            self._ended(broken)
             self._deliver(end)
-            self._ended(self)
 
 
 class Connection:
     """Methods are named as in "AdminService/CreateTopic"."""
 
-    def __init__(self, address: str, transport: Transport, on_close: Callable[["Connection"], object]) -> None:
+    def __init__(
+        self, address: str, transport: Transport, on_call: Callable[[], None], on_close: Callable[["Connection"], None]
+    ) -> None:
         self.address = address
         self.transport = transport
         self.token: str | None = None
@@ -94,51 +108,90 @@ class Connection:
         self.expected: Identity | None = None
         self.verified_at = -inf
         self.tls_files = transport.tls_files()
+        # The brokers that have named themselves in an answer. Behind a load balancer there may be several.
+        self.seen: set[int] = set()
+        self.answered = False
+        # Only a watch uses a spare connection.
+        self.is_spare = True
+        self.retired = False
         self._channel, self.route = transport.open(address, self.tls_files)
         self._probe: grpc.Future | None = None
-        self._calls: set[object] = set()
-        self._on_close = on_close
-        self._retired = self._closed = False
+        # The program's calls are in the order of their beginnings.
+        self._calls: dict[Call, None] = {}
+        self._watches: set[Call] = set()
+        self._on_call, self._on_close = on_call, on_close
+        self._closed = False
 
     @property
     def cluster_id(self) -> str:
         return self.expected.name if self.expected else ""
 
+    @property
+    def oldest_call_at(self) -> float:
+        return next((call.began for call in self._calls), inf)
+
     async def call(
-        self, method: str, request: Message | bytes, response: type[R], timeout: float, gzip: bool = False
+        self,
+        method: str,
+        request: Message | bytes,
+        response: type[R],
+        timeout: float,
+        *,
+        gzip: bool = False,
+        pinned: bool = False,
     ) -> R:
+        """A `pinned` call stays at a shunned broker, because that leads its partition or it must not be repeated."""
         self._check_open()
         call = self._channel.unary_unary(f"/weirlog.v1.{method}").future(
             request if isinstance(request, bytes) else request.SerializeToString(),
             timeout=timeout,
-            metadata=self.metadata(),
+            metadata=self._headers(self.expected),
             compression=grpc.Compression.Gzip if gzip else None,
         )
-        ended = asyncio.Event()
+        ends: asyncio.Queue[Failure | None] = asyncio.Queue()
         call.add_callback(self.transport.note_thread)
-        call.add_done_callback(from_any_thread(lambda _: ended.set()))
-        self._calls.add(call)
+        call.add_done_callback(from_any_thread(lambda _: ends.put_nowait(None)))
+        entry, failure = self._begin(Call(ends.put_nowait, self.address, pinned=pinned)), None
         try:
-            await ended.wait()
+            failure = await ends.get()
+            if not failure and call.code() != grpc.StatusCode.OK:
+                failure = of_call(call, self.route)
         finally:
             call.cancel()
-            self.end_call(call)
-        if call.code() != grpc.StatusCode.OK:
-            raise of_call(call, self.route)
+            self.end_call(entry, failure)
+        if failure:
+            raise failure
+        self.note_answer(entry, call.initial_metadata())
         return response.FromString(call.result())
 
     def stream(self, method: str, response: type[R]) -> Stream[R]:
-        self._check_open()
-        if _blocks_gevent():
-            advice = "call grpc.experimental.gevent.init_gevent() after patching, and before creating a client"
-            raise Failure("UNSUPPORTED", f"gevent has patched this process: {advice}")
-        opener = self._channel.stream_stream(f"/weirlog.v1.{method}", response_deserializer=response.FromString)
-        self._calls.add(stream := Stream[R](opener, self))
+        stream = self._stream(method, response, self.expected)
+        self._begin(stream.entry)
         return stream
 
-    def end_call(self, call: object) -> None:
-        self._calls.discard(call)
-        if self._retired:
+    def watch(self, cluster: Identity | None) -> Stream[cluster_pb2.WatchBrokersResponse]:
+        """Opens a stream that does not count as a call, and ends with the channel."""
+        stream = self._stream("ClusterService/WatchBrokers", cluster_pb2.WatchBrokersResponse, cluster)
+        stream.send(cluster_pb2.WatchBrokersRequest())
+        stream.send(None)
+        self._watches.add(stream.entry)
+        return stream
+
+    def note_answer(self, call: Call, headers: Headers) -> None:
+        self.answered = True
+        if (broker := dict(headers).get("weirlog-broker-id", "")).isdecimal():
+            call.at = int(broker)
+            self.seen.add(call.at)
+
+    def end_call(self, call: Call, failure: Failure | None) -> None:
+        call.ended()
+        self._calls.pop(call, None)
+        self._watches.discard(call)
+        if failure and failure.reason == "UNAVAILABLE":
+            # The channel connects again by itself, perhaps to another broker.
+            self.seen = {one.at for one in (*self._calls, *self._watches) if one.at is not None}
+            self.answered = bool(self.seen)
+        if self.retired:
             self.retire()
 
     def keep_connecting(self) -> None:
@@ -147,27 +200,58 @@ class Connection:
         gRPC 1.51 polls its sockets only every 5 s unless a call is in flight, and calls fail at once during an outage.
         A TLS handshake would time out again and again.
         """
-        if not (self._closed or _blocks_gevent() or (self._probe and not self._probe.done())):
+        if not (self.retired or _blocks_gevent() or (self._probe and not self._probe.done())):
             describe = self._channel.unary_unary("/weirlog.v1.ClusterService/DescribeCluster")
-            self._probe = describe.future(b"", timeout=_PROBE_SECONDS, metadata=self.metadata(), wait_for_ready=True)
+            headers = self._headers(self.expected)
+            self._probe = describe.future(b"", timeout=_PROBE_SECONDS, metadata=headers, wait_for_ready=True)
             self._probe.add_callback(self.transport.note_thread)
 
-    def metadata(self) -> list[tuple[str, str]]:
-        headers = [("weirlog-client-id", self.transport.client_id), *(self.expected.headers() if self.expected else ())]
-        return [*headers, ("authorization", f"Bearer {self.token}")] if self.token else headers
+    def cut(self, broker: int, *, is_only_peer: bool) -> None:
+        """Retires the connection, and ends the calls at a fenced broker as if that had been killed."""
+        for call in (*self._calls, *self._watches):
+            call.on_fenced(broker, self.route, is_only_peer)
+        self.retire()
+
+    def move_calls(self, shunned: set[int]) -> None:
+        for call in list(self._calls):
+            brokers = self.seen if call.at is None else {call.at}
+            if brokers and brokers <= shunned and (move := call.on_shunned):
+                call.on_shunned = None
+                move()
 
     def retire(self) -> None:
         """Closes the channel after its last call. Behind a load balancer the others outlive one that has failed."""
-        self._retired = True
+        self.retired = True
         if not (self._calls or self._closed):
-            self.close()
+            self._closed, self._probe = True, None
+            self.transport.close_later(self._channel)
+            self._on_close(self)
 
     def close(self) -> None:
-        self._closed = True
+        self.retired = self._closed = True
         self._channel.close()
         self._probe = None
+        for call in (*self._calls, *self._watches):
+            call.ended()
         self._on_close(self)
 
+    def _begin(self, call: Call) -> Call:
+        self._calls[call] = None
+        self._on_call()
+        return call
+
+    def _stream(self, method: str, response: type[R], cluster: Identity | None) -> Stream[R]:
+        self._check_open()
+        if _blocks_gevent():
+            advice = "call grpc.experimental.gevent.init_gevent() after patching, and before creating a client"
+            raise Failure("UNSUPPORTED", f"gevent has patched this process: {advice}")
+        opener = self._channel.stream_stream(f"/weirlog.v1.{method}", response_deserializer=response.FromString)
+        return Stream(opener, self, self._headers(cluster))
+
+    def _headers(self, cluster: Identity | None) -> Headers:
+        headers = [("weirlog-client-id", self.transport.client_id), *(cluster.headers() if cluster else ())]
+        return [*headers, ("authorization", f"Bearer {self.token}")] if self.token else headers
+
     def _check_open(self) -> None:
-        if self._closed:
+        if self.retired:
             raise Failure("UNAVAILABLE", f"the connection to {self.address} is closed")

@@ -37,12 +37,13 @@ class Append:
         self._head = head
         self._request = append_request(head, entries)
         self._count = len(entries)
-        self._warning = ""
+        self._warning = self._leader = ""
         # A caller that cancels `send` learns the outcome here.
         self.maybe_stored = False
 
     async def send(self, cluster: Cluster, deadline: float | None = None, leader: str = "") -> tuple[Written, str]:
         """Returns where the records are, and the leader's address."""
+        self._leader = leader
         writes: Writes = "repeatable" if self._head.HasField("producer") else "once"
         answer = await cluster.retry(self._attempt, deadline=deadline, prefer=leader, writes=writes)
         if self._warning:
@@ -59,7 +60,10 @@ class Append:
 
     async def _call(self, to: Connection, timeout: float) -> tuple[Written, str]:
         gzip = self._head.compression == common_pb2.COMPRESSION_GZIP
-        answer = await to.call("ProducerService/Append", self._request, producer_pb2.AppendResponse, timeout, gzip)
+        pinned = to.address == self._leader or not self._head.HasField("producer")
+        answer = await to.call(
+            "ProducerService/Append", self._request, producer_pb2.AppendResponse, timeout, gzip=gzip, pinned=pinned
+        )
         (result,) = answer.results
         if not result.HasField("appended"):
             failure = of_problem(result.failure.problem)

@@ -42,7 +42,7 @@ class Reading:
         self._ids = itertools.count(1)
         self._commits: dict[int, Offsets] = {}
         self._unannounced: list[Cursor] = []
-        self._draining = False
+        self._draining = self._left = False
 
     @property
     def at_goals(self) -> bool:
@@ -145,7 +145,13 @@ class Reading:
         ]
         return [change for change in changes if change.cursors and getattr(self._subscription, change.kind)]
 
+    @property
+    def awaits_broker(self) -> bool:
+        """Whether a commit or the stream's end waits for its answer."""
+        return bool(self._commits) or self._left
+
     def leave(self) -> None:
+        self._left = True
         self.commit_done()
         self.routes.main.request(None)
 
@@ -188,7 +194,7 @@ class Reading:
         self._commits.clear()
         if self._subscription.group:
             self.cursors.clear()
-        self._draining, self.changed = False, True
+        self._draining, self._left, self.changed = False, False, True
 
     def _assign(self, one: pb.AssignedPartition) -> Cursor:
         if self._subscription.group:

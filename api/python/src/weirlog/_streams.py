@@ -6,6 +6,7 @@ import threading
 from collections.abc import Callable
 from time import monotonic
 
+from ._call import MOVE_SECONDS, moved
 from ._cluster import METADATA_MAX_AGE
 from ._columns import decode_batch
 from ._connection import Stream
@@ -25,6 +26,7 @@ from ._subscription import Subscription
 _COMMIT_SECONDS = 5.0
 _REFRESH_SECONDS = 5.0
 _ROUTE_SECONDS = 0.5
+_MOVE_TICK_SECONDS = 0.1
 
 
 class Streams:
@@ -48,6 +50,7 @@ class Streams:
         # The time of the last batch, or the end of a quota's delay.
         self.progress_at = 0.0
         self._recovery = Recovery(self._cluster, subscription, self._routes, self.lock, self.news.set)
+        self._moving = False
         self._helpers: set[asyncio.Task[None]] = set()
 
     async def run(self) -> None:
@@ -108,6 +111,7 @@ class Streams:
         stream, initial = await self._subscription.open_main(self._cluster, partitions, self.member_id)
         self.main, self.member_id, self.outage = stream, initial.member_id, None
         self._routes.main.send, self.reading.broker_id = stream.send, initial.broker_id
+        self._moving, stream.entry.on_shunned = False, lambda: self.spawn(lambda: self._move(stream))
         self.opened.set()
         self._repeat(_ROUTE_SECONDS, self._update_routes)
         self._repeat(_REFRESH_SECONDS, self._refresh_lag)
@@ -122,11 +126,24 @@ class Streams:
             if not failure.transient:
                 self._cluster.counters.failures += 1
                 raise failure.error() from None
-            if failure.of_broker and self.main and not self.closed:
+            if failure.of_broker and self.main and not (self.closed or self._moving):
                 log.info("the consumer connects again: %s", failure.message)
-                self._cluster.avoid(stream.address)
+                self._cluster.avoid(stream.connection)
         finally:
             self.end()
+
+    async def _move(self, stream: Stream[pb.ConsumeResponse]) -> None:
+        """Leaves a shunned broker like one that stops. It gets little time, since it may not reach the coordinator."""
+        self._moving = True
+        with self.lock:
+            self.reading.on_draining()
+        self.news.set()
+        since = monotonic()
+        while monotonic() - since < MOVE_SECONDS:
+            await asyncio.sleep(_MOVE_TICK_SECONDS)
+            if not self.reading.awaits_broker:
+                since = monotonic()
+        stream.entry.end(moved(stream.connection.address))
 
     def _connect(self, link: Link, first: pb.ExplicitPartition) -> None:
         self._session.runtime.soon(lambda: self.main and self.spawn(lambda: self._read_direct(link, first)))
@@ -134,6 +151,7 @@ class Streams:
     async def _read_direct(self, link: Link, first: pb.ExplicitPartition) -> None:
         try:
             stream, initial = await self._subscription.open_direct(self._cluster, link.address, first)
+            stream.entry.on_shunned = None
             try:
                 while not (response := await stream.receive(self._cluster.timeout)).HasField("assigned"):
                     pass
@@ -243,7 +261,7 @@ class Streams:
                     cursor.high_watermark = end
 
     async def _refresh_leaders(self) -> None:
-        """A source that hangs cannot report that it was replaced."""
+        """Only the metadata names the new leader of a partition that has returned to the main stream."""
         if self._cluster.bootstrap_only:
             return
         for topic in await self._subscription.leaders(self._cluster):

@@ -81,16 +81,29 @@ class Transport:
             return grpc.secure_channel(address, grpc.ssl_channel_credentials(*files), options), route
         return grpc.insecure_channel(address, options), route
 
+    def close_later(self, channel: grpc.Channel) -> None:
+        """Closes a channel on another thread, because that waits while a broker that hangs leaves bytes unread."""
+        thread = threading.Thread(target=channel.close, name="weirlog-close", daemon=True)
+        try:
+            thread.start()
+        except RuntimeError:  # The interpreter refuses new threads at its exit.
+            channel.close()
+        else:
+            self._note(thread)
+
     def note_thread(self) -> None:
         """Remembers the calling thread, because gRPC offers no way to wait for those that it starts."""
-        if (thread := threading.current_thread()) not in self._threads:
-            self._threads.difference_update([one for one in list(self._threads) if not one.is_alive()])
-            self._threads.add(thread)
+        self._note(threading.current_thread())
 
     def join_threads(self, seconds: float) -> None:
         end = monotonic() + seconds
         for thread in list(self._threads):
             thread.join(max(0, end - monotonic()))
+
+    def _note(self, thread: threading.Thread) -> None:
+        if thread not in self._threads:
+            self._threads.difference_update([one for one in list(self._threads) if not one.is_alive()])
+            self._threads.add(thread)
 
 
 def _read_valid(tls: Tls, valid: TlsFiles | None = None) -> TlsFiles:

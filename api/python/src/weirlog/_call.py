@@ -1,0 +1,53 @@
+"""What a connection remembers of each open call, so that it can end those at a broker that hangs."""
+
+import asyncio
+from collections.abc import Callable
+from time import monotonic
+
+from ._failure import Failure
+
+# A call that is open for this long may wait for a broker that hangs.
+SLOW_SECONDS = 1.0
+# A shunned broker gets this long for an answer, before the client asks another.
+MOVE_SECONDS = 2.0
+
+
+def moved(address: str) -> Failure:
+    """The reason is transient and does not make the client avoid the address."""
+    message = f"the broker at {address} is slow or cut off, so the client uses another: try again"
+    return Failure("OVERLOADED", message, uncertain=True)
+
+
+class Call:
+    """A call or a stream. The function `end` makes it fail at once."""
+
+    def __init__(self, end: Callable[[Failure], object], address: str, *, pinned: bool) -> None:
+        self._end: Callable[[Failure], object] | None = end
+        self.began = monotonic()
+        # The broker that serves it, once that has answered.
+        self.at: int | None = None
+        # This function moves the call to another broker. A call that must stay has none.
+        self.on_shunned: Callable[[], object] | None = None
+        if not pinned:
+            self.on_shunned = lambda: self._at_age(MOVE_SECONDS, lambda: self.end(moved(address)))
+
+    def end(self, failure: Failure) -> None:
+        if self._end:
+            self._end(failure)
+
+    def ended(self) -> None:
+        """Breaks the reference cycles, which would keep gRPC's objects until a garbage collection."""
+        self._end = self.on_shunned = None
+
+    def on_fenced(self, broker: int, route: str, is_only_peer: bool) -> None:
+        """A call that another broker may be serving gets the time for a usual answer."""
+
+        def end() -> None:
+            if self.at in (None, broker):
+                message = f"the cluster has fenced broker {broker} at {route}: check that broker"
+                self.end(Failure("UNAVAILABLE", message, uncertain=True))
+
+        self._at_age(0 if is_only_peer or self.at == broker else SLOW_SECONDS, end)
+
+    def _at_age(self, seconds: float, action: Callable[[], object]) -> None:
+        asyncio.get_running_loop().call_later(self.began + seconds - monotonic(), action)

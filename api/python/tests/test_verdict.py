@@ -1,0 +1,160 @@
+"""A client leaves a broker that the cluster has fenced or demoted. Its own timeouts are too long to help here."""
+
+import os
+import queue
+import unittest
+from collections.abc import Collection
+from concurrent.futures import ThreadPoolExecutor
+from typing import Any
+from unittest.mock import patch
+
+import weirlog
+from fake_cluster import FakeCluster
+from support import DEADLINE, until
+from weirlog._proto import cluster_pb2
+from weirlog._verdict import Verdict
+
+
+def message(
+    sender: int, index: int, fenced: Collection[int] = (), demoted: Collection[int] = (), cut_off: bool = False
+) -> cluster_pb2.WatchBrokersResponse:
+    brokers = [
+        {"broker_id": one, "address": f"b{one}", "fenced": one in fenced, "demoted": one in demoted} for one in range(3)
+    ]
+    return cluster_pb2.WatchBrokersResponse(broker_id=sender, metadata_index=index, brokers=brokers, cut_off=cut_off)
+
+
+class RulesTest(unittest.TestCase):
+    def test_the_newest_word_of_another_broker_decides(self) -> None:
+        for messages, fenced, shunned in (
+            ([], set[int](), set[int]()),
+            ([message(0, 1), message(1, 2, [0])], {0}, set()),
+            ([message(0, 3), message(1, 2, [2])], set(), set()),
+            ([message(0, 2, [0])], set(), set()),
+            ([message(0, 2, [0]), message(1, 1)], set(), set()),
+            ([message(0, 3, [0]), message(1, 2, [0])], {0}, set()),
+            ([message(0, 3, [1], [2], cut_off=True), message(1, 2)], set(), {0}),
+            ([message(0, 3, demoted=[0])], set(), set()),
+            ([message(0, 3), message(1, 2, demoted=[2])], set(), {2}),
+        ):
+            verdict = Verdict(messages)
+            self.assertEqual((fenced, shunned), (verdict.fenced, verdict.shunned), messages)
+
+    def test_answers_say_more_about_a_connection_than_its_address(self) -> None:
+        verdict = Verdict([message(1, 1, [0])])
+        for address, seen, answered, expected in (
+            ("balancer", {0}, True, "surely"),
+            ("balancer", {0, 1}, True, "perhaps"),
+            ("b0", {1}, True, None),
+            ("b0", set(), True, "surely"),
+            ("balancer", set(), False, "perhaps"),
+            ("balancer", set(), True, None),
+            ("b1", set(), False, None),
+        ):
+            self.assertEqual(expected, verdict.leads(0, address, seen, answered), (address, seen, answered))
+
+
+class VerdictTest(unittest.TestCase):
+    def setUp(self) -> None:
+        self.enterContext(patch("weirlog._cluster._ATTEMPT_SECONDS", 600))
+        self.enterContext(patch("weirlog._transport._OPTIONS", [("grpc.use_local_subchannel_pool", 1)]))
+        self.enterContext(patch("weirlog._watch.SLOW_SECONDS", 0.1))
+        self.threads = self.enterContext(ThreadPoolExecutor(4))
+        self.cluster = FakeCluster()
+        self.addCleanup(self.cluster.close)
+        self.first, *self.others = self.cluster.nodes
+
+    def client(self, address: str = "", **options: Any) -> weirlog.Client:
+        client = weirlog.Client(address or self.first.front.address, timeout=600, **options)
+        self.addCleanup(client.close, 0)
+        return client
+
+    def watched(self) -> list[int]:
+        return [node.number for node in self.cluster.nodes for _ in node.watches]
+
+    def test_calls_and_streams_leave_a_frozen_broker(self) -> None:
+        for direct in (True, False):
+            self.cluster.judge(0)
+            self.first.front.running.set()
+            client = self.client() if direct else self.client(self.cluster.balancer.address, bootstrap_only=True)
+            producer, member = client.producer(delivery_timeout=600), client.consumer("t", group="g")
+            producer.send("t", "a").result()
+            self.assertTrue(member.poll(DEADLINE))
+            handled = queue.Queue[weirlog.Job]()
+            self.threads.submit(client.work, "q", handled.put)
+            for node in self.others:
+                node.reader.initials.clear()
+            self.cluster.freeze(0)
+            sent, written = producer.send("t", "b"), self.threads.submit(client.write, {"t": ["c"]})
+            self.threads.submit(client.put, "q", "d").result(DEADLINE)
+            self.assertTrue(sent.result(DEADLINE) and written.result(DEADLINE) and handled.get(timeout=DEADLINE))
+            until(lambda: [one.group.member_id for node in self.others for one in node.reader.initials] == ["m"])
+            client.close(0)
+        self.assertEqual(["b", "b", "c", "c"], sorted(value for node in self.others for value in node.values))
+
+    def test_a_call_that_cannot_be_repeated_ends_as_after_a_kill(self) -> None:
+        client = self.client()
+        client.append("t", 0, ["a"])
+        self.first.front.bytes_left = 1 << 20
+        # The frozen broker leaves most bytes unread, which must not block the client's thread.
+        appended = self.threads.submit(client.append, "t", 0, [os.urandom(1 << 20)] * 30)
+        until(lambda: not self.first.front.running.is_set())
+        self.cluster.judge(0, fenced=True)
+        with self.assertRaisesRegex(weirlog.OutcomeUnknownError, "fenced broker 0") as raised:
+            appended.result(DEADLINE)
+        self.assertEqual("UNAVAILABLE", raised.exception.reason)
+        self.threads.submit(client.append, "t", 0, ["b"]).result(DEADLINE)
+        self.first.front.running.set()
+        self.cluster.judge(0)
+        until(lambda: client.append("t", 0, ["c"]) and "c" in self.first.values)
+
+    def test_a_first_call_finds_its_way_past_a_frozen_broker_behind_a_balancer(self) -> None:
+        self.cluster.freeze(0)
+        client = self.client(self.cluster.balancer.address, bootstrap_only=True)
+        self.assertEqual(0, self.threads.submit(client.append, "t", 0, ["a"]).result(DEADLINE).offset)
+
+    def test_a_member_and_a_worker_leave_a_demoted_broker_that_still_gets_what_it_leads(self) -> None:
+        self.enterContext(patch("weirlog._call.MOVE_SECONDS", 0.1))
+        self.first.hold("Take")
+        client, changes = self.client(), list[str]()
+        member = client.consumer(
+            "t", group="g", on_revoked=lambda _: changes.append("revoked"), on_lost=lambda _: changes.append("lost")
+        )
+        self.threads.submit(client.work, "q", print)
+        until(lambda: "Take" in self.first.calls and member.poll(0.01))
+        self.enterContext(patch("weirlog._streams.MOVE_SECONDS", 600))
+        self.cluster.judge(0, demoted=True)
+        until(lambda: not member.poll(0.01) and any(node.reader.initials for node in self.others))
+        until(lambda: any("Take" in node.calls for node in self.others))
+        client.producer().send("t", "a").result(DEADLINE)
+        self.assertEqual((["revoked"], 3, ["a"]), (changes, self.cluster.log.committed.next_offset, self.first.values))
+
+    def test_a_member_leaves_a_demoted_broker_that_cannot_commit(self) -> None:
+        self.enterContext(patch("weirlog._streams.MOVE_SECONDS", 0.1))
+        self.first.answers_commits = False
+        member = self.client().consumer("t", group="g")
+        self.assertTrue(member.poll(DEADLINE))
+        self.cluster.judge(0, demoted=True)
+        until(lambda: member.poll(0.01) is not None and any(node.reader.initials for node in self.others))
+
+    def test_two_brokers_are_watched_unnoticed_while_a_call_is_slow(self) -> None:
+        self.enterContext(patch("weirlog._watch._IDLE_SECONDS", 0.2))
+        client = self.client()
+        with self.assertNoLogs("weirlog", "DEBUG"):
+            for end in ("the consumer", "the client"):
+                consumer = client.consumer("t", group="g")
+                self.assertTrue(consumer.poll(DEADLINE, max_records=1))
+                until(lambda: len(set(self.watched())) == len(self.watched()) == 2)
+                (consumer if end == "the consumer" else client).close()
+                until(lambda: not self.watched())
+        self.assertEqual((0, 0), (client.metrics().retries, client.metrics().failures))
+
+    def test_older_brokers_refuse_the_watch_unnoticed(self) -> None:
+        self.cluster.is_old = True
+        client = self.client()
+        with self.assertNoLogs("weirlog", "DEBUG"):
+            self.assertTrue(client.consumer("t", group="g").poll(DEADLINE))
+            until(lambda: self.cluster.watch_calls)
+            client.producer().send("t", "a").result(DEADLINE)
+        self.assertEqual((0, 1), (client.metrics().retries, len(self.first.reader.initials)))
+        self.assertLess(self.cluster.watch_calls, 10)
