@@ -342,6 +342,16 @@ public final class ServerProblems {
                 "the broker is stopping: use another broker, or retry after its restart");
     }
 
+    /// Returns the error of a broker that cannot reach other nodes. Released clients know its reason as a cause to try
+    /// another broker.
+    ///
+    /// @param predicate continues the sentence that begins with the broker
+    public static Problem isolated(BrokerId self, String predicate) {
+        return unavailable(
+                ErrorReason.ERROR_REASON_METADATA_UNAVAILABLE,
+                "broker " + self + " " + predicate + "; use another broker");
+    }
+
     /// Returns the error of a broker that does not serve yet. It has the reason of a stopping broker, because released
     /// clients know that one as a cause to try another broker.
     public static Problem starting() {

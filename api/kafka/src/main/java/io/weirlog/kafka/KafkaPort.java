@@ -34,8 +34,8 @@ public final class KafkaPort implements ClientPort {
     @Override
     public ClientListener open(InetSocketAddress address, ServedBroker broker) throws IOException {
         var shares = shareGroups.computeIfAbsent(broker.entries(), _ -> new ShareGroups(broker));
-        var sessions =
-                fetchSessions.computeIfAbsent(broker.entries(), entries -> new FetchSessions(entries.partitions()));
+        var sessions = fetchSessions.computeIfAbsent(
+                broker.entries(), entries -> new FetchSessions(entries.partitions(), broker.topics()::image));
         var members = consumerMembers.computeIfAbsent(
                 broker.entries(), _ -> new ConsumerMembers(Pool.CONSUMER_MEMBERS.bytesMax(broker.config())));
         var handlers = ServedApis.of(broker, broker.authorizer(), shares, sessions, members);

@@ -61,7 +61,7 @@ public final class KafkaSide implements ClientPort {
                                         served,
                                         guard.get(),
                                         new ShareGroups(served),
-                                        new FetchSessions(served.entries().partitions()),
+                                        new FetchSessions(served.entries().partitions(), served.topics()::image),
                                         new ConsumerMembers(Pool.CONSUMER_MEMBERS.bytesMax(served.config()))),
                                 AuthMode.ON),
                         KafkaListener.Limits.of(served),

@@ -2,17 +2,30 @@ package io.weirlog.server;
 
 import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.grpc.StatusRuntimeException;
 import io.weirlog.server.config.NodeKeys;
 import io.weirlog.server.fixture.SomeRequests;
 import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.server.fixture.TestLinks;
 import io.weirlog.server.fixture.TestNode;
+import io.weirlog.server.fixture.TestQueue;
+import io.weirlog.v1.ClusterServiceGrpc;
 import io.weirlog.v1.ConsumeResponse;
 import io.weirlog.v1.ConsumerServiceGrpc;
 import io.weirlog.v1.DescribeClusterRequest;
+import io.weirlog.v1.ErrorReason;
+import io.weirlog.v1.FetchPartition;
+import io.weirlog.v1.FetchRequest;
 import io.weirlog.v1.HashMetadataRequest;
+import io.weirlog.v1.Problem;
+import io.weirlog.v1.ProduceResponse;
+import io.weirlog.v1.ProducerServiceGrpc;
+import io.weirlog.v1.WatchBrokersRequest;
+import io.weirlog.v1.WatchBrokersResponse;
+import io.weirlog.wire.Problems;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -59,6 +72,7 @@ class BrokenLinkTest {
         int third = cut % 3 + 1;
         var node = cluster.node(cut);
         node.createOn(TOPIC, cut, third, active);
+        node.createOn("pinned", active);
         node.append(TOPIC, 0, "before");
         var reader = read(node);
         reader.next(ConsumeResponse::hasBatch);
@@ -69,6 +83,16 @@ class BrokenLinkTest {
         await(() -> leader(node) != cut);
         cluster.node(third).append(TOPIC, 0, "after");
         assertEquals(2, reader.next(ConsumeResponse::hasBatch).getBatch().getNextOffset());
+
+        // The broker can no longer forward requests for a partition that no other broker can lead.
+        links.silenceBroker(active);
+
+        assertEquals(
+                ErrorReason.ERROR_REASON_METADATA_UNAVAILABLE, reader.failure().getReason());
+        var refused =
+                Problems.fromThrowable(assertThrows(StatusRuntimeException.class, () -> node.append("pinned", 0, "a")));
+        assertEquals("broker " + cut + " cannot reach broker " + active + "; use another broker", refused.getMessage());
+        assertEquals("NOT_APPENDED", refused.getMetadataOrThrow(Problems.OUTCOME_KEY));
 
         links.heal();
 
@@ -85,6 +109,61 @@ class BrokenLinkTest {
             }
             return readiness(cluster.node(cut)).contains("the broker is fenced");
         });
+    }
+
+    @Test
+    void aBrokerThatHearsNoOtherNodeSaysSoAndServesStoredRecords() throws Exception {
+        var node = cluster.node(1);
+        node.createOn(TOPIC, 1, 2, 3);
+        node.append(TOPIC, 0, "stored");
+        var queue = new TestQueue(node.channel, TOPIC).create(TestQueue.settings());
+        queue.takeOne();
+        var reader = read(node);
+        reader.next(ConsumeResponse::hasBatch);
+        var verdicts = new StreamProbe<WatchBrokersResponse>();
+        ClusterServiceGrpc.newStub(node.channel).watchBrokers(WatchBrokersRequest.getDefaultInstance(), verdicts);
+        var writer = new StreamProbe<ProduceResponse>();
+        var appends = ProducerServiceGrpc.newStub(node.channel).produce(writer);
+        appends.onNext(SomeRequests.openProduce());
+        writer.next(ProduceResponse::hasInitial);
+
+        links.cutAll();
+
+        appends.onNext(SomeRequests.produceRequest(1, TOPIC, 0, TestNode.records("streamed")));
+        var append = assertThrows(StatusRuntimeException.class, () -> node.append(TOPIC, 0, "single"));
+        assertCutOff(Problems.fromThrowable(append));
+        assertEquals("UNKNOWN", Problems.fromThrowable(append).getMetadataOrThrow(Problems.OUTCOME_KEY));
+        assertCutOff(writer.failureBefore(ProduceResponse::hasResult));
+        assertCutOff(reader.failure());
+        verdicts.next(WatchBrokersResponse::getCutOff);
+        assertTrue(readiness(node).contains("the broker is cut off"));
+        assertEquals(1, node.consumer().fetch(longPoll(0)).getPartitions(0).getNextOffset());
+        assertCutOff(Problems.fromThrowable(
+                assertThrows(StatusRuntimeException.class, () -> node.consumer().fetch(longPoll(1)))));
+        var take = queue.request().setMaxWait(ProtoTimes.duration(60_000));
+        // The queue's coordinator may be here, or at a broker that this one has given up.
+        assertEquals(
+                ErrorReason.ERROR_REASON_METADATA_UNAVAILABLE,
+                Problems.fromThrowable(assertThrows(StatusRuntimeException.class, () -> queue.take(take)))
+                        .getReason());
+
+        links.heal();
+
+        verdicts.next(verdict -> !verdict.getCutOff());
+        await(() -> readiness(node).equals("ready"));
+    }
+
+    private static FetchRequest longPoll(long offset) {
+        return FetchRequest.newBuilder()
+                .addPartitions(FetchPartition.newBuilder().setTopic(TOPIC).setOffset(offset))
+                .setMinBytes(1)
+                .setMaxWait(ProtoTimes.duration(60_000))
+                .build();
+    }
+
+    private static void assertCutOff(Problem problem) {
+        assertEquals(ErrorReason.ERROR_REASON_METADATA_UNAVAILABLE, problem.getReason(), problem::toString);
+        assertEquals("broker 1 is cut off: it hears no other node; use another broker", problem.getMessage());
     }
 
     private long hashes() {

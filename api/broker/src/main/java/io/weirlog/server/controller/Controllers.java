@@ -149,6 +149,11 @@ public final class Controllers implements MetadataListener {
         return now - answeredNanos;
     }
 
+    /// Returns how long no active controller has answered this node, without the pauses of this process.
+    public long silenceMillis() {
+        return TimeUnit.NANOSECONDS.toMillis(silentNanos());
+    }
+
     /// Returns a message that names the unreachable controllers and the outage's duration. It is empty while an active
     /// controller answers, or the silence is shorter than `OUTAGE_MIN`.
     public Optional<String> outage() {

@@ -250,6 +250,16 @@ public final class BrokerLinks implements MetadataListener, AutoCloseable {
                 .isPresent();
     }
 
+    /// Returns how long this broker has been waiting for the other to answer a probe. Unlike the silence, it also grows
+    /// if only this direction of the link is broken.
+    public synchronized long waitMillis(BrokerId other) {
+        return watch.delays(nowMillis()).stream()
+                .filter(delay -> delay.to().equals(other))
+                .mapToLong(LinkDelay::waitMillis)
+                .findFirst()
+                .orElse(0);
+    }
+
     private static long nowMillis() {
         return TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
     }

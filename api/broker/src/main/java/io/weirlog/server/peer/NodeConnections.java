@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -44,6 +45,7 @@ public final class NodeConnections implements AutoCloseable {
     private final Map<Endpoint, ManagedChannel> channels = new ConcurrentHashMap<>();
     private final PendingCalls pending = new PendingCalls();
     private volatile Supplier<MetadataImage> metadata = () -> MetadataImage.EMPTY;
+    private volatile Set<BrokerId> givenUp = Set.of();
     private volatile boolean closed;
 
     /// @param executor runs response callbacks
@@ -88,6 +90,18 @@ public final class NodeConnections implements AutoCloseable {
         }
     }
 
+    /// Ends the calls of [#toBroker] to these brokers, and fails new ones at once, until another set is given.
+    public void giveUp(Set<BrokerId> brokers) {
+        if (!brokers.equals(givenUp)) {
+            givenUp = Set.copyOf(brokers);
+            pending.check();
+        }
+    }
+
+    public boolean hasGivenUp(BrokerId broker) {
+        return givenUp.contains(broker);
+    }
+
     /// Returns whether this incarnation of the broker is in service.
     private static boolean isInService(BrokerImage broker, MetadataImage image) {
         return image.broker(broker.id())
@@ -110,6 +124,9 @@ public final class NodeConnections implements AutoCloseable {
         return ClientInterceptors.intercept(channel(address), pending.until(() -> {
             if (serving.isPresent() && !isInService(serving.get(), metadata.get())) {
                 return Optional.of("broker " + id + " was fenced");
+            }
+            if (hasGivenUp(id)) {
+                return Optional.of("the link to broker " + id + " is broken");
             }
             return leads.getAsBoolean() ? Optional.empty() : Optional.of("broker " + id + " is no longer the leader");
         }));

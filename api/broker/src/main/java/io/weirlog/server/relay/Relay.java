@@ -23,6 +23,7 @@ import io.weirlog.v1.Problem;
 import io.weirlog.wire.Framed;
 import io.weirlog.wire.Problems;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -64,6 +65,19 @@ public final class Relay implements AutoCloseable {
     /// See [NodeConnections#follow].
     public MetadataFeed.Subscription follow(MetadataFeed feed) {
         return connections.follow(feed);
+    }
+
+    /// Stops forwarding to these brokers until another set is given. They keep their partitions, so a retry at this
+    /// broker would not help.
+    public void giveUp(Set<BrokerId> unreachable) {
+        connections.giveUp(unreachable);
+    }
+
+    /// Returns the error for a client, if forwarding to the broker has been given up.
+    public Optional<Problem> unreachable(BrokerId broker) {
+        return connections.hasGivenUp(broker)
+                ? Optional.of(ServerProblems.isolated(identity.nodeId(), "cannot reach broker " + broker))
+                : Optional.empty();
     }
 
     /// Takes an in-flight slot for this kind of request; returns false if none is free. [#leave] releases the slot.
@@ -202,7 +216,8 @@ public final class Relay implements AutoCloseable {
         @Override
         public void onError(Throwable failure) {
             failed(broker);
-            answer.completeExceptionally(new ProblemException(problem(broker, failure)));
+            answer.completeExceptionally(
+                    new ProblemException(unreachable(broker).orElseGet(() -> problem(broker, failure))));
         }
 
         @Override

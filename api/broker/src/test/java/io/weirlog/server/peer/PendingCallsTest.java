@@ -25,6 +25,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -142,6 +143,20 @@ class PendingCallsTest {
 
         assertEnds(call, "broker 2 is no longer the leader");
         assertEnds(call(connections.toLeader(BROKER, address, leads::get)), "broker 2 is no longer the leader");
+    }
+
+    @Test
+    void callsToABrokerThatWasGivenUpEndUntilItIsTriedAgain() throws Exception {
+        var call = call(connections.toBroker(BROKER, address));
+        Await.next(waiting);
+
+        connections.giveUp(Set.of(BROKER));
+
+        assertEnds(call, "the link to broker 2 is broken");
+        connections.giveUp(Set.of());
+        var later = call(connections.toBroker(BROKER, address));
+        answer(Await.next(waiting));
+        assertEquals(AwaitTopicResponse.getDefaultInstance(), later.get());
     }
 
     @Test

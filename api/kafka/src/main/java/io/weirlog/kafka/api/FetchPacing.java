@@ -27,6 +27,7 @@ public final class FetchPacing {
 
     private long fetchesSinceDelivery = HURRIED_FETCHES;
     private long fetchBegunNanos;
+    private long deliveredNanos = System.nanoTime();
 
     private static boolean isFetch(ApiKeys api) {
         return api == ApiKeys.FETCH || api == ApiKeys.SHARE_FETCH;
@@ -61,7 +62,13 @@ public final class FetchPacing {
     /// Notes that the running fetch has records.
     public synchronized void delivered() {
         fetchesSinceDelivery = 0;
+        deliveredNanos = System.nanoTime();
         active();
+    }
+
+    /// Returns when a fetch last had records, or else when the connection began.
+    public synchronized long deliveredNanos() {
+        return deliveredNanos;
     }
 
     /// Notes that the client has other work, which a delayed fetch would hold up.

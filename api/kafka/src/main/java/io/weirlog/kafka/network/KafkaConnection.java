@@ -22,6 +22,7 @@ import io.weirlog.tls.TlsFailure;
 import java.io.IOException;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongPredicate;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
@@ -61,6 +62,11 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
 
     /// The node is about to stop: no more requests are taken.
     record Drain() {}
+
+    /// The broker cannot reach other nodes. Only connections that deliver stored records stay open. Acknowledged
+    /// appends
+    /// are no progress, because those with `acks=1` are lost if this leader has been replaced.
+    record Interrupt(LongPredicate stalled) {}
 
     /// @param connected gets the client's id and principal
     KafkaConnection(
@@ -317,6 +323,10 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
             drains = true;
             inFlight.stop();
             proceed(context);
+        } else if (event instanceof Interrupt(var stalled)) {
+            if (!inFlight.hasUnsent() && stalled.test(pacing.deliveredNanos())) {
+                var _ = context.close();
+            }
         } else if (event instanceof SslHandshakeCompletionEvent handshake && handshake.isSuccess()) {
             secured = true;
             session.secured(

@@ -33,6 +33,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongPredicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -304,6 +305,13 @@ public final class KafkaListener implements ClientListener {
                 connection.pipeline().fireUserEventTriggered(new KafkaConnection.Drain());
             }
         }
+    }
+
+    /// A closed connection makes a client refresh its metadata, and it prefers a broker that is still connected.
+    @Override
+    public void interrupt(LongPredicate stalled) {
+        connections.forEach(
+                connection -> connection.pipeline().fireUserEventTriggered(new KafkaConnection.Interrupt(stalled)));
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.weirlog.kafka.records;
 
 import io.weirlog.common.SafeText;
 import io.weirlog.memory.FixedPool;
+import io.weirlog.metadata.MetadataImage;
 import io.weirlog.replication.ReplicaManager;
 import io.weirlog.server.LogRateLimiter;
 import java.time.Duration;
@@ -17,6 +18,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.FetchMetadata;
@@ -35,6 +37,8 @@ import org.slf4j.LoggerFactory;
 /// ```
 ///
 /// A running session belongs to its fetch, which updates it outside the lock.
+///
+/// After a broker has failed, sessions refuse a fetch with `FETCH_SESSION_TOPIC_ID_ERROR` ([MetadataRefreshes]).
 public final class FetchSessions {
     /// A session that was used more recently is not evicted, because active consumers would evict each other in turn.
     static final long EVICTABLE_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -48,6 +52,7 @@ public final class FetchSessions {
     private final long bytesMax;
     private final BiFunction<FetchedPartition.More, Runnable, ReplicaManager.Watch> watches;
     private final LongSupplier nanoTime;
+    private final MetadataRefreshes refreshes;
     private final LogRateLimiter logLimiter = new LogRateLimiter(1, Duration.ofMinutes(1));
     private final Map<Key, Slot> slots = new HashMap<>();
     private final Map<String, User> users = new HashMap<>();
@@ -71,6 +76,8 @@ public final class FetchSessions {
         private final FetchSession session;
         private final boolean usesTopicIds;
         private long chargedBytes;
+        /// The count of [MetadataRefreshes] at the session's last fetch.
+        private long refreshes;
 
         Slot(Key key, User user, FetchSession session, boolean usesTopicIds) {
             this.key = key;
@@ -91,14 +98,20 @@ public final class FetchSessions {
         }
     }
 
-    public FetchSessions(ReplicaManager partitions) {
-        this(FixedPool.FETCH_SESSIONS.bytesMax(), (more, wake) -> more.watch(partitions, wake), System::nanoTime);
+    public FetchSessions(ReplicaManager partitions, Supplier<MetadataImage> metadata) {
+        this(
+                FixedPool.FETCH_SESSIONS.bytesMax(),
+                (more, wake) -> more.watch(partitions, wake),
+                System::nanoTime,
+                metadata);
     }
 
     FetchSessions(
             long bytesMax,
             BiFunction<FetchedPartition.More, Runnable, ReplicaManager.Watch> watches,
-            LongSupplier nanoTime) {
+            LongSupplier nanoTime,
+            Supplier<MetadataImage> metadata) {
+        this.refreshes = new MetadataRefreshes(metadata);
         this.bytesMax = bytesMax;
         this.watches = watches;
         this.nanoTime = nanoTime;
@@ -129,6 +142,7 @@ public final class FetchSessions {
         } while (slots.containsKey(key));
         var user = users.computeIfAbsent(name, _ -> new User());
         var slot = new Slot(key, user, new FetchSession(key.id(), watches, nanoTime.getAsLong()), usesTopicIds);
+        slot.refreshes = refreshes.count(nanoTime.getAsLong());
         user.sessions++;
         slots.put(key, slot);
         return slot;
@@ -146,13 +160,20 @@ public final class FetchSessions {
             if (!idleSinceNanos.containsKey(slot) || slot.session.nextEpoch() != request.sessionEpoch()) {
                 return new Begun.Refused(Errors.INVALID_FETCH_SESSION_EPOCH);
             }
-            if (slot.usesTopicIds != usesTopicIds) {
+            if (slot.usesTopicIds != usesTopicIds || (usesTopicIds && takeRefresh(slot))) {
                 return new Begun.Refused(Errors.FETCH_SESSION_TOPIC_ID_ERROR);
             }
             idleSinceNanos.remove(slot);
             slot.user.idle.remove(slot);
         }
         return update(slot, request).orElseGet(() -> new Begun.Refused(Errors.FETCH_SESSION_ID_NOT_FOUND));
+    }
+
+    /// Returns whether the session's client has to refresh its metadata, and counts that as done.
+    private boolean takeRefresh(Slot slot) {
+        long before = slot.refreshes;
+        slot.refreshes = refreshes.count(nanoTime.getAsLong());
+        return slot.refreshes != before;
     }
 
     /// Applies a request to a running session. Returns empty if the session has ended for lack of room.

@@ -5,9 +5,16 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.weirlog.common.BrokerEpoch;
+import io.weirlog.common.BrokerId;
 import io.weirlog.common.Offset;
 import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
+import io.weirlog.metadata.MetadataImage;
+import io.weirlog.metadata.command.MetadataEvent;
+import io.weirlog.metadata.image.BrokerImage;
+import io.weirlog.metadata.image.Cordon;
+import io.weirlog.metadata.image.FeatureRange;
 import io.weirlog.server.partition.IsolationLevel;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
@@ -37,6 +44,7 @@ class FetchSessionsTest {
     private final Map<Runnable, Integer> watches = new HashMap<>();
 
     private long nowNanos;
+    private MetadataImage image = MetadataImage.EMPTY;
 
     /// One user's room is that of a session with four partitions.
     private final FetchSessions sessions = new FetchSessions(
@@ -45,7 +53,8 @@ class FetchSessionsTest {
                 watches.put(wake, more.id().partition());
                 return () -> watches.remove(wake);
             },
-            () -> nowNanos);
+            () -> nowNanos,
+            () -> image);
 
     private static FetchRequestData request(int id, int epoch, int... partitions) {
         var topic = new FetchTopic().setTopic("t");
@@ -72,6 +81,56 @@ class FetchSessionsTest {
 
     private void assertRefused(Errors error, String owner, FetchRequestData request, int version) {
         assertEquals(new FetchSessions.Begun.Refused(error), sessions.begin(owner, request, version));
+    }
+
+    private void change(BrokerImage broker) {
+        var event = image.broker(broker.id()).isPresent()
+                ? new MetadataEvent.BrokerChanged(broker)
+                : new MetadataEvent.BrokerRegistered(broker);
+        image = MetadataImage.of(image.state().followed(image.index() + 1, List.of(event)));
+    }
+
+    @Test
+    void onlyAFailedBrokerMakesASessionRefuseTwoFetches() {
+        var stopping = brokerImage(2);
+        var failing = brokerImage(3);
+        change(stopping);
+        change(failing);
+        var first = assertInstanceOf(FetchSessions.Begun.With.class, sessions.begin(ANN, request(0, 0, 0), 13));
+        int id = answer(first.scope(), Set.of()).sessionId();
+        first.end().run();
+        int withoutTopicIds = open(BOB, 0);
+
+        change(stopping.with(true, true));
+        assertInstanceOf(FetchSessions.Begun.With.class, sessions.begin(ANN, request(id, 1), 13))
+                .end()
+                .run();
+
+        change(failing.with(true, false));
+        assertRefused(Errors.FETCH_SESSION_TOPIC_ID_ERROR, ANN, request(id, 2), 13);
+        assertInstanceOf(FetchSessions.Begun.With.class, sessions.begin(ANN, request(id, 2), 13))
+                .end()
+                .run();
+        nowNanos += MetadataRefreshes.AGAIN_NANOS;
+        assertRefused(Errors.FETCH_SESSION_TOPIC_ID_ERROR, ANN, request(id, 3), 13);
+        nowNanos += MetadataRefreshes.AGAIN_NANOS;
+        assertInstanceOf(FetchSessions.Begun.With.class, sessions.begin(ANN, request(id, 3), 13));
+        running(BOB, request(withoutTopicIds, 1));
+    }
+
+    private static BrokerImage brokerImage(int id) {
+        return new BrokerImage(
+                new BrokerId(id),
+                new BrokerEpoch(id),
+                Optional.empty(),
+                Map.of(),
+                false,
+                false,
+                new UUID(2, id),
+                List.of(),
+                FeatureRange.SUPPORTED,
+                Optional.empty(),
+                Cordon.NONE);
     }
 
     private static List<Integer> due(FetchScope scope) {

@@ -2,6 +2,7 @@ package io.weirlog.server.grpc;
 
 import io.weirlog.scheduler.Scheduler;
 import io.weirlog.server.Timers;
+import io.weirlog.v1.Problem;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
@@ -18,10 +19,14 @@ public final class OpenStreams implements AutoCloseable {
     /// A stream sends a heartbeat after an interval without messages.
     public static final Duration HEARTBEAT_INTERVAL = Duration.ofSeconds(5);
 
+    /// A request that has waited this long at an isolated broker is unlikely to succeed there.
+    private static final Duration STALL_MIN = Duration.ofSeconds(2);
+
     private static final Logger LOG = LoggerFactory.getLogger(OpenStreams.class);
 
     private final Set<OpenStream> streams = ConcurrentHashMap.newKeySet();
     private volatile Optional<Duration> draining = Optional.empty();
+    private volatile Consumer<Interruption> otherProtocols = _ -> {};
     private final ScheduledExecutorService timer;
 
     /// One open stream. Its methods must not block.
@@ -31,6 +36,18 @@ public final class OpenStreams implements AutoCloseable {
 
         /// Notifies the client that the node stops within `grace`. May be called more than once.
         public void drain(Duration grace);
+
+        /// Ends the call if it waits in vain, because this broker cannot reach other nodes. It is called twice a second
+        /// while that lasts. Unlike a drain, it leaves the outcome of appends unknown.
+        default void interrupt(Interruption interruption) {}
+    }
+
+    /// @param problem a retriable error for the client
+    public record Interruption(Problem problem, long nowNanos) {
+        /// Returns whether a call whose last progress was at that time waits in vain.
+        public boolean ends(long progressNanos) {
+            return nowNanos - progressNanos >= STALL_MIN.toNanos();
+        }
     }
 
     public OpenStreams() {
@@ -61,6 +78,18 @@ public final class OpenStreams implements AutoCloseable {
     public void drain(Duration grace) {
         draining = Optional.of(grace);
         tellAll(stream -> stream.drain(grace));
+    }
+
+    /// See [OpenStream#interrupt].
+    public void interrupt(Problem problem) {
+        var interruption = new Interruption(problem, System.nanoTime());
+        tellAll(stream -> stream.interrupt(interruption));
+        otherProtocols.accept(interruption);
+    }
+
+    /// Passes each interruption on to the listeners of other protocols, whose clients have no streams here.
+    public void onInterrupt(Consumer<Interruption> listeners) {
+        otherProtocols = listeners;
     }
 
     /// Notifies every stream. An exception or a lack of memory in one affects neither the others nor later rounds.

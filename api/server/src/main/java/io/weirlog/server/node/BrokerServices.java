@@ -19,6 +19,7 @@ import io.weirlog.server.restore.BackupContext;
 import io.weirlog.server.status.NodeApi;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -33,6 +34,7 @@ final class BrokerServices implements AutoCloseable {
     private final StatusServices status;
     private final List<BrokerPart> parts;
     private final ResourceStack resources = new ResourceStack();
+    private volatile Optional<IsolationWatch> isolation = Optional.empty();
 
     /// @param executor runs blocking tasks
     record Dependencies(
@@ -122,6 +124,12 @@ final class BrokerServices implements AutoCloseable {
         resources.opened(feed.subscribe(recovery));
         context.topics.listeners().forEach(listener -> resources.opened(feed.subscribe(listener)));
         all(parts, BrokerPart::metadataListeners).forEach(listener -> resources.opened(feed.subscribe(listener)));
+        isolation = Optional.of(resources.opened(new IsolationWatch(context)));
+    }
+
+    /// See [IsolationWatch#problem].
+    Optional<String> isolation() {
+        return isolation.flatMap(IsolationWatch::problem);
     }
 
     /// Starts the work that needs a broker in service. It may wait for the archive's store.

@@ -3,11 +3,12 @@ package io.weirlog.server.node;
 import io.weirlog.metadata.image.Endpoint;
 import io.weirlog.server.listener.ClientListener;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
+import java.util.function.LongPredicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -16,7 +17,7 @@ import org.slf4j.LoggerFactory;
 final class ClientListeners implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ClientListeners.class);
 
-    private final List<Open> open = new ArrayList<>();
+    private final List<Open> open = new CopyOnWriteArrayList<>();
     private Duration grace = Duration.ZERO;
     /// The start of the grace period. It is not initialized to 0 because the clock may be negative, and a close without
     /// a drain must get no grace.
@@ -45,6 +46,11 @@ final class ClientListeners implements AutoCloseable {
         grace = newGrace;
         drainedNanos = System.nanoTime();
         open.forEach(one -> attempt(one, listener -> listener.drain(newGrace)));
+    }
+
+    /// Takes no lock, because [#close] holds it for the grace period.
+    void interrupt(LongPredicate stalled) {
+        open.forEach(one -> one.listener().interrupt(stalled));
     }
 
     @Override

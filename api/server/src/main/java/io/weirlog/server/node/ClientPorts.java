@@ -111,6 +111,7 @@ final class ClientPorts implements AutoCloseable {
             for (var protocol : protocols) {
                 openPorts(protocol, served(protocol, grpc.local()));
             }
+            offer.streams().onInterrupt(interruption -> listeners.interrupt(interruption::ends));
         } catch (NodeStartException | RuntimeException | Error e) {
             resources.close();
             throw e;

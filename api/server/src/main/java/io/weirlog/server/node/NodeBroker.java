@@ -307,6 +307,10 @@ final class NodeBroker implements AutoCloseable {
         if (!begun.inService() || isFencedIn(metadata.feed().image())) {
             return new Readiness.State.NotReady("the broker is fenced");
         }
+        var isolation = services.isolation();
+        if (isolation.isPresent()) {
+            return new Readiness.State.NotReady("the broker " + isolation.get());
+        }
         // Report a late disk only if others are faster. Otherwise equally slow disks would take the whole cluster out
         // of its load balancer.
         var late = lateDisks;

@@ -204,6 +204,8 @@ public final class CoordinatorCalls<Q, R> {
             var _ = asked.whenComplete((response, failure) -> {
                 if (failure == null) {
                     answer.complete(response);
+                } else if (relay.unreachable(broker).isPresent()) {
+                    answer.completeExceptionally(new ProblemException(Relay.problem(broker, failure)));
                 } else if (failure instanceof TimeoutException) {
                     // The local coordinator may wait indefinitely for replicas that are down.
                     unanswered(ServerProblems.leaderSilent(topics.self(), "the request timed out"));

@@ -24,6 +24,7 @@ final class ConsumeResponses {
     private final ConsumeQuota quota;
     private boolean ended;
     private boolean sentSinceHeartbeat;
+    private long progressNanos = System.nanoTime();
 
     /// @param goOn called when a throttled client may receive records again
     ConsumeResponses(ServerCallStreamObserver<Framed<ConsumeResponse>> observer, UnreadAnswers unread, Runnable goOn) {
@@ -63,7 +64,13 @@ final class ConsumeResponses {
         }
         if (response.message().hasBatch()) {
             quota.sent(bytes);
+            progressNanos = System.nanoTime();
         }
+    }
+
+    /// Returns when the last batch was sent, or else when the stream began.
+    long progressNanos() {
+        return progressNanos;
     }
 
     /// Compresses the batches, if the client's gRPC accepts gzip. Must precede the first response.

@@ -396,6 +396,15 @@ final class ConsumeStream implements StreamObserver<ConsumeRequest>, OpenStreams
     }
 
     @Override
+    public void interrupt(OpenStreams.Interruption interruption) {
+        execute(() -> {
+            if (interruption.ends(responses.progressNanos())) {
+                fail(interruption.problem());
+            }
+        });
+    }
+
+    @Override
     public void onError(Throwable cancelled) {
         sequential.execute(this::end);
     }

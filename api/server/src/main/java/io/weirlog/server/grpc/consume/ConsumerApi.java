@@ -43,6 +43,7 @@ import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.atomic.AtomicReference;
 
 /// `weirlog.v1.ConsumerService`.
 public final class ConsumerApi implements AutoCloseable {
@@ -172,7 +173,8 @@ public final class ConsumerApi implements AutoCloseable {
                 MoreExecutors.newSequentialExecutor(executor),
                 (int) Math.min(bytesMax, facts.limits().maxFetchBytes()),
                 new FetchTask.Quota(
-                        turns, () -> begin(request.toBuilder().clearMaxWait().build(), response, turns)));
+                        turns, () -> begin(request.toBuilder().clearMaxWait().build(), response, turns)),
+                new AtomicReference<>());
         var fetchReader = new FetchReader(topics, reader, request);
         Optional<Runnable> elsewhere = relay.filter(_ -> !Routes.leaderOnly(request.getRouting()))
                 .map(way -> new RelayedFetch(topics, partitions, fetchReader, task, way, methods)::begin);

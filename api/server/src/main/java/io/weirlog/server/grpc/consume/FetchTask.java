@@ -11,12 +11,15 @@ import io.weirlog.server.request.ReadTurns;
 import io.weirlog.server.request.Turn;
 import io.weirlog.v1.FetchRequest;
 import io.weirlog.v1.FetchResponse;
+import io.weirlog.v1.Problem;
 import io.weirlog.wire.Framed;
 import io.weirlog.wire.Payload;
 import io.weirlog.wire.Problems;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,7 +37,8 @@ record FetchTask(
         UnreadAnswers unread,
         Executor sequential,
         int bytesMax,
-        Quota quota) {
+        Quota quota,
+        AtomicReference<@Nullable Problem> interruption) {
     /// @param again repeats the fetch without waiting for records, once the quota allows the response
     record Quota(ReadTurns turns, Runnable again) {}
 
@@ -65,7 +69,8 @@ record FetchTask(
         context.addListener(_ -> action.run(), sequential);
     }
 
-    /// Runs `hurry` at shutdown. A stopping node waits for its calls, so they must stop waiting for records.
+    /// Runs `hurry` at shutdown. A stopping node waits for its calls, so they must stop waiting for records. An
+    /// interruption runs it too, and turns an answer without records into an error.
     ///
     /// @param hurry may be called more than once, and while the fetch is not waiting
     void onDrain(Runnable hurry) {
@@ -75,6 +80,12 @@ record FetchTask(
 
             @Override
             public void drain(Duration grace) {
+                execute(hurry);
+            }
+
+            @Override
+            public void interrupt(OpenStreams.Interruption now) {
+                interruption.set(now.problem());
                 execute(hurry);
             }
         };
@@ -89,6 +100,11 @@ record FetchTask(
 
     void answer(Framed<FetchResponse> framed) {
         try (framed) {
+            var why = interruption.get();
+            if (why != null && isEmpty(framed)) {
+                response.onError(Problems.toStatus(why));
+                return;
+            }
             if (!unread.haveRoom()) {
                 response.onError(Problems.toStatus(ServerProblems.overloaded(
                         "records that clients were sent and do not read (request.memory.bytes)")));
@@ -106,6 +122,12 @@ record FetchTask(
             response.onNext(framed);
             response.onCompleted();
         }
+    }
+
+    private static boolean isEmpty(Framed<FetchResponse> framed) {
+        return framed.payloads().stream().allMatch(payload -> payload.length() == 0)
+                && framed.message().getPartitionsList().stream()
+                        .allMatch(partition -> partition.getRecords().getRecordsCount() == 0);
     }
 
     private void await(Turn turn) {

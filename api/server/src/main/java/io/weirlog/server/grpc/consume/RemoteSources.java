@@ -160,11 +160,15 @@ final class RemoteSources implements AutoCloseable {
 
     void lost(ConsumeLink link, List<RemoteReading> readings, Problem problem) {
         links.remove(link);
+        var lasting = dependencies
+                .relay()
+                .unreachable(link.leader())
+                .or(() -> Optional.of(problem).filter(own -> own.getReason() == ErrorReason.ERROR_REASON_OVERLOADED));
         for (var reading : readings) {
             var cursor = reading.cursor;
             cursor.release();
-            if (problem.getReason() == ErrorReason.ERROR_REASON_OVERLOADED) {
-                listener.halt(cursor, problem);
+            if (lasting.isPresent()) {
+                listener.halt(cursor, lasting.get());
             } else {
                 rest(cursor);
             }

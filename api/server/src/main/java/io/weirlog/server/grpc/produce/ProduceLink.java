@@ -105,6 +105,11 @@ final class ProduceLink implements StreamObserver<ProduceResponse> {
     /// Sends the batch once. The callback always receives an answer. The caller keeps ownership of the batch.
     void append(CheckedBatch batch, Consumer<LeaderAnswer> told) {
         var id = batch.append().id();
+        var unreachable = dependencies.relay().unreachable(leader);
+        if (unreachable.isPresent()) {
+            told.accept(answers.notAppended(id, unreachable.get()));
+            return;
+        }
         if (!dependencies.relay().tryEnter(rpc)) {
             told.accept(answers.notAppended(id, Relay.full()));
             return;

@@ -56,6 +56,8 @@ final class ProduceStream implements StreamObserver<Framed<ProduceRequest>>, Ope
     private boolean draining;
     private boolean ended;
     private boolean sentSinceHeartbeat;
+    /// When an append was last answered, or arrived while none was waiting.
+    private long progressNanos;
 
     ProduceStream(
             NodeFacts facts,
@@ -191,6 +193,9 @@ final class ProduceStream implements StreamObserver<Framed<ProduceRequest>>, Ope
     /// shutdown error therefore knows that its unanswered appends were not written.
     private synchronized boolean take() {
         if (!ended) {
+            if (expected.isNone()) {
+                progressNanos = System.nanoTime();
+            }
             expected.submitting();
         }
         return !ended;
@@ -238,13 +243,14 @@ final class ProduceStream implements StreamObserver<Framed<ProduceRequest>>, Ope
         var response = ProduceResponse.newBuilder()
                 .setResult(result.setCorrelationId(correlationId))
                 .build();
+        long nowNanos = System.nanoTime();
         synchronized (this) {
+            progressNanos = nowNanos;
             expected.arrived();
             send(response);
             completeIfDone();
         }
-        monitor.produced(
-                result.hasFailure() ? result.getFailure().getProblem().getCode() : 0, System.nanoTime() - begunNanos);
+        monitor.produced(result.hasFailure() ? result.getFailure().getProblem().getCode() : 0, nowNanos - begunNanos);
         CallerRunsExecutor.afterwards(this::requestOwed);
     }
 
@@ -324,6 +330,13 @@ final class ProduceStream implements StreamObserver<Framed<ProduceRequest>>, Ope
                         .setGrace(com.google.protobuf.Duration.newBuilder().setSeconds(grace.toSeconds())))
                 .build());
         completeIfDone();
+    }
+
+    @Override
+    public synchronized void interrupt(OpenStreams.Interruption interruption) {
+        if (initial != null && !expected.isNone() && interruption.ends(progressNanos)) {
+            fail(interruption.problem());
+        }
     }
 
     @Override

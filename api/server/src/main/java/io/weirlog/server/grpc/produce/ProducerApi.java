@@ -17,6 +17,7 @@ import io.weirlog.server.relay.Relay;
 import io.weirlog.server.relay.RelayedRpc;
 import io.weirlog.server.request.RequestOrigin;
 import io.weirlog.server.request.ServiceBuilder;
+import io.weirlog.v1.AppendOutcome;
 import io.weirlog.v1.AppendRequest;
 import io.weirlog.v1.AppendResponse;
 import io.weirlog.v1.AppendResult;
@@ -26,6 +27,7 @@ import io.weirlog.v1.ProducerServiceGrpc;
 import io.weirlog.wire.DataPlane;
 import io.weirlog.wire.Framed;
 import io.weirlog.wire.Problems;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -116,7 +118,7 @@ public final class ProducerApi implements AutoCloseable {
 
     private void append(Appender appender, Framed<AppendRequest> request, StreamObserver<AppendResponse> responses) {
         var order = ClientAppend.of(request);
-        var collected = new CollectedResults(responses);
+        var collected = new CollectedResults(responses, openStreams);
         appender.onceKnown(order, collected::add)
                 .ifPresentOrElse(
                         known -> TopicLookup.then(
@@ -132,12 +134,16 @@ public final class ProducerApi implements AutoCloseable {
     }
 
     /// Gathers the results of a request that went to several partitions, and answers it as a whole.
-    private static final class CollectedResults {
+    private static final class CollectedResults implements OpenStreams.OpenStream {
+        private final OpenStreams openStreams;
+        private final long begunNanos = System.nanoTime();
         private final StreamObserver<AppendResponse> responses;
         private final List<AppendResult> results = new ArrayList<>();
         private int expected = Integer.MAX_VALUE;
+        private boolean answered;
 
-        CollectedResults(StreamObserver<AppendResponse> responses) {
+        CollectedResults(StreamObserver<AppendResponse> responses, OpenStreams openStreams) {
+            this.openStreams = openStreams;
             this.responses = responses;
         }
 
@@ -149,12 +155,36 @@ public final class ProducerApi implements AutoCloseable {
         synchronized void expect(int count) {
             expected = count;
             answerIfComplete();
+            if (!answered) {
+                openStreams.opened(this);
+            }
+        }
+
+        @Override
+        public void heartbeat() {}
+
+        /// A stopping node waits for its appends.
+        @Override
+        public void drain(Duration grace) {}
+
+        @Override
+        public synchronized void interrupt(OpenStreams.Interruption interruption) {
+            if (!answered && interruption.ends(begunNanos)) {
+                end();
+                responses.onError(Problems.toStatus(interruption.problem(), AppendOutcome.APPEND_OUTCOME_UNKNOWN));
+            }
+        }
+
+        private void end() {
+            answered = true;
+            openStreams.closed(this);
         }
 
         private void answerIfComplete() {
-            if (results.size() < expected) {
+            if (answered || results.size() < expected) {
                 return;
             }
+            end();
             results.sort(Comparator.comparingInt(AppendResult::getPartition));
             if (results.size() == 1 && results.get(0).hasFailure()) {
                 var failure = results.get(0).getFailure();

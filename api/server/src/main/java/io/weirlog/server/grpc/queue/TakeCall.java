@@ -63,6 +63,8 @@ final class TakeCall implements OpenStreams.OpenStream {
     private final long patienceEndNanos;
     /// Completes when the client has gone or the node stops.
     private final CompletableFuture<Void> hurry = new CompletableFuture<>();
+    private final CompletableFuture<TakeResponse> interrupted = new CompletableFuture<>();
+    private final long begunNanos = System.nanoTime();
     /// The receipts that came with the request; empty once they are settled.
     private Receipts receipts;
 
@@ -100,6 +102,7 @@ final class TakeCall implements OpenStreams.OpenStream {
         shared.streams().opened(this);
         context.addListener(_ -> hurry.complete(null), Runnable::run);
         return CompletableFuture.supplyAsync(this::run, shared.executor())
+                .applyToEither(interrupted, response -> response)
                 .whenComplete((_, _) -> shared.streams().closed(this));
     }
 
@@ -210,5 +213,13 @@ final class TakeCall implements OpenStreams.OpenStream {
     @Override
     public void drain(Duration grace) {
         hurry.complete(null);
+    }
+
+    /// The end of the call cancels its context, so jobs that arrive later are given back.
+    @Override
+    public void interrupt(OpenStreams.Interruption interruption) {
+        if (interruption.ends(begunNanos)) {
+            interrupted.completeExceptionally(new ProblemException(interruption.problem()));
+        }
     }
 }

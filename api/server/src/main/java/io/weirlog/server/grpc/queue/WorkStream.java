@@ -65,6 +65,9 @@ final class WorkStream implements StreamObserver<WorkRequest>, OpenStreams.OpenS
     private final ConsumeQuota quota;
     private @Nullable WorkSession session;
     private long unreadAnswerBytes;
+    /// When jobs were last delivered, or else when the stream began.
+    private long progressNanos = System.nanoTime();
+
     private boolean initialSeen;
     private boolean requestDue;
     private boolean memoryCheckDue;
@@ -241,6 +244,7 @@ final class WorkStream implements StreamObserver<WorkRequest>, OpenStreams.OpenS
             endTurn();
         } else {
             quota.sent(send(read.response()));
+            progressNanos = System.nanoTime();
         }
     }
 
@@ -307,6 +311,15 @@ final class WorkStream implements StreamObserver<WorkRequest>, OpenStreams.OpenS
                 send(WorkResponse.newBuilder()
                         .setDraining(Draining.newBuilder().setGrace(ProtoTimes.duration(millis))));
                 var _ = shared.streams().later(() -> execute(() -> fail(ServerProblems.shuttingDown())), millis);
+            }
+        });
+    }
+
+    @Override
+    public void interrupt(OpenStreams.Interruption interruption) {
+        execute(() -> {
+            if (interruption.ends(progressNanos)) {
+                fail(interruption.problem());
             }
         });
     }
