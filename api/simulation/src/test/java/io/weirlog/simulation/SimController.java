@@ -2,6 +2,7 @@ package io.weirlog.simulation;
 
 import io.weirlog.common.BrokerEpoch;
 import io.weirlog.common.BrokerId;
+import io.weirlog.metadata.FormerLeader;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.QuorumRole;
 import io.weirlog.metadata.command.MetadataCommand;
@@ -15,12 +16,15 @@ import io.weirlog.metadata.controller.LinkReport;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
+import java.util.Optional;
 
 /// The active controller: the product's judgement of the brokers, by their heartbeats.
 final class SimController {
     private static final long TICK_MICROS = 50_000;
     private static final long BROKEN_STREAM_GRACE_MILLIS = 300;
     private static final long EAGER_MILLIS = 50;
+    /// The simulated controllers run on nodes of their own.
+    private static final BrokerId NO_BROKER = new BrokerId(1_000);
     private static final int LIVES_MAX = 1_000_000;
 
     SimControllerTasks tasks;
@@ -30,6 +34,7 @@ final class SimController {
     private final FullLeaders full;
     private boolean active;
     private long term;
+    private long ledAtMillis;
 
     SimController(ClusterSim cluster) {
         this.cluster = cluster;
@@ -74,7 +79,11 @@ final class SimController {
             term++;
             late.deactivate();
             full.deactivate();
-            step(leads ? new Event.Activated(nowMillis(), true) : new Event.Deactivated());
+            var former = new FormerLeader(NO_BROKER, nowMillis() - ledAtMillis, false);
+            step(leads ? new Event.Activated(nowMillis(), Optional.of(former)) : new Event.Deactivated());
+        }
+        if (leads) {
+            ledAtMillis = nowMillis();
         }
     }
 

@@ -2,6 +2,7 @@ package io.weirlog.metadata.controller;
 
 import io.weirlog.common.BrokerEpoch;
 import io.weirlog.common.BrokerId;
+import io.weirlog.metadata.FormerLeader;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.command.MetadataCommand.BrokerLife;
 import io.weirlog.metadata.core.Feature;
@@ -19,13 +20,16 @@ import java.util.UUID;
 /// Tracks broker heartbeats on the active controller, and decides which brokers to fence, unfence, drain or let stop.
 ///
 /// A broker is *heard of* while its heartbeat stream is up and was used within the session timeout, and for a short
-/// grace period after the stream breaks. A newly active controller has no heartbeat history. After a failover, brokers
-/// look for it at once, so each unfenced broker gets a third of a session to send a heartbeat. Once more than half have
-/// done so, the rest get only the grace period, because they may have died with the old controller. After a period
-/// without an active controller, each broker gets a full session instead. That session begins at the first heartbeat
-/// from any broker, because a controller that has just started is slow to answer. It shrinks to a third again when a
-/// new incarnation of an awaited broker tries to register, which suggests that the brokers were restarted. If the
-/// controller's clock jumps between two ticks, the controller itself was paused, and it renews all sessions.
+/// grace period after the stream breaks. If the controller's clock jumps between two ticks, the controller itself was
+/// paused, and it renews all sessions.
+///
+/// A newly active controller has no heartbeat history, so each unfenced broker begins a full session. Only the broker
+/// on the former leader's node is likely to have failed, and Raft has kept its last contact: its session runs from
+/// there, or ends after the grace period if its connection has closed (ADR 71).
+///
+/// After a period without an active controller, sessions begin at the first heartbeat from any broker, because a
+/// controller that has just started is slow to answer. They shrink to a third when a new incarnation of an awaited
+/// broker tries to register, which suggests that the brokers were restarted.
 ///
 /// | heard of | requests | in the metadata     | proposed | reply                                       |
 /// |----------|----------|---------------------|----------|---------------------------------------------|
@@ -55,15 +59,20 @@ public final class BrokerLiveness {
             return Math.max(1, sessionMillis / 6);
         }
 
+        /// Returns the time without a leader from which a change of the controller counts as an outage.
+        long outageMillis() {
+            return 2 * sessionMillis;
+        }
+
         /// Returns how long to wait for the first heartbeat after an outage. If all brokers are silent, a slow
         /// controller is the more likely cause.
         long firstHeartbeatMillis() {
             return 3 * sessionMillis;
         }
 
-        /// Returns how long brokers have to reach a new controller after a failover. It is short because leaders may
-        /// have died with the old controller, and their partitions are unavailable until it expires.
-        long takeOverMillis() {
+        /// Returns how long to wait for brokers after an outage in which some were restarted. Their new incarnations
+        /// cannot register until it expires.
+        long restartedMillis() {
             return Math.max(1, sessionMillis / 3);
         }
     }
@@ -84,8 +93,8 @@ public final class BrokerLiveness {
     public sealed interface Event {
         /// This node leads the quorum now, and has applied its log.
         ///
-        /// @param takesOver whether the brokers knew another active controller until just now
-        record Activated(long nowMillis, boolean takesOver) implements Event {}
+        /// @param former the leader that this node followed before, if any
+        record Activated(long nowMillis, Optional<FormerLeader> former) implements Event {}
 
         record Deactivated() implements Event {}
 
@@ -160,9 +169,7 @@ public final class BrokerLiveness {
     /// Whether the last tick postponed the liveness check to the next one.
     private boolean postponed;
 
-    /// Whether brokers that were in service when this controller became active may still be looking for it.
-    private boolean takingOver;
-    /// Whether the awaited brokers get a full session to find this controller, as they do after an outage.
+    /// Whether this controller became active after an outage, and has seen no sign that the brokers were restarted.
     private boolean patient;
     /// After an outage, sessions do not expire until this time or the first heartbeat of any broker.
     private long firstHeartbeatDueMillis;
@@ -175,7 +182,7 @@ public final class BrokerLiveness {
     public List<Effect> step(MetadataImage image, Event event) {
         var effects = new ArrayList<Effect>();
         switch (event) {
-            case Event.Activated(var now, var takesOver) -> activate(image, now, takesOver);
+            case Event.Activated(var now, var former) -> activate(image, now, former);
             case Event.Deactivated() -> deactivate();
             case Event.Heard heard when active -> heard(image, heard, effects);
             case Event.Heard _ -> {} // The caller redirects the broker to the active controller.
@@ -198,7 +205,7 @@ public final class BrokerLiveness {
             patient = false;
             sessions.values().stream()
                     .filter(each -> each.awaited)
-                    .forEach(each -> each.heardAtMillis -= times.sessionMillis() - times.takeOverMillis());
+                    .forEach(each -> each.heardAtMillis -= times.sessionMillis() - times.restartedMillis());
         }
         // If brokers are fenced together, the old incarnation must be fenced first: see the class comment.
         boolean fencedFirst = Feature.BROKERS_ARE_FENCED_TOGETHER.isIn(image.featureLevel())
@@ -243,24 +250,27 @@ public final class BrokerLiveness {
         return session.wish != Wish.STOP && !isSilent(session, nowMillis);
     }
 
-    private void activate(MetadataImage image, long nowMillis, boolean takesOver) {
+    private void activate(MetadataImage image, long nowMillis, Optional<FormerLeader> former) {
         deactivate();
         active = true;
-        takingOver = takesOver;
-        patient = !takesOver;
+        var recent = former.filter(leader -> leader.silenceMillis() < times.outageMillis());
+        patient = recent.isEmpty();
         firstHeartbeatDueMillis = nowMillis + times.firstHeartbeatMillis();
         tickedAtMillis = nowMillis;
-        long lookingMillis = takesOver ? times.takeOverMillis() : times.sessionMillis();
         image.brokers().stream().filter(broker -> !broker.fenced()).forEach(broker -> {
-            var session = new Session(broker.epoch(), nowMillis - times.sessionMillis() + lookingMillis);
+            var session = new Session(broker.epoch(), nowMillis);
             session.awaited = true;
             sessions.put(broker.id(), session);
+            recent.filter(leader -> leader.id().equals(broker.id())).ifPresent(leader -> {
+                // A slow election leaves it half a session, because it had no controller to report to.
+                session.heardAtMillis -= Math.min(leader.silenceMillis(), times.sessionMillis() / 2);
+                session.brokenAtMillis = leader.gone() ? OptionalLong.of(nowMillis) : OptionalLong.empty();
+            });
         });
     }
 
     private void deactivate() {
         active = false;
-        takingOver = false;
         patient = false;
         sessions.clear();
         streams.clear();
@@ -367,7 +377,6 @@ public final class BrokerLiveness {
         if (nowMillis - tickedAtMillis >= times.sessionMillis() / 2) {
             // This process was paused, and has not yet read the heartbeats that arrived meanwhile.
             renewSessions(nowMillis);
-            takingOver = false;
         }
         boolean late = nowMillis - tickedAtMillis >= times.relaxedMillis();
         tickedAtMillis = nowMillis;
@@ -376,9 +385,6 @@ public final class BrokerLiveness {
         postponed = late && !postponed;
         if (postponed || awaitsFirstHeartbeat(nowMillis)) {
             return;
-        }
-        if (takingOver) {
-            hurryTheLast(nowMillis);
         }
         for (var broker : image.brokers()) {
             if (!broker.fenced()) {
@@ -436,15 +442,6 @@ public final class BrokerLiveness {
                 session.brokenAtMillis.isPresent() || nowMillis - session.heardAtMillis >= times.sessionMillis() / 2;
         // A broker that is still looking for the new controller counts as silent only after its full timeout.
         return !isHeardOf(session, nowMillis) || (quiet && !session.awaited);
-    }
-
-    private void hurryTheLast(long nowMillis) {
-        var awaited =
-                sessions.values().stream().filter(session -> session.awaited).toList();
-        if (2 * awaited.size() < sessions.size()) {
-            takingOver = false;
-            awaited.forEach(session -> session.brokenAtMillis = OptionalLong.of(nowMillis));
-        }
     }
 
     /// @param speaks whether the broker's heartbeat has just arrived

@@ -3,6 +3,7 @@ package io.weirlog.metadata.quorum;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
 import io.weirlog.common.BrokerId;
+import io.weirlog.metadata.FormerLeader;
 import io.weirlog.metadata.LocalFeed;
 import io.weirlog.metadata.MembershipResult;
 import io.weirlog.metadata.MetadataClient;
@@ -138,6 +139,11 @@ public final class MetadataQuorum implements AutoCloseable {
             return new QuorumRole.NotVoter();
         }
         return status.failure().isDone() ? new QuorumRole.Searching() : node.role();
+    }
+
+    /// Returns the leader that this member followed last. Call it once on becoming active: it forgets that leader.
+    public Optional<FormerLeader> takeFormerLeader() {
+        return node.takeFormerLeader();
     }
 
     /// Completes when the quorum has removed this member, on a thread that must not be blocked.

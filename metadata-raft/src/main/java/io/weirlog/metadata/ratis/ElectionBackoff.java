@@ -7,11 +7,15 @@ package io.weirlog.metadata.ratis;
 /// |-----------------------------------------------------------|---------------------------------------|
 /// | the third new term without a lasting leader, and each next | doubles, up to eight times the base   |
 /// | this voter gives up leading because of its disk           | eight times the base                  |
-/// | a leader has lasted for another [#LASTING_MILLIS]          | halves, down to the base              |
+/// | a leader has lasted for another [#CALM_MILLIS]             | halves, down to the base              |
 ///
 /// A voter without a majority begins no terms (pre-vote), so an outage does not slow down the election that ends it.
 final class ElectionBackoff {
-    static final long LASTING_MILLIS = 5_000;
+    /// A leader that has led for this long is a lasting one.
+    private static final long LASTING_MILLIS = 5_000;
+
+    /// An overload lasts minutes, and would depose the leader again as soon as the timeout is short.
+    static final long CALM_MILLIS = 60_000;
 
     /// The terms allowed before the timeout grows. An ordinary failover takes one, or two after a split vote.
     private static final int TERMS_FREE = 2;
@@ -47,9 +51,11 @@ final class ElectionBackoff {
         if (isNewTerm || !knowsLeader) {
             ledSinceMillis = nowMillis;
         } else if (nowMillis - ledSinceMillis >= LASTING_MILLIS) {
-            ledSinceMillis = nowMillis;
             termsWithoutLastingLeader = 0;
-            factor = Math.max(1, factor / 2);
+            if (nowMillis - ledSinceMillis >= CALM_MILLIS) {
+                ledSinceMillis = nowMillis;
+                factor = Math.max(1, factor / 2);
+            }
         }
         return baseMillis * factor;
     }

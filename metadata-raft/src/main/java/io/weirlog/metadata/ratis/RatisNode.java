@@ -3,6 +3,7 @@ package io.weirlog.metadata.ratis;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
 import io.weirlog.common.BrokerId;
+import io.weirlog.metadata.FormerLeader;
 import io.weirlog.metadata.MembershipResult;
 import io.weirlog.metadata.MetadataUnavailableException;
 import io.weirlog.metadata.QuorumConfig;
@@ -70,6 +71,7 @@ public final class RatisNode implements AutoCloseable {
     private final VoterConnections connections;
     private final VoterRequests requests;
     private final VoterWatch watch;
+    private final LeaderContact contact = new LeaderContact(VoterWatch::nowMillis);
     /// Delivers Ratis' replies in order, outside its threads. Ratis replies while it holds locks, and a new request
     /// waits for its other threads, so a request from within a callback would deadlock. The thread exits when idle.
     private final ThreadPoolExecutor answers;
@@ -119,7 +121,8 @@ public final class RatisNode implements AutoCloseable {
                 ownId,
                 own,
                 this::syncedIndex,
-                new ForeignVoters(this::term, listener::isApart, listener::reportedCommitEnd));
+                new ForeignVoters(this::term, listener::isApart, listener::reportedCommitEnd),
+                contact);
         GrpcConfigKeys.Server.setServicesCustomizer(parameters, new PeersOnly(config.tls(), requests));
         this.server = RaftServer.newBuilder()
                 .setServerId(ownId)
@@ -132,7 +135,7 @@ public final class RatisNode implements AutoCloseable {
                 .build();
         this.membership = new RatisMembership(server, group.getGroupId(), ownId, answers);
         this.connections = VoterConnections.watch(server, group.getGroupId());
-        this.watch = new VoterWatch(membership, config.tuning().timeouts());
+        this.watch = new VoterWatch(membership, config.tuning().timeouts(), contact);
     }
 
     /// Starts a member that keeps its state in `raftDirectory`.
@@ -158,12 +161,22 @@ public final class RatisNode implements AutoCloseable {
                 joiner.started();
             }
             node.watch.start(division);
+            node.electEarly(division);
             node.machine.tellRole();
             return node;
         } catch (IOException | RuntimeException e) {
             node.close();
             throw failure(e);
         }
+    }
+
+    private void electEarly(RaftServer.Division division) {
+        var election = new EarlyElection(
+                division,
+                () -> membership.describe(division),
+                contact,
+                () -> flushWaitMillis() < config.tuning().timeouts().flushMillis());
+        requests.onBrokenStream(election::streamBroke);
     }
 
     /// Halts this member at once, and leaves its files unchanged for diagnosis.
@@ -270,6 +283,11 @@ public final class RatisNode implements AutoCloseable {
     /// How long this member has been waiting for an entry to reach its disk; 0 if it waits for none.
     public long flushWaitMillis() {
         return watch.flushWaitMillis();
+    }
+
+    /// Returns the leader that this member followed last, and forgets it.
+    public Optional<FormerLeader> takeFormerLeader() {
+        return contact.take();
     }
 
     /// The election timeout in force, which grows while elections keep failing.

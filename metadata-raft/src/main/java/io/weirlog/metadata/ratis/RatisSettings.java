@@ -71,9 +71,10 @@ final class RatisSettings {
         // This makes Ratis report a missing leader at the second failed election.
         RaftServerConfigKeys.Notification.setNoLeaderTimeout(properties, millis(1));
         RaftServerConfigKeys.Rpc.setRequestTimeout(properties, millis(roundMillis));
-        // By default, a leader that has lost its majority could not stand for election again for 10 s. Ratis also
-        // steps down after a process pause of this length, which must not undercut the election timeout.
-        RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(properties, millis(Math.max(500, timeoutMillis)));
+        // A leader steps down after a process pause of this length. After a shorter one, the others' terms tell it
+        // whether it was replaced.
+        RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(
+                properties, millis(Math.max(5_000, timeoutMillis)));
         // By default Ratis closes itself after a process pause of one minute. Stepping down is enough.
         RaftServerConfigKeys.setCloseThreshold(properties, TimeDuration.valueOf(1_000, TimeUnit.DAYS));
         // Reads must be confirmed by a majority, because a paused leader may have been replaced.

@@ -1,13 +1,16 @@
 package io.weirlog.metadata.ratis;
 
+import io.weirlog.common.BrokerId;
 import io.weirlog.metadata.codec.AtomicFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
@@ -51,6 +54,8 @@ final class VoterRequests implements ServerInterceptor {
     private final Path directory;
     private final LongSupplier syncedIndex;
     private final ForeignVoters foreign;
+    private final LeaderContact contact;
+    private volatile Consumer<BrokerId> broken = _ -> {};
 
     /// Messages that are being handed to Ratis.
     private final AtomicInteger inFlight = new AtomicInteger();
@@ -62,11 +67,18 @@ final class VoterRequests implements ServerInterceptor {
 
     /// @param directory where Ratis keeps this voter's votes, log and snapshots, in directories of their own
     /// @param syncedIndex the index of the last entry that is on disk
-    VoterRequests(RaftPeerId self, Path directory, LongSupplier syncedIndex, ForeignVoters foreign) {
+    VoterRequests(
+            RaftPeerId self, Path directory, LongSupplier syncedIndex, ForeignVoters foreign, LeaderContact contact) {
+        this.contact = contact;
         this.foreign = foreign;
         this.self = self;
         this.directory = directory;
         this.syncedIndex = syncedIndex;
+    }
+
+    /// @param listener receives the sender of each stream of entries that breaks; it must not block
+    void onBrokenStream(Consumer<BrokerId> listener) {
+        broken = listener;
     }
 
     @Override
@@ -114,6 +126,7 @@ final class VoterRequests implements ServerInterceptor {
         };
         return new SimpleForwardingServerCallListener<>(next.startCall(answering, headers)) {
             private boolean refused;
+            private Optional<BrokerId> leader = Optional.empty();
 
             @Override
             public void onMessage(Q message) {
@@ -128,7 +141,6 @@ final class VoterRequests implements ServerInterceptor {
                 }
             }
 
-            @SuppressWarnings("unchecked") // A rewritten message has the type of the original.
             private void take(Q message) {
                 if (closed) {
                     refuse(Status.UNAVAILABLE.withDescription("controller " + self + " stops"));
@@ -143,7 +155,18 @@ final class VoterRequests implements ServerInterceptor {
                             "controller " + self + " knows of committed entries that the candidate lacks"));
                 } else if (!(message instanceof AppendEntriesRequestProto append)) {
                     super.onMessage(message);
-                } else if (append.getEntriesCount() == 0) {
+                } else {
+                    takeEntries(append);
+                }
+            }
+
+            @SuppressWarnings("unchecked") // A rewritten message has the type of the original.
+            private void takeEntries(AppendEntriesRequestProto append) {
+                var sender = RatisMembership.brokerId(
+                        RaftPeerId.valueOf(append.getServerRequest().getRequestorId()));
+                leader = Optional.of(sender);
+                contact.heard(sender, append.getLeaderTerm());
+                if (append.getEntriesCount() == 0) {
                     super.onMessage((Q) vouched(append));
                 } else if (!appendAlone(() -> super.onMessage((Q) vouched(append)))) {
                     refuse(Status.UNAVAILABLE.withDescription("controller " + self + " still writes earlier entries"));
@@ -153,6 +176,14 @@ final class VoterRequests implements ServerInterceptor {
             private void refuse(Status status) {
                 refused = true;
                 answering.close(status, new Metadata());
+            }
+
+            @Override
+            public void onCancel() {
+                if (!closed) {
+                    leader.ifPresent(broken);
+                }
+                super.onCancel();
             }
 
             @Override

@@ -6,6 +6,7 @@ import io.weirlog.metadata.QuorumDescription.Progress;
 import io.weirlog.scheduler.Scheduler;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -14,7 +15,8 @@ import org.apache.ratis.server.RaftServer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Watches a voter's elections and flushes, and carries out what [ElectionBackoff] and [LateFlush] decide.
+/// Watches a voter's elections and flushes, and carries out what [ElectionBackoff], [LostMajority] and [LateFlush]
+/// decide.
 final class VoterWatch implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(VoterWatch.class);
     private static final long LOOK_MILLIS = 100;
@@ -23,16 +25,20 @@ final class VoterWatch implements AutoCloseable {
     private final RatisMembership membership;
     private final QuorumConfig.Timeouts timeouts;
     private final LateFlush flush;
+    private final LeaderContact contact;
+    private final LostMajority majority = new LostMajority();
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(
             Thread.ofPlatform().daemon().name("metadata-watch").factory());
 
     private long lookedMillis = nowMillis();
     private long nextHandOverMillis = lookedMillis;
     private final AtomicBoolean asking = new AtomicBoolean();
+    private final AtomicBoolean steppingDown = new AtomicBoolean();
     private volatile long flushWaitMillis;
     private volatile int electionMillis;
 
-    VoterWatch(RatisMembership membership, QuorumConfig.Timeouts timeouts) {
+    VoterWatch(RatisMembership membership, QuorumConfig.Timeouts timeouts, LeaderContact contact) {
+        this.contact = contact;
         this.membership = membership;
         this.timeouts = timeouts;
         this.flush = new LateFlush(timeouts.flushMillis());
@@ -40,7 +46,7 @@ final class VoterWatch implements AutoCloseable {
     }
 
     void start(RaftServer.Division division) {
-        var adjustable = AdjustableTimeouts.install(division);
+        var adjustable = AdjustableTimeouts.install(division, contact);
         var backoff = new ElectionBackoff(
                 timeouts.electionMillis(), division.getInfo().getCurrentTerm(), nowMillis());
         var _ = Scheduler.every(
@@ -72,13 +78,41 @@ final class VoterWatch implements AutoCloseable {
             lookedMillis = now;
             flushWaitMillis = flush.waitMillis();
             adjustable.set(heir.isPresent() ? backoff.standBack(now) : wanted);
-            electionMillis = division.properties().maxRpcTimeoutMs();
+            electionMillis = adjustable.electionMillis();
             heir.ifPresent(voter -> handOver(voter, now));
+            long silenceMillis = majoritySilenceMillis(division);
+            adjustable.majoritySilentFor(silenceMillis);
+            if (majority.step(contact.tick(), silenceMillis, electionMillis)) {
+                stepDown(silenceMillis);
+            }
         } catch (RuntimeException e) {
             // Ratis throws if the member closes during the check.
             if (info.isAlive()) {
                 throw e;
             }
+        }
+    }
+
+    private long majoritySilenceMillis(RaftServer.Division division) {
+        if (!division.getInfo().isLeader()) {
+            return 0;
+        }
+        var quorum = membership.describe(division);
+        return LostMajority.silenceMillis(quorum.voters().stream()
+                .filter(voter -> !voter.id().equals(quorum.self()))
+                .map(voter -> voter.progress()
+                        .map(progress -> progress.lastContact().toMillis())
+                        .orElse(0L))
+                .toList());
+    }
+
+    private void stepDown(long silenceMillis) {
+        if (steppingDown.compareAndSet(false, true)) {
+            LOG.warn("no majority of the controllers has answered for {} ms: this one steps down", silenceMillis);
+            var _ = CompletableFuture.completedFuture(HAND_OVER_MAX)
+                    .thenComposeAsync(membership::stepDown, Thread::startVirtualThread)
+                    .orTimeout(HAND_OVER_MAX.toMillis(), TimeUnit.MILLISECONDS)
+                    .whenComplete((_, _) -> steppingDown.set(false));
         }
     }
 
@@ -124,7 +158,7 @@ final class VoterWatch implements AutoCloseable {
         }
     }
 
-    private static long nowMillis() {
+    static long nowMillis() {
         return TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
     }
 

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.common.BrokerEpoch;
 import io.weirlog.common.BrokerId;
+import io.weirlog.metadata.FormerLeader;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.command.RequestId;
@@ -22,6 +23,8 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Random;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
@@ -36,6 +39,11 @@ class BrokerLivenessTest {
     private final List<List<MetadataCommand.BrokerLife>> together = new ArrayList<>();
     private final List<Effect.EndLife> ended = new ArrayList<>();
     private MetadataState state = MetadataState.EMPTY;
+
+    /// The former leader was no broker.
+    private static Event failover(long now) {
+        return new Event.Activated(now, Optional.of(new FormerLeader(new BrokerId(100), 400, false)));
+    }
 
     private void apply(MetadataCommand command) {
         state = MetadataMachine.apply(state, state.index() + 1, command).state();
@@ -99,7 +107,7 @@ class BrokerLivenessTest {
 
     @Test
     void aBrokerThatIsBehindIsNotPutIntoService() {
-        step(new Event.Activated(0, true));
+        step(failover(0));
         register(1, new UUID(0, 1));
         register(2, new UUID(0, 2));
         var broker = broker(1);
@@ -119,7 +127,7 @@ class BrokerLivenessTest {
     @Test
     void brokersThatFellSilentTogetherAreFencedTogether() {
         apply(new MetadataCommand.FinalizeFeatureLevel(request(), 2));
-        step(new Event.Activated(0, true));
+        step(failover(0));
         inService(1, 1, 0);
         inService(2, 2, 0);
         inService(3, 3, 0);
@@ -143,10 +151,12 @@ class BrokerLivenessTest {
         assertEquals(List.of(), proposals);
         assertTrue(liveness.registrationBarrier(MetadataImage.of(state), ONE, new UUID(0, 9), 401)
                 .isEmpty());
-        step(new Event.Activated(1_000, true));
-        step(new Event.Tick(1_999));
+        step(failover(1_000));
+        for (long now = 1_050; now < 4_000; now += 50) {
+            step(new Event.Tick(now));
+        }
         assertEquals(1, together.size());
-        step(new Event.Tick(2_000));
+        step(new Event.Tick(4_000));
         assertEquals(
                 List.of(new MetadataCommand.BrokerLife(
                         new BrokerId(3), broker(3).epoch())),
@@ -157,7 +167,7 @@ class BrokerLivenessTest {
     @Test
     void anUnansweredProposalKeepsNoBrokerOutOfAJointFence() {
         apply(new MetadataCommand.FinalizeFeatureLevel(request(), 2));
-        step(new Event.Activated(0, true));
+        step(failover(0));
         register(1, new UUID(0, 1));
         beat(1, 0, 1, Wish.SERVE);
         apply(command(proposals.removeFirst()));
@@ -184,7 +194,7 @@ class BrokerLivenessTest {
     @Test
     void aControllerThatStoodStillTakesNobodyIntoServiceWhoDoesNotSpeak() {
         apply(new MetadataCommand.FinalizeFeatureLevel(request(), 2));
-        step(new Event.Activated(0, true));
+        step(failover(0));
         inService(1, 1, 0);
         inService(2, 2, 0);
         beat(2, 1_400, 2, Wish.SERVE);
@@ -206,7 +216,7 @@ class BrokerLivenessTest {
     @Test
     void aControllerThatStoodStillForAMomentFencesOnlyWhoIsGone() {
         apply(new MetadataCommand.FinalizeFeatureLevel(request(), 2));
-        step(new Event.Activated(0, true));
+        step(failover(0));
         for (int id = 1; id <= 3; id++) {
             inService(id, id, 0);
             beat(id, 450, id, Wish.SERVE);
@@ -224,7 +234,7 @@ class BrokerLivenessTest {
 
     @Test
     void aControllerWhoseTicksAreAllLateJudgesAllTheSame() {
-        step(new Event.Activated(0, true));
+        step(failover(0));
         inService(1, 1, 0);
         for (long now = 1_000; now <= 4_000; now += 1_000) {
             step(new Event.Tick(now));
@@ -234,7 +244,7 @@ class BrokerLivenessTest {
 
     @Test
     void aBrokenStreamHasAGrace() {
-        step(new Event.Activated(0, true));
+        step(failover(0));
         inService(1, 1, 0);
         step(new Event.StreamBroken(1, 100));
         step(new Event.Tick(399));
@@ -252,7 +262,7 @@ class BrokerLivenessTest {
 
     @Test
     void aStreamThatComesBackInTimeIsNoMatter() {
-        step(new Event.Activated(0, true));
+        step(failover(0));
         inService(1, 1, 0);
         beat(2, 100, 1, Wish.SERVE);
         step(new Event.StreamBroken(1, 150)); // The old one, after the new one.
@@ -264,7 +274,7 @@ class BrokerLivenessTest {
 
     @Test
     void silenceEndsASession() {
-        step(new Event.Activated(0, true));
+        step(failover(0));
         inService(1, 1, 0);
         for (long now = 50; now < 3_000; now += 50) {
             step(new Event.Tick(now));
@@ -274,50 +284,78 @@ class BrokerLivenessTest {
         assertEquals(Step.FENCE, proposals.getFirst().step());
     }
 
-    @Test
-    void aFreshControllerGivesAThirdOfASession() {
-        step(new Event.Activated(0, true));
-        inService(1, 1, 0);
-        step(new Event.Deactivated());
-        step(new Event.Tick(50_000));
-        step(new Event.Activated(100_000, true));
-        for (long now = 100_050; now < 101_000; now += 50) {
-            step(new Event.Tick(now));
+    /// Node 1 led until time 0, and node 2 becomes active after the election. Returns when `late` is fenced, if that
+    /// happens within ten seconds. The other brokers report at once.
+    ///
+    /// @param backMillis when `late` reports too
+    private OptionalLong fencedAfterFailover(long electionMillis, boolean gone, int late, long backMillis) {
+        state = MetadataState.EMPTY;
+        proposals.clear();
+        step(failover(-10_000));
+        for (int id = 1; id <= 3; id++) {
+            inService(id, id, -10_000);
         }
-        assertEquals(List.of(), proposals);
-        step(new Event.Tick(101_000));
-        assertEquals(1, proposals.size());
+        step(new Event.Activated(electionMillis, Optional.of(new FormerLeader(ONE, electionMillis, gone))));
+        for (long now = electionMillis; now < electionMillis + 10_000; now += 50) {
+            for (int id = 1; id <= 3; id++) {
+                if (id != late || now >= backMillis) {
+                    beat(3 + id, now, id, Wish.SERVE);
+                }
+            }
+            step(new Event.Tick(now));
+            if (!proposals.isEmpty()) {
+                var broker = broker(late);
+                assertEquals(List.of(new Effect.Propose(broker.id(), broker.epoch(), Step.FENCE)), proposals);
+                return OptionalLong.of(now);
+            }
+        }
+        return OptionalLong.empty();
     }
 
     @Test
-    void theLastThatAFreshControllerWaitsForHasTheGraceOnly() {
-        step(new Event.Activated(0, true));
-        for (int id = 1; id <= 3; id++) {
-            inService(id, id, 0);
+    void aPausedActiveControllerHasItsWholeSession() {
+        for (long election = 200; election <= 1_500; election += 50) {
+            assertEquals(OptionalLong.empty(), fencedAfterFailover(election, false, 1, 2_000));
+            assertEquals(OptionalLong.empty(), fencedAfterFailover(election, false, 1, 3_000));
         }
-        step(new Event.Deactivated());
-        step(new Event.Activated(100_000, true));
-        beat(4, 100_100, 1, Wish.SERVE);
-        step(new Event.Tick(100_500));
-        assertEquals(List.of(), proposals);
-        beat(5, 100_550, 2, Wish.SERVE);
-        for (long now = 100_550; now < 100_850; now += 50) {
-            step(new Event.Tick(now));
-            assertEquals(List.of(), proposals);
+    }
+
+    @Test
+    void theSessionOfASilentActiveControllerRunsFromItsLastContact() {
+        for (long election = 200; election <= 1_500; election += 50) {
+            assertEquals(OptionalLong.of(3_000), fencedAfterFailover(election, false, 1, Long.MAX_VALUE));
         }
-        step(new Event.Tick(100_850));
-        assertEquals(new BrokerId(3), proposals.getFirst().broker());
-        assertEquals(1, proposals.size());
+    }
+
+    @Test
+    void aSlowElectionLeavesTheFormerLeaderHalfASession() {
+        assertEquals(OptionalLong.of(5_500), fencedAfterFailover(4_000, false, 1, Long.MAX_VALUE));
+    }
+
+    @Test
+    void aKilledActiveControllerHasTheGraceOnly() {
+        assertEquals(OptionalLong.of(500), fencedAfterFailover(200, true, 1, Long.MAX_VALUE));
+        assertEquals(OptionalLong.empty(), fencedAfterFailover(200, true, 1, 500));
+    }
+
+    @Test
+    void aConnectionThatClosedBeforeAnOutageProvesNothing() {
+        assertEquals(OptionalLong.of(9_000), fencedAfterFailover(6_000, true, 1, Long.MAX_VALUE));
+    }
+
+    @Test
+    void otherBrokersHaveAWholeSessionToFindTheSuccessor() {
+        assertEquals(OptionalLong.of(3_400), fencedAfterFailover(400, true, 3, Long.MAX_VALUE));
     }
 
     @Test
     void afterAnOutageAllHaveAFullSessionToFindTheController() {
-        step(new Event.Activated(0, true));
+        step(failover(0));
         for (int id = 1; id <= 3; id++) {
             inService(id, id, 0);
         }
         step(new Event.Deactivated());
-        step(new Event.Activated(600_000, false));
+        step(new Event.Activated(600_000, Optional.empty()));
         beat(4, 600_100, 1, Wish.SERVE);
         beat(5, 600_100, 2, Wish.SERVE);
         for (long now = 600_100; now < 603_100; now += 50) {
@@ -335,11 +373,11 @@ class BrokerLivenessTest {
     /// A controller that has just started on a busy machine needs seconds for its first answer.
     @Test
     void afterAnOutageSessionsBeginWithTheFirstHeartbeat() {
-        step(new Event.Activated(0, true));
+        step(failover(0));
         inService(1, 1, 0);
         inService(2, 2, 0);
         step(new Event.Deactivated());
-        step(new Event.Activated(600_000, false));
+        step(new Event.Activated(600_000, Optional.empty()));
         for (long now = 600_050; now < 608_000; now += 50) {
             step(new Event.Tick(now));
             if (now >= 605_000) {
@@ -355,10 +393,10 @@ class BrokerLivenessTest {
 
     @Test
     void afterAnOutageBrokersThatAllStaySilentAreFencedInTheEnd() {
-        step(new Event.Activated(0, true));
+        step(failover(0));
         inService(1, 1, 0);
         step(new Event.Deactivated());
-        step(new Event.Activated(600_000, false));
+        step(new Event.Activated(600_000, Optional.empty()));
         for (long now = 600_050; now < 609_000; now += 50) {
             step(new Event.Tick(now));
         }
@@ -371,11 +409,11 @@ class BrokerLivenessTest {
     @Test
     void afterAnOutageWhoWasRestartedNeedNotWaitSoLong() {
         apply(new MetadataCommand.FinalizeFeatureLevel(request(), 2));
-        step(new Event.Activated(0, true));
+        step(failover(0));
         inService(1, 1, 0);
         inService(2, 2, 0);
         step(new Event.Deactivated());
-        step(new Event.Activated(600_000, false));
+        step(new Event.Activated(600_000, Optional.empty()));
         assertTrue(liveness.registrationBarrier(MetadataImage.of(state), ONE, new UUID(0, 9), 600_100)
                 .isPresent());
         for (long now = 600_050; now < 601_000; now += 50) {
@@ -388,7 +426,7 @@ class BrokerLivenessTest {
 
     @Test
     void aControllerThatStoodStillBlamesNobody() {
-        step(new Event.Activated(0, true));
+        step(failover(0));
         inService(1, 1, 0);
         step(new Event.Tick(50));
         step(new Event.Tick(60_000));
@@ -400,12 +438,12 @@ class BrokerLivenessTest {
 
     @Test
     void aFreshControllerThatStoodStillHurriesNobody() {
-        step(new Event.Activated(0, true));
+        step(failover(0));
         for (int id = 1; id <= 3; id++) {
             inService(id, id, 0);
         }
         step(new Event.Deactivated());
-        step(new Event.Activated(100_000, true));
+        step(new Event.Activated(100_000, Optional.of(new FormerLeader(new BrokerId(3), 1_500, false))));
         beat(4, 100_100, 1, Wish.SERVE);
         beat(5, 100_100, 2, Wish.SERVE);
         step(new Event.Tick(102_000));
@@ -418,7 +456,7 @@ class BrokerLivenessTest {
 
     @Test
     void aDrainEndsInAStop() {
-        step(new Event.Activated(0, true));
+        step(failover(0));
         inService(1, 1, 0);
         beat(1, 100, 1, Wish.DRAIN);
         assertFalse(answers.getLast().mayStop());
@@ -462,7 +500,7 @@ class BrokerLivenessTest {
 
     @Test
     void anOperatorsDrainIsNotCalledOff() {
-        step(new Event.Activated(0, true));
+        step(failover(0));
         inService(1, 1, 0);
         apply(new MetadataCommand.DrainBroker(request(), ONE, broker(1).epoch()));
         apply(new MetadataCommand.FenceBroker(request(), ONE, broker(1).epoch()));
@@ -471,7 +509,7 @@ class BrokerLivenessTest {
     }
 
     private void drained() {
-        step(new Event.Activated(0, true));
+        step(failover(0));
         inService(1, 1, 0);
         apply(new MetadataCommand.DrainBroker(request(), ONE, broker(1).epoch()));
     }
@@ -531,7 +569,7 @@ class BrokerLivenessTest {
 
     @Test
     void anEarlierLifeIsOver() {
-        step(new Event.Activated(0, true));
+        step(failover(0));
         inService(1, 1, 0);
         var before = broker(1);
         register(1, new UUID(0, 99));
@@ -543,7 +581,7 @@ class BrokerLivenessTest {
 
     @Test
     void aLivingBrokerKeepsItsPlace() {
-        step(new Event.Activated(0, true));
+        step(failover(0));
         inService(1, 1, 0);
         var image = MetadataImage.of(state);
         var other = new UUID(0, 99);
@@ -597,7 +635,7 @@ class BrokerLivenessTest {
                     active = !active || now == 0;
                     activeSince = now;
                     streams.clear();
-                    step(active ? new Event.Activated(now, true) : new Event.Deactivated());
+                    step(active ? failover(now) : new Event.Deactivated());
                 }
                 if (active) {
                     brokers(now);

@@ -48,7 +48,7 @@ class CancelledDrainTest {
 
         var image = MetadataImage.of(cluster.state());
         var next = new BrokerLiveness(new BrokerLiveness.Times(3_000, 100, 50));
-        next.step(image, new BrokerLiveness.Event.Activated(0, true));
+        next.step(image, new BrokerLiveness.Event.Activated(0, Optional.empty()));
         var effects = next.step(
                 image,
                 new BrokerLiveness.Event.Heard(

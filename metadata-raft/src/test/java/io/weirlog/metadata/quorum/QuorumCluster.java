@@ -3,6 +3,7 @@ package io.weirlog.metadata.quorum;
 import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
 import io.weirlog.common.BrokerId;
 import io.weirlog.metadata.MembershipResult;
 import io.weirlog.metadata.QuorumConfig;
@@ -23,8 +24,10 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
@@ -49,6 +52,7 @@ final class QuorumCluster implements AutoCloseable {
     private final List<QuorumConfig.Voter> formers;
     private final Map<Integer, Endpoint> endpoints = new HashMap<>();
     private final Map<Integer, MetadataQuorum> running = new ConcurrentSkipListMap<>();
+    private final Set<List<Integer>> cuts = ConcurrentHashMap.newKeySet();
 
     /// @param formers how many voters form the quorum: the nodes 1 to that
     QuorumCluster(Path directory, int formers, QuorumConfig.Tuning tuning) {
@@ -68,6 +72,11 @@ final class QuorumCluster implements AutoCloseable {
     QuorumCluster tune(QuorumConfig.Tuning changed) {
         tuning = changed;
         return this;
+    }
+
+    /// From now on these two members refuse each other's messages.
+    void separate(int one, int other) {
+        cuts.addAll(List.of(List.of(one, other), List.of(other, one)));
     }
 
     Endpoint endpoint(int id) {
@@ -91,7 +100,11 @@ final class QuorumCluster implements AutoCloseable {
         long deadline = System.nanoTime() + WAIT_MAX.toNanos();
         while (true) {
             try {
-                var quorum = MetadataQuorum.start(config(id));
+                var quorum = MetadataQuorum.start(
+                        config(id),
+                        new CompositeMeterRegistry(),
+                        other -> cuts.contains(List.of(id, other.value())),
+                        () -> 0);
                 running.put(id, quorum);
                 return quorum;
             } catch (QuorumStartException e) {

@@ -1,6 +1,7 @@
 package io.weirlog.metadata.ratis;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.common.BrokerId;
 import io.weirlog.metadata.QuorumConfig;
@@ -30,8 +31,9 @@ class ElectionBackoffTest {
         var grown = IntStream.rangeClosed(1, 6).mapToObj(term -> backoff.step(term * 1_500L, term, term % 2 == 0));
         assertEquals(List.of(400, 400, 800, 1_600, 3_200, 3_200), grown.toList());
 
+        assertEquals(3_200, backoff.step(68_999, 6, true));
         var shrunk = IntStream.rangeClosed(1, 4)
-                .mapToObj(round -> backoff.step(9_000 + round * ElectionBackoff.LASTING_MILLIS, 6, true));
+                .mapToObj(round -> backoff.step(9_000 + round * ElectionBackoff.CALM_MILLIS, 6, true));
         assertEquals(List.of(1_600, 800, 400, 400), shrunk.toList());
     }
 
@@ -55,9 +57,9 @@ class ElectionBackoffTest {
             var division = server.getDivision(RaftGroupId.valueOf(config.clusterId()));
             assertEquals(600, division.properties().maxRpcTimeoutMs());
 
-            AdjustableTimeouts.install(division).set(2_400);
+            AdjustableTimeouts.install(division, new LeaderContact(() -> 0)).set(2_400);
 
-            assertEquals(2_400, division.properties().maxRpcTimeoutMs());
+            assertTrue(division.properties().maxRpcTimeoutMs() >= 2_400, "a leader adds its majority's silence");
             Await.await("its election", () -> division.getInfo().isLeader());
             assertEquals(200, division.properties().minRpcTimeoutMs(), "a leader's heartbeats keep their pace");
         }
@@ -73,13 +75,13 @@ class ElectionBackoffTest {
             server.start();
             var division = server.getDivision(group);
             var membership = new RatisMembership(server, group, server.getId(), Runnable::run);
-            try (var watch = new VoterWatch(membership, config.tuning().timeouts())) {
+            try (var watch = new VoterWatch(membership, config.tuning().timeouts(), new LeaderContact(() -> 0))) {
                 watch.start(division);
                 Await.await("the election timeout grows", () -> {
                     if (division.getInfo().isLeaderReady()) {
                         var _ = membership.stepDown(Duration.ofSeconds(2)).join();
                     }
-                    return division.properties().maxRpcTimeoutMs() > 600;
+                    return watch.electionTimeout().toMillis() > 600;
                 });
             }
         }

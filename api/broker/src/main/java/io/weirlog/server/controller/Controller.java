@@ -8,6 +8,7 @@ import io.weirlog.internal.v1.BrokerStanding;
 import io.weirlog.internal.v1.HeartbeatResponse;
 import io.weirlog.internal.v1.LifeOver;
 import io.weirlog.internal.v1.NotActive;
+import io.weirlog.metadata.FormerLeader;
 import io.weirlog.metadata.MetadataFeed;
 import io.weirlog.metadata.QuorumRole;
 import io.weirlog.metadata.Submission;
@@ -60,7 +61,7 @@ public final class Controller implements Submitter, AutoCloseable {
     private final MetadataFeed feed;
     private final ScheduledExecutorService thread = Timers.named("weirlog-controller");
 
-    private final PreviousControllers former;
+    private final Supplier<Optional<FormerLeader>> former;
     private final BrokerLiveness liveness;
     private final LeaderBalancer balancer;
     private final LateReplicas late;
@@ -74,8 +75,10 @@ public final class Controller implements Submitter, AutoCloseable {
     private long nextStream;
 
     /// @param quorum submits a command once, through this node's own quorum member
+    /// @param former is asked once each time that this controller becomes active
     public Controller(
             Supplier<QuorumRole> role,
+            Supplier<Optional<FormerLeader>> former,
             Submitter quorum,
             MetadataFeed feed,
             BrokerLiveness.Times times,
@@ -85,7 +88,7 @@ public final class Controller implements Submitter, AutoCloseable {
         this.quorum = quorum;
         this.feed = feed;
         this.elector = new LogElector(times.sessionMillis(), feed::image, logs, this::attempt, Controller::nowMillis);
-        this.former = new PreviousControllers(times.sessionMillis());
+        this.former = former;
         this.liveness = new BrokerLiveness(times);
         this.balancer = new LeaderBalancer(balance);
         this.late = new LateReplicas(times.sessionMillis());
@@ -258,9 +261,6 @@ public final class Controller implements Submitter, AutoCloseable {
         var own = role.get();
         var now = own instanceof QuorumRole.Active leads ? OptionalLong.of(leads.term()) : OptionalLong.empty();
         if (now.equals(term)) {
-            if (now.isPresent() || own instanceof QuorumRole.Following) {
-                former.seen(nowMillis(), now.isPresent());
-            }
             return;
         }
         if (term.isPresent()) {
@@ -275,7 +275,7 @@ public final class Controller implements Submitter, AutoCloseable {
         term = now;
         if (term.isPresent()) {
             LOG.info("this node is the active controller of term {}", term.getAsLong());
-            step(new Event.Activated(nowMillis(), former.isTakeOver(nowMillis())));
+            step(new Event.Activated(nowMillis(), former.get()));
             balancer.activate(nowMillis());
         }
     }

@@ -54,6 +54,7 @@ class ControllerTest {
             feed.publish(registered.state(), registered.events());
             try (var _ = new Controller(
                     () -> new QuorumRole.Active(1),
+                    Optional::empty,
                     _ -> {
                         proposals.incrementAndGet();
                         return new CompletableFuture<>();
@@ -80,6 +81,7 @@ class ControllerTest {
             feed.publish(drained.state(), drained.events());
             try (var controller = new Controller(
                     () -> new QuorumRole.Active(1),
+                    Optional::empty,
                     _ -> {
                         proposals.incrementAndGet();
                         return CompletableFuture.completedFuture(new Submission.Answered(new MetadataReply.Done(3)));
@@ -116,6 +118,7 @@ class ControllerTest {
                             return new QuorumRole.Active(1);
                         }
                     },
+                    Optional::empty,
                     command -> {
                         areDrains.add(Arrays.equals(command, again));
                         return CompletableFuture.completedFuture(new Submission.Answered(new MetadataReply.Done(3)));

@@ -166,6 +166,7 @@ final class NodeMetadata implements BrokerMetadata, AutoCloseable {
             var controller = resources.opened(new Controller(
                     // Stay inactive until the port is open, or sessions would expire before heartbeats can arrive.
                     () -> listening ? quorum.get().role() : new QuorumRole.Searching(),
+                    quorum.get()::takeFormerLeader,
                     gate,
                     feed,
                     new BrokerLiveness.Times(
