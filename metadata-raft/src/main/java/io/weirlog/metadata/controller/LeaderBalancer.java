@@ -11,6 +11,7 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 
@@ -20,14 +21,22 @@ import java.util.OptionalLong;
 /// A periodic check finds the brokers that fail to lead more than a given percentage of the partitions that prefer
 /// them. If such a broker is in service, elections are proposed for all those partitions in which it is in sync. They
 /// go in bounded batches, one in flight at a time. The state machine validates each election again.
+///
+/// With `cluster.defaults=safe` a broker need not wait for the next check: see [EarlyReturns].
 public final class LeaderBalancer {
     /// @param percentMax the tolerated percentage of a broker's preferred partitions that it does not lead
-    public record Rules(boolean enabled, long intervalMillis, int percentMax) {}
+    /// @param intervalIsSet whether a user has chosen the interval, which then rules out earlier checks
+    public record Rules(boolean enabled, long intervalMillis, int percentMax, boolean intervalIsSet) {
+        public Rules(boolean enabled, long intervalMillis, int percentMax) {
+            this(enabled, intervalMillis, percentMax, true);
+        }
+    }
 
     private Rules rules;
     private final Deque<TopicPartition> waiting = new ArrayDeque<>();
     private OptionalLong nextCheckMillis = OptionalLong.empty();
     private boolean underWay;
+    private final EarlyReturns early = new EarlyReturns();
 
     public LeaderBalancer(Rules rules) {
         this.rules = rules;
@@ -51,6 +60,7 @@ public final class LeaderBalancer {
 
     public void deactivate() {
         waiting.clear();
+        early.clear();
         underWay = false;
         nextCheckMillis = OptionalLong.empty();
     }
@@ -63,6 +73,9 @@ public final class LeaderBalancer {
         if (waiting.isEmpty() && nowMillis >= nextCheckMillis.getAsLong()) {
             nextCheckMillis = OptionalLong.of(nowMillis + rules.intervalMillis());
             waiting.addAll(elections(image, rules.percentMax()));
+        }
+        if (waiting.isEmpty() && !rules.intervalIsSet() && early.looks(image, nowMillis)) {
+            waiting.addAll(earlyElections(image, nowMillis));
         }
         var batch = new ArrayList<TopicPartition>();
         while (!waiting.isEmpty() && batch.size() < MetadataLimits.ELECTIONS_PER_COMMAND_MAX) {
@@ -80,6 +93,16 @@ public final class LeaderBalancer {
         }
     }
 
+    private List<TopicPartition> earlyElections(MetadataImage image, long nowMillis) {
+        var ready = preferences(image);
+        ready.values()
+                .removeIf(preference -> !preference.isOutOfBalance(rules.percentMax())
+                        || preference.possible.size() < preference.ledByOthers);
+        return early.due(ready.keySet(), nowMillis).stream()
+                .flatMap(broker -> Objects.requireNonNull(ready.get(broker)).possible.stream())
+                .toList();
+    }
+
     private static final class Preference {
         int partitions;
         int ledByOthers;
@@ -92,6 +115,15 @@ public final class LeaderBalancer {
 
     /// Returns all elections that are due, ordered by preferred broker and then by topic name.
     static List<TopicPartition> elections(MetadataImage image, int percentMax) {
+        var preferences = preferences(image);
+        return image.brokers().stream()
+                .flatMap(broker -> Optional.ofNullable(preferences.get(broker.id())).stream())
+                .filter(preference -> preference.isOutOfBalance(percentMax))
+                .flatMap(preference -> preference.possible.stream())
+                .toList();
+    }
+
+    private static Map<BrokerId, Preference> preferences(MetadataImage image) {
         Map<BrokerId, Preference> preferences = new HashMap<>();
         for (var topic : image.topics()) {
             for (var partition : topic.partitions()) {
@@ -106,11 +138,7 @@ public final class LeaderBalancer {
                 }
             }
         }
-        return image.brokers().stream()
-                .flatMap(broker -> Optional.ofNullable(preferences.get(broker.id())).stream())
-                .filter(preference -> preference.isOutOfBalance(percentMax))
-                .flatMap(preference -> preference.possible.stream())
-                .toList();
+        return preferences;
     }
 
     private static boolean canLead(MetadataImage image, PartitionImage partition, BrokerId preferred) {

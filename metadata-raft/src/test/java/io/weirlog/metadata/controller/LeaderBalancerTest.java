@@ -25,10 +25,13 @@ import io.weirlog.metadata.image.FeatureRange;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Random;
+import java.util.Set;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class LeaderBalancerTest {
@@ -195,6 +198,65 @@ class LeaderBalancerTest {
             assertTrue(results.stream().allMatch(result -> result == ElectionResult.ELECTED), "seed " + seed);
             assertEquals(List.of(), LeaderBalancer.elections(image(), 0), "seed " + seed);
         }
+    }
+
+    /// Broker 0 has just come back, and is in sync.
+    private LeaderBalancer afterRestart(String defaults, Rules rules) {
+        apply(new MetadataCommand.FinalizeFeatureLevel(request(), 5));
+        apply(new MetadataCommand.AlterSettings(
+                request(), Optional.empty(), Map.of("cluster.defaults", defaults), Set.of(), OptionalLong.empty(), 0));
+        for (int broker = 0; broker < BROKERS; broker++) {
+            apply(registration(broker, new UUID(2, broker)).requestId(request()).build());
+        }
+        create(0, 8, 3);
+        restart(new BrokerId(0));
+        var balancer = new LeaderBalancer(rules);
+        balancer.activate(0);
+        return balancer;
+    }
+
+    /// Carries out the first elections within `[from, to)`, and returns their time.
+    private OptionalLong electsAt(LeaderBalancer balancer, long from, long to) {
+        for (long now = from; now < to; now += 50) {
+            var due = balancer.tick(image(), now);
+            if (!due.isEmpty()) {
+                apply(new MetadataCommand.ElectLeaders(request(), ElectionKind.PREFERRED, due));
+                balancer.ended(true);
+                assertEquals(List.of(), LeaderBalancer.elections(image(), 0));
+                return OptionalLong.of(now);
+            }
+        }
+        return OptionalLong.empty();
+    }
+
+    @Test
+    void withSafeDefaultsLeadershipsReturnAfterThirtySecondsButNotAgainSoon() {
+        var balancer = afterRestart("safe", new Rules(true, 300_000, 10, false));
+        assertEquals(OptionalLong.of(30_000), electsAt(balancer, 0, 40_000));
+        restart(new BrokerId(0));
+        assertEquals(OptionalLong.of(300_000), electsAt(balancer, 40_000, 400_000));
+        assertEquals(OptionalLong.empty(), electsAt(balancer, 400_000, 630_000));
+        restart(new BrokerId(0));
+        assertEquals(OptionalLong.of(660_000), electsAt(balancer, 630_000, 700_000));
+    }
+
+    @Test
+    void aFlappingBrokerGetsNothingEarly() {
+        var balancer = afterRestart("safe", new Rules(true, 300_000, 10, false));
+        var broker = new BrokerId(0);
+        for (long now = 0; now < 270_000; now += 30_000) {
+            assertEquals(OptionalLong.empty(), electsAt(balancer, now, now + 28_000));
+            apply(new MetadataCommand.FenceBroker(request(), broker, epoch(broker)));
+            assertEquals(OptionalLong.empty(), electsAt(balancer, now + 28_000, now + 30_000));
+            restart(broker);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"compatible, true, false", "safe, true, true", "safe, false, false"})
+    void otherwiseOnlyThePeriodicCheckElects(String defaults, boolean enabled, boolean intervalIsSet) {
+        var balancer = afterRestart(defaults, new Rules(enabled, 300_000, 10, intervalIsSet));
+        assertEquals(enabled ? OptionalLong.of(300_000) : OptionalLong.empty(), electsAt(balancer, 0, 400_000));
     }
 
     @Test

@@ -236,7 +236,13 @@ public final class NodeConfigLoader {
                         value(settings, ControllerKeys.AUTO_LEADER_REBALANCE_ENABLE),
                         TimeUnit.SECONDS.toMillis(
                                 value(settings, ControllerKeys.LEADER_IMBALANCE_CHECK_INTERVAL_SECONDS)),
-                        value(settings, ControllerKeys.LEADER_IMBALANCE_PER_BROKER_PERCENTAGE)));
+                        value(settings, ControllerKeys.LEADER_IMBALANCE_PER_BROKER_PERCENTAGE),
+                        isSet(settings, ControllerKeys.LEADER_IMBALANCE_CHECK_INTERVAL_SECONDS)));
+    }
+
+    private static boolean isSet(Map<String, Setting> settings, ConfigKey<?> key) {
+        var setting = settings.get(key.name());
+        return setting != null && !(setting.origin() instanceof ConfigOrigin.Default);
     }
 
     static ConfigProblem problem(Map<String, Setting> settings, ConfigKey<?> key, String message) {
