@@ -14,9 +14,9 @@ import io.weirlog.metadata.controller.FullLeaders;
 import io.weirlog.metadata.controller.LateReplicas;
 import io.weirlog.metadata.controller.LinkReport;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
-import java.util.Optional;
 
 /// The active controller: the product's judgement of the brokers, by their heartbeats.
 final class SimController {

@@ -1,86 +1,71 @@
 package io.weirlog.deploy.cluster;
 
 import static io.weirlog.deploy.Retries.eventually;
-import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.weirlog.client.NewTopic;
 import io.weirlog.client.WeirlogClient;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A successor tells a paused active controller from a killed one. The session is so long that it never expires here;
-/// `-Dweirlog.session.ms=3000` tries the default.
+/// A successor tells a paused active controller from a killed one. The session is so long that it never expires here.
 @Tag("long")
 @Timeout(240)
 class ActiveControllerFaultsTest {
-    private static final int SESSION_MILLIS = Integer.getInteger("weirlog.session.ms", 120_000);
     private static final int NODES = 3;
-    private static final String TOPIC = "orders";
-    private static final Duration PAUSE = Duration.ofSeconds(2);
+    /// This exceeds the grace period, and the time after which brokers know an active controller.
+    private static final Duration SETTLE = Duration.ofSeconds(2);
 
     @Test
-    void aPauseMovesNoLeaderAndAKillNeedsNoSession(@TempDir Path folder) throws Exception {
-        try (var servers = ServerProcesses.onLoopback(folder, NODES, "broker.session.timeout.ms=" + SESSION_MILLIS)) {
+    void aPausedControllerKeepsItsSessionAndAKilledOneLosesIt(@TempDir Path folder) throws Exception {
+        try (var servers = ServerProcesses.onLoopback(folder, NODES, "broker.session.timeout.ms=600000")) {
             servers.startAll();
-            try (var client = servers.client()) {
-                client.admin().createTopic(new NewTopic(TOPIC, NODES, NODES, Map.of()));
-                var before = leaders(client);
-                int paused = lastingActive(servers, client);
-
+            int paused = lastingActive(servers);
+            try (var other = clientBeside(servers, paused)) {
+                assertEquals(0, fenced(other));
                 servers.pause(paused);
-                TimeUnit.MILLISECONDS.sleep(PAUSE.toMillis());
+                var _ = eventually(
+                        () -> other.controllers().describe().active(),
+                        active -> active.filter(id -> id.value() != paused).isPresent());
+                TimeUnit.MILLISECONDS.sleep(SETTLE.toMillis());
+                assertEquals(0, fenced(other), servers::output);
                 servers.resume(paused);
+            }
 
-                int killed = lastingActive(servers, client);
-                assertEquals(before, leaders(client), () -> "node " + paused + " was paused\n" + servers.output());
-
-                try (var survivor = WeirlogClient.builder()
-                        .bootstrap(servers.address(killed % NODES + 1))
-                        .bootstrapOnly(true)
-                        .build()) {
-                    assertEquals(0, fenced(survivor));
-                    long beginNanos = System.nanoTime();
-                    servers.kill(killed);
-                    await("the fencing of the killed controller", () -> fenced(survivor) == 1);
-                    System.out.printf(
-                            "node %d was paused; node %d was killed, and fenced after %d ms%n",
-                            paused, killed, TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - beginNanos));
-                }
+            int killed = lastingActive(servers);
+            try (var other = clientBeside(servers, killed)) {
+                assertEquals(0, fenced(other));
+                long beginNanos = System.nanoTime();
+                servers.kill(killed);
+                var _ = eventually(() -> fenced(other), count -> count == 1);
+                System.out.printf(
+                        "the killed controller was fenced after %d ms%n",
+                        TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - beginNanos));
             }
         }
     }
 
-    /// Returns a controller that has been active for two seconds. The successor of a new one starts as after an outage.
-    private static int lastingActive(ServerProcesses servers, WeirlogClient client) throws InterruptedException {
+    /// Returns a controller that has been active for a while. The successor of a new one starts as after an outage.
+    private static int lastingActive(ServerProcesses servers) throws InterruptedException {
         while (true) {
             int active = servers.activeController();
-            long term = term(client);
-            TimeUnit.SECONDS.sleep(2);
-            if (term == term(client) && active == servers.activeController()) {
+            TimeUnit.MILLISECONDS.sleep(SETTLE.toMillis());
+            if (active == servers.activeController()) {
                 return active;
             }
         }
     }
 
-    private static long term(WeirlogClient client) {
-        return eventually(
-                        () -> client.controllers().describe(),
-                        found -> found.active().isPresent())
-                .term();
-    }
-
-    private static List<String> leaders(WeirlogClient client) {
-        return client.admin().describeTopic(TOPIC).partitions().stream()
-                .map(partition -> String.valueOf(partition.leader()))
-                .toList();
+    private static WeirlogClient clientBeside(ServerProcesses servers, int node) {
+        return WeirlogClient.builder()
+                .bootstrap(servers.address(node % NODES + 1))
+                .bootstrapOnly(true)
+                .requestTimeout(Duration.ofSeconds(10))
+                .build();
     }
 
     private static long fenced(WeirlogClient client) {
