@@ -14,8 +14,8 @@ import java.util.function.LongSupplier;
 /// A broker cannot tell a cut from the sudden death of all others. So it counts as cut off only if the others could go
 /// on without it, and nothing shows that one of them has stopped.
 final class Isolation {
-    /// It equals the default session timeout, after which the others replace this broker.
-    static final long SILENCE_MILLIS = 3_000;
+    /// A shorter silence may be only a pause of the others.
+    private static final long SILENCE_MILLIS_MIN = 3_000;
     /// The active controller demotes one end of a link after this wait at the earliest.
     static final long WAIT_MILLIS = 2_500;
     /// The active controller answers at least two heartbeats in this time.
@@ -24,6 +24,13 @@ final class Isolation {
     /// The brokers whose hosts have refused a connection since they were last heard, with their latest silence. The
     /// address of a stopped container vanishes soon, and is then as silent as one behind a cut.
     private final SortedMap<BrokerId, Long> stopped = new TreeMap<>();
+
+    private final long silenceMillisMax;
+
+    /// @param sessionMillis the time after which the others replace a silent broker
+    Isolation(long sessionMillis) {
+        this.silenceMillisMax = Math.max(SILENCE_MILLIS_MIN, sessionMillis);
+    }
 
     enum State {
         CONNECTED,
@@ -69,9 +76,9 @@ final class Isolation {
             var before = stopped.remove(entry.getKey());
             if (peer.refuses() || (before != null && peer.silenceMillis() >= before)) {
                 stopped.put(entry.getKey(), peer.silenceMillis());
-            } else if (peer.waitMillis() >= WAIT_MILLIS || peer.silenceMillis() >= SILENCE_MILLIS) {
+            } else if (peer.waitMillis() >= WAIT_MILLIS || peer.silenceMillis() >= silenceMillisMax) {
                 unreachable.add(entry.getKey());
-                silent += peer.silenceMillis() >= SILENCE_MILLIS ? 1 : 0;
+                silent += peer.silenceMillis() >= silenceMillisMax ? 1 : 0;
             }
         }
         var state = unreachable.isEmpty() ? State.CONNECTED : state(sight, silent);

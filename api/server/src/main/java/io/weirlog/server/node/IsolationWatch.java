@@ -19,12 +19,13 @@ final class IsolationWatch implements AutoCloseable {
     private static final Duration INTERVAL = Duration.ofMillis(500);
 
     private final BrokerContext broker;
-    private final Isolation isolation = new Isolation();
+    private final Isolation isolation;
     private final ScheduledFuture<?> looks;
     private volatile Optional<String> problem = Optional.empty();
 
     IsolationWatch(BrokerContext broker) {
         this.broker = broker;
+        this.isolation = new Isolation(broker.config.cluster().liveness().sessionTimeoutMillis());
         this.looks = Scheduler.every(INTERVAL, broker.relay.timers(), "isolation", this::look);
     }
 

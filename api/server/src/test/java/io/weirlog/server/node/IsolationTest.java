@@ -21,7 +21,7 @@ class IsolationTest {
     private static final Peer HEARD = silent(400);
     private static final Peer SILENT = silent(LONG_MILLIS);
 
-    private final Isolation isolation = new Isolation();
+    private final Isolation isolation = new Isolation(3_000);
 
     private static Peer silent(long millis) {
         return new Peer(millis, Math.max(0, millis - 500), false);
@@ -48,6 +48,19 @@ class IsolationTest {
         assertEquals(CONNECTED, withoutControllers(silent(2_999), silent(3_400)));
         assertEquals(CUT_OFF, withoutControllers(silent(3_000), silent(3_401)));
         assertEquals(CONNECTED, withoutControllers(HEARD, SILENT));
+    }
+
+    @Test
+    void aLongerSessionIsWaitedFor() {
+        var patient = new Isolation(LONG_MILLIS);
+        assertEquals(
+                CONNECTED,
+                patient.step(new Sight(TRUSTED, peers(silent(LONG_MILLIS - 1)), true, () -> LONG_MILLIS))
+                        .state());
+        assertEquals(
+                CUT_OFF,
+                patient.step(new Sight(TRUSTED, peers(SILENT), true, () -> LONG_MILLIS))
+                        .state());
     }
 
     @Test
