@@ -14,13 +14,15 @@ final class Changes {
     private final Moment now;
     private final Caller caller;
     private final SubscribedTopics topics;
+    private final boolean commitsAreLate;
     private final List<List<GroupRecord>> parts = new ArrayList<>();
     private List<GroupRecord> part = new ArrayList<>();
     private int records;
     private final List<GroupResult.Answer> answers = new ArrayList<>();
     private final NavigableSet<MemberKey> touched = new TreeSet<>();
 
-    Changes(GroupStore store, Moment now, Caller caller, SubscribedTopics topics) {
+    Changes(GroupStore store, Moment now, Caller caller, SubscribedTopics topics, boolean commitsAreLate) {
+        this.commitsAreLate = commitsAreLate;
         this.topics = topics;
         this.caller = caller;
         this.store = store;
@@ -43,6 +45,11 @@ final class Changes {
     /// Whether the feature level lets groups store their classic members, and the silences of all members.
     boolean storesMembers() {
         return topics.topics().hasStoredMembers();
+    }
+
+    /// Whether silences are stored now. While commits are late, such a record would hold up all later answers.
+    boolean storesSilences() {
+        return storesMembers() && !commitsAreLate;
     }
 
     /// Removes the member's stored silence, if it has one.

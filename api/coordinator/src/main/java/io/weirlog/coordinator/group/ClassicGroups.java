@@ -30,7 +30,7 @@ final class ClassicGroups {
         this.store = store;
         this.memory = memory;
         this.rules = rules;
-        records = new ClassicRecords(store, memory);
+        records = new ClassicRecords(store);
     }
 
     /// Continues the groups of the previous coordinator, or starts waiting for members that it has not stored.

@@ -94,9 +94,12 @@ final class ClassicMember {
         return metadata;
     }
 
+    /// Keeps equal metadata, because the member's record would otherwise hold a second copy.
     void says(ClassicMetadata now) {
-        metadata = now;
-        metadataBytes = Footprints.classicMember(id, now);
+        if (!now.equals(metadata)) {
+            metadata = now;
+            metadataBytes = Footprints.classicMember(id, now);
+        }
     }
 
     /// Returns whether the member has sent its protocols to this coordinator.

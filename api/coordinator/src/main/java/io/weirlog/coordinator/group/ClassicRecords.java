@@ -1,7 +1,6 @@
 package io.weirlog.coordinator.group;
 
 import io.weirlog.coordinator.assignment.MemberId;
-import io.weirlog.coordinator.group.ClassicReply.State;
 import java.util.List;
 import java.util.Optional;
 
@@ -11,33 +10,38 @@ import java.util.Optional;
 /// |---|---|
 /// | a stable group | continues its generation, with the same assignments |
 /// | a rebalance, before or after the join phase | lets the stored members join again |
-/// | no members, below feature level 5 or for want of room | waits for them to return ([JoinPhase]) |
+/// | no members, below feature level 5 or if they are too large | waits for them to return ([JoinPhase]) |
 ///
 /// A member is stored from its first generation on, because it owns nothing before. All records of one change share a
-/// batch with the group's generation.
+/// batch with the group's generation. A record shares its metadata and its assignment with the member, so the member's
+/// footprint covers both.
 final class ClassicRecords {
     private final GroupStore store;
-    private final GroupMemory memory;
 
-    ClassicRecords(GroupStore store, GroupMemory memory) {
+    ClassicRecords(GroupStore store) {
         this.store = store;
-        this.memory = memory;
     }
 
     /// Stores the changes of the group, and ends their atomic part.
     void write(ClassicGroup group, Changes changes) {
         stored(group).ifPresent(stored -> {
             var members = group.members().those(ClassicMember::isIntroduced);
-            if (!changes.storesMembers() || !stored.meta().hasMembers() || group.isReturning()) {
+            long bytes = members.stream()
+                    .mapToLong(member -> member.bytes() + Footprints.idExcess(group.id()))
+                    .sum();
+            if (!changes.storesMembers()
+                    || !stored.meta().hasMembers()
+                    || group.isReturning()
+                    || bytes > GroupConfig.STORED_CLASSIC_BYTES_MAX) {
                 remove(stored, changes);
-            } else if (isOutdated(stored, group, members)) {
+            } else {
                 update(stored, group, members, changes);
             }
         });
         endSilences(group, changes);
         for (var member : group.members().all()) {
             member.stepSilence(changes.now())
-                    .filter(_ -> isStored(group.id(), member.id()))
+                    .filter(_ -> changes.storesSilences() && isStored(group.id(), member.id()))
                     .ifPresent(
                             overdue -> changes.put(new GroupRecord.SilenceChanged(group.id(), member.id(), overdue)));
         }
@@ -55,38 +59,16 @@ final class ClassicRecords {
                 .isPresent();
     }
 
-    /// During a join phase only the members and their sessions count, so that a JoinGroup request costs no append.
-    private static boolean isOutdated(Group stored, ClassicGroup group, List<ClassicMember> members) {
-        if (stored.classic().filter(group.toRecord()::equals).isEmpty()
-                || stored.classicMembers().size() != members.size()) {
-            return true;
-        }
-        return members.stream().anyMatch(member -> {
-            var known = stored.classicMembers().get(member.id());
-            return known == null
-                    || (group.state() == State.PREPARING_REBALANCE
-                            ? known.metadata().sessionMillis()
-                                    != member.metadata().sessionMillis()
-                            : !known.equals(member.toRecord(group.id())));
-        });
-    }
-
-    /// Writes all members that differ, so that the stored ones always have a protocol in common.
-    private void update(Group stored, ClassicGroup group, List<ClassicMember> members, Changes changes) {
+    /// Writes the records that differ from the group.
+    private static void update(Group stored, ClassicGroup group, List<ClassicMember> members, Changes changes) {
         var id = group.id();
-        var records = members.stream().map(member -> member.toRecord(id)).toList();
-        long bytes = records.stream().mapToLong(Footprints::storedMember).sum();
-        long growth = bytes - stored.classicBytes();
-        if (bytes > GroupConfig.STORED_CLASSIC_BYTES_MAX || (growth > 0 && !memory.hasRoom(stored, growth))) {
-            remove(stored, changes);
-            return;
-        }
         for (var member : List.copyOf(stored.classicMembers().keySet())) {
             if (group.members().get(member).filter(ClassicMember::isIntroduced).isEmpty()) {
                 remove(id, member, changes);
             }
         }
-        records.stream()
+        members.stream()
+                .map(member -> member.toRecord(id))
                 .filter(record -> !record.equals(stored.classicMembers().get(record.member())))
                 .forEach(changes::put);
         if (stored.classic().filter(group.toRecord()::equals).isEmpty()) {

@@ -78,22 +78,11 @@ final class Footprints {
         return CLASSIC_GROUP_BYTES + 2 * text(id.value());
     }
 
-    /// Returns the memory footprint of a member of a classic group without its assignment.
+    /// Returns the memory footprint of a member of a classic group and its records, without its assignment.
     static long classicMember(MemberId id, ClassicMetadata metadata) {
         long items = 2L * metadata.protocols().size() + metadata.topics().size();
         long instance = metadata.instance().map(name -> text(name.value())).orElse(0L);
         return CLASSIC_MEMBER_BYTES + text(id.value()) + instance + items * ITEM_BYTES + metadata.bytes();
-    }
-
-    /// The heap size of a classic member's record. It counts in full, because the member may have newer data.
-    static long storedMember(GroupRecord.ClassicMemberChanged record) {
-        return classicMember(record.member(), record.metadata())
-                + record.assignment().size()
-                + idExcess(record.group());
-    }
-
-    static long silence(MemberId id) {
-        return 2 * ITEM_BYTES + text(id.value());
     }
 
     /// The heap size of a pending member id.
@@ -109,7 +98,7 @@ final class Footprints {
         return bytes;
     }
 
-    private static long idExcess(GroupId group) {
+    static long idExcess(GroupId group) {
         return Math.max(0, group.value().length() - GroupConfig.ID_CHARS_MAX);
     }
 

@@ -41,8 +41,6 @@ final class Group {
     private long lastingBytes;
     /// The heap size of members and pending offsets.
     private long transientBytes;
-    /// The part of `transientBytes` that `classicMembers` take.
-    private long classicBytes;
 
     Group(GroupId id) {
         this.id = id;
@@ -81,10 +79,6 @@ final class Group {
 
     NavigableMap<MemberId, GroupRecord.ClassicMemberChanged> classicMembers() {
         return Collections.unmodifiableNavigableMap(classicMembers);
-    }
-
-    long classicBytes() {
-        return classicBytes;
     }
 
     NavigableMap<MemberId, Silence.Overdue> silences() {
@@ -212,14 +206,10 @@ final class Group {
             case GroupRecord.CurrentRemoved(var _, var member) -> removeCurrent(member);
             case GroupRecord.ClassicChanged changed -> classic = Optional.of(changed);
             case GroupRecord.ClassicRemoved _ -> classic = Optional.empty();
-            case GroupRecord.ClassicMemberChanged changed ->
-                countClassic(bytesOf(changed) - bytesOf(classicMembers.put(changed.member(), changed)));
-            case GroupRecord.ClassicMemberRemoved(var _, var member) ->
-                countClassic(-bytesOf(classicMembers.remove(member)));
-            case GroupRecord.SilenceChanged(var _, var member, var overdue) ->
-                transientBytes += silences.put(member, overdue) == null ? Footprints.silence(member) : 0;
-            case GroupRecord.SilenceRemoved(var _, var member) ->
-                transientBytes -= silences.remove(member) == null ? 0 : Footprints.silence(member);
+            case GroupRecord.ClassicMemberChanged changed -> classicMembers.put(changed.member(), changed);
+            case GroupRecord.ClassicMemberRemoved(var _, var member) -> classicMembers.remove(member);
+            case GroupRecord.SilenceChanged(var _, var member, var overdue) -> silences.put(member, overdue);
+            case GroupRecord.SilenceRemoved(var _, var member) -> silences.remove(member);
             case GroupRecord.OffsetCommitted(var _, var partition, var offset) ->
                 lastingBytes += bytesOf(offset) - bytesOf(offsets.put(partition, offset));
             case GroupRecord.OffsetRemoved(var _, var partition) -> lastingBytes -= bytesOf(offsets.remove(partition));
@@ -245,15 +235,6 @@ final class Group {
 
     private long bytesOf(@Nullable PendingOffset offset) {
         return offset == null ? 0 : Footprints.pending(id, offset.offset().note());
-    }
-
-    private static long bytesOf(GroupRecord.@Nullable ClassicMemberChanged member) {
-        return member == null ? 0 : Footprints.storedMember(member);
-    }
-
-    private void countClassic(long moreBytes) {
-        classicBytes += moreBytes;
-        transientBytes += moreBytes;
     }
 
     private void putPending(long producer, TopicPartition partition, PendingOffset offset) {

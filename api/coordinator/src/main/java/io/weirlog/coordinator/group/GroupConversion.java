@@ -141,8 +141,7 @@ final class GroupConversion {
         }
         var currents = currents(group);
         long bytes = limits.growth(store.existing(id), join.member(), join.member(), join.metadata())
-                - group.members().bytes()
-                - store.existing(id).classicBytes();
+                - group.members().bytes();
         for (var member : currents.entrySet()) {
             bytes += Footprints.member(
                             id, member.getKey().id(), stored(member.getKey().metadata()))

@@ -39,6 +39,7 @@ public final class GroupMachine {
 
     private boolean loaded;
     private boolean topicsKnown;
+    private boolean commitsAreLate;
     private long nowMillis;
 
     public GroupMachine(GroupConfig config, MemoryBudget budget) {
@@ -84,11 +85,16 @@ public final class GroupMachine {
         return topicsKnown ? OptionalLong.empty() : OptionalLong.of(store.metadataIndex());
     }
 
+    /// Notes whether replicas hold up the commit of records. The next steps then write none that they can omit.
+    public void commitsAreLate(boolean areLate) {
+        commitsAreLate = areLate;
+    }
+
     public GroupResult step(GroupEvent event) {
         var caller = event instanceof GroupEvent.Requested(var _, var _, GroupRequest.From from)
                 ? from.caller()
                 : Caller.BROKER;
-        var changes = new Changes(store, event.now(), caller, topics);
+        var changes = new Changes(store, event.now(), caller, topics, commitsAreLate);
         nowMillis = event.now().monotonicMillis();
         switch (event) { // No default: a new event must not compile until it is handled.
             case GroupEvent.Loaded _ -> load(changes);

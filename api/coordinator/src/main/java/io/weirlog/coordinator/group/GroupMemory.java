@@ -23,7 +23,7 @@ final class GroupMemory {
     private final GroupStore store;
     private final MemoryShares shares;
     private final MemoryBudget budget;
-    /// The memory charged for each classic group's members, apart from records. Unordered, so only for lookups.
+    /// The memory charged for each classic group's members and their records. Unordered, so only for lookups.
     private final Map<GroupId, Charge> classic = new HashMap<>();
 
     private long classicBytes;

@@ -188,7 +188,7 @@ final class HeartbeatTracker {
         session(key, changes.now())
                 .silence()
                 .step(metadata.sessionMillis(), changes.now().monotonicMillis())
-                .filter(_ -> changes.storesMembers())
+                .filter(_ -> changes.storesSilences())
                 .ifPresent(overdue -> {
                     changes.put(new GroupRecord.SilenceChanged(key.group(), key.member(), overdue));
                     changes.endPart();

@@ -7,6 +7,7 @@ import static io.weirlog.coordinator.group.ClassicBench.ref;
 import static io.weirlog.coordinator.group.GroupBench.GROUP;
 import static io.weirlog.coordinator.group.GroupBench.member;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.coordinator.group.ClassicReply.State;
@@ -14,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /// A classic group whose members are stored, under a new coordinator.
@@ -119,13 +121,15 @@ class StoredClassicGroupTest {
     }
 
     @Test
-    void joinsWriteNothingUntilTheGenerationBegins() {
+    void aJoinWritesOnlyTheNewSubscriptionOfAStoredMember() {
         bench.stable("a", "b", "c");
         bench.joinAgain("a", ORDERS);
         int records = bench.machine.log.size();
-        bench.joinAgain("b", reads("orders", "bills"));
+        bench.joinAgain("b", ORDERS);
         bench.join("d", ORDERS);
         assertEquals(records, bench.machine.log.size());
+        bench.joinAgain("b", reads("orders", "bills"));
+        assertEquals(records + 1, bench.machine.log.size());
         bench.joinAgain("c", ORDERS);
         assertEquals(List.of("a", "b", "c", "d"), storedMembers(bench));
     }
@@ -176,11 +180,34 @@ class StoredClassicGroupTest {
         bench.beat("e", 2).done();
     }
 
+    private static long membersThatFit(ClassicBench small) {
+        var large = withBytes(100_000);
+        small.stable(_ -> large, "a", "b", "c");
+        small.machine.pass(SESSION_MILLIS - 1);
+        return IntStream.range(0, 10)
+                .takeWhile(i -> small.join("new" + i, large).waits())
+                .count();
+    }
+
     @Test
-    void aGroupWithoutMemoryForItsRecordsStillWorks() {
-        var small = stored(GroupBench.withMemory(1 << 20));
-        small.stable(_ -> withBytes(600_000), "a");
-        assertEquals(List.of(), storedMembers(small));
+    void storedMembersTakeNoMemoryFromOthers() {
+        var config = GroupBench.withMemory(1 << 20);
+        assertEquals(4, membersThatFit(new ClassicBench(config)));
+        var small = stored(config);
+        assertEquals(4, membersThatFit(small));
+        assertEquals(List.of("a", "b", "c"), storedMembers(small));
+    }
+
+    @Test
+    void aRecordSharesTheDataOfItsMember() {
+        bench.stable(_ -> withBytes(100), "a", "b");
+        for (int bytes : List.of(100, 10)) {
+            bench.joinAgain("b", withBytes(bytes));
+            var live = bench.machine.describe().classicMembers().getLast();
+            var stored = (GroupRecord.ClassicMemberChanged)
+                    bench.machine.machine().records().getLast();
+            assertSame(live.metadata(), stored.metadata());
+        }
     }
 
     @Test

@@ -206,6 +206,9 @@ final class Coordinator<Q, R> implements EpochLog.Listener, AutoCloseable {
         var loaded = new Active<R>(
                 log, new PendingAnswers<>(new HeldAnswers<>(leadership.epoch(), log.end()), this::confirmLeader));
         active = loaded;
+        machine.follow(() -> new CoordinatorMachine.Backlog(
+                log.uncommittedRecords(),
+                log.isLate() || dependencies.partitions().isUnderMinInSync(leadership.partition())));
         log.watch();
         step(loaded, new CoordinatorEvent.Loaded<>(now()));
         followMetadata(loaded);

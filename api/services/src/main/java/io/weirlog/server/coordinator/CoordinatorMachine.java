@@ -6,6 +6,7 @@ import io.weirlog.coordinator.KeyedRecord;
 import io.weirlog.metadata.codec.MalformedRecordException;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /// The state machine of one partition of an internal topic. Used by one thread at a time.
 ///
@@ -16,6 +17,11 @@ import java.util.function.Consumer;
 /// @param <Q> the request type
 /// @param <R> the reply type, which includes refusals
 public interface CoordinatorMachine<Q, R> {
+    /// The end of the log that is not committed yet.
+    ///
+    /// @param isLate whether a replica holds up commits, or too few are in sync
+    record Backlog(long records, boolean isLate) {}
+
     /// Called first, with the pause that this broker's machines of the partition share.
     default void inherit(ExpiryPause pause) {}
 
@@ -23,6 +29,9 @@ public interface CoordinatorMachine<Q, R> {
     ///
     /// @throws MalformedRecordException if the record cannot be parsed; the partition then has no coordinator
     void replay(KeyedRecord record) throws MalformedRecordException;
+
+    /// Called before the first step. The machine may ask for the backlog during its steps.
+    default void follow(Supplier<Backlog> backlog) {}
 
     Decision<R> step(CoordinatorEvent<Q> event);
 

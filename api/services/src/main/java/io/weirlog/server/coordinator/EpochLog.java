@@ -24,6 +24,8 @@ final class EpochLog {
     private static final long APPEND_WAIT_MILLIS_MAX = 10_000;
     /// Longer than replicas take to acknowledge an append, unless one of them has stopped.
     private static final long STALL_NANOS = TimeUnit.SECONDS.toNanos(2);
+    /// Short enough to notice a stopped replica before the members that wait for it are overdue.
+    private static final long LATE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
     /// Records that wait for a shared append are flushed at this count.
     private static final int GATHERED_RECORDS_MAX = 2_000;
 
@@ -94,6 +96,15 @@ final class EpochLog {
     /// Whether records wait for replicas, and nothing has been committed for a while.
     boolean isStalled() {
         return isWatching && clock.nanoTime() - waitingSinceNanos >= STALL_NANOS;
+    }
+
+    /// As [#isStalled], but after a shorter time.
+    boolean isLate() {
+        return isWatching && clock.nanoTime() - waitingSinceNanos >= LATE_NANOS;
+    }
+
+    long uncommittedRecords() {
+        return end.value() - highWatermark.value();
     }
 
     private void woken() {

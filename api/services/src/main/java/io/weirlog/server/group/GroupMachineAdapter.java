@@ -8,6 +8,7 @@ import io.weirlog.coordinator.group.ClassicRequest;
 import io.weirlog.coordinator.group.GroupError;
 import io.weirlog.coordinator.group.GroupEvent;
 import io.weirlog.coordinator.group.GroupMachine;
+import io.weirlog.coordinator.group.GroupRecord;
 import io.weirlog.coordinator.group.GroupReply;
 import io.weirlog.coordinator.group.GroupRequest;
 import io.weirlog.coordinator.group.GroupResult;
@@ -15,6 +16,7 @@ import io.weirlog.coordinator.group.Topics;
 import io.weirlog.metadata.codec.MalformedRecordException;
 import io.weirlog.server.coordinator.CoordinatorEvent;
 import io.weirlog.server.coordinator.CoordinatorMachine;
+import java.util.LinkedHashMap;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Supplier;
@@ -28,6 +30,13 @@ final class GroupMachineAdapter implements CoordinatorMachine<GroupRequest, Grou
 
     private final GroupMachine machine;
     private final Supplier<Topics> topics;
+    /// The tombstones of silences that are not committed, each with the value of `records` after it.
+    private final LinkedHashMap<GroupRecord.SilenceRemoved, Long> endedSilences = new LinkedHashMap<>();
+
+    private Supplier<Backlog> backlog = () -> new Backlog(0, false);
+    /// How many records this machine has produced.
+    private long records;
+
     private long quietUntilMillis = Long.MIN_VALUE;
 
     /// @param topics supplies this broker's newest topics, built once for all machines
@@ -42,18 +51,41 @@ final class GroupMachineAdapter implements CoordinatorMachine<GroupRequest, Grou
     }
 
     @Override
+    public void follow(Supplier<Backlog> ofLog) {
+        backlog = ofLog;
+    }
+
+    @Override
     public void replay(KeyedRecord record) throws MalformedRecordException {
         machine.replay(GroupRecordCodec.decode(record.key(), record.value()));
     }
 
     @Override
     public Decision<GroupReply> step(CoordinatorEvent<GroupRequest> event) {
-        var isHeartbeat = event instanceof CoordinatorEvent.Requested<GroupRequest> requested
-                && requested.request().bare() instanceof GroupRequest.Classic(ClassicRequest.Heartbeat _);
+        var behind = backlog.get();
+        machine.commitsAreLate(behind.isLate());
         var outcome = machine.step(groupEvent(event));
         logLimit(outcome, event.now());
-        // G4: a heartbeat that ends a stored silence waits, or the next coordinator could continue that silence.
-        return decision(outcome, isHeartbeat && outcome.parts().isEmpty());
+        noteEndedSilences(outcome, records - behind.records());
+        // G4: heartbeats wait for the end of a stored silence, or the next coordinator could continue that silence.
+        var mayOvertake = event instanceof CoordinatorEvent.Requested<GroupRequest> requested
+                && requested.request().bare() instanceof GroupRequest.Classic(ClassicRequest.Heartbeat beat)
+                && !endedSilences.containsKey(new GroupRecord.SilenceRemoved(
+                        beat.group(), beat.member().member()));
+        return decision(outcome, mayOvertake);
+    }
+
+    /// @param committed how many of this machine's records are committed
+    private void noteEndedSilences(GroupResult outcome, long committed) {
+        while (!endedSilences.isEmpty() && endedSilences.firstEntry().getValue() <= committed) {
+            endedSilences.pollFirstEntry();
+        }
+        for (var record : outcome.records()) {
+            records++;
+            if (record instanceof GroupRecord.SilenceRemoved ended) {
+                endedSilences.putLast(ended, records);
+            }
+        }
     }
 
     /// Most answers of Kafka's protocol have no message, so only the log can name the limit and the user.
