@@ -109,6 +109,22 @@ public final class ClusterClock implements ReplicationClock, InstantSource {
         return Instant.ofEpochMilli(wallMillis());
     }
 
+    /// Returns the earlier of the machine's time and the cluster's, which is the time that retention may remember.
+    public ReplicationClock earlier() {
+        return new ReplicationClock() {
+            @Override
+            public long nanoTime() {
+                return machine.nanoTime();
+            }
+
+            @Override
+            public long wallMillis() {
+                long ownMillis = machine.wallMillis();
+                return Math.min(ownMillis, corrected(ownMillis));
+            }
+        };
+    }
+
     /// Returns the clock for partitions. Other nodes can make records expire later than by `local`, but never earlier.
     public ReplicationClock limiting(ReplicationClock local) {
         return new ReplicationClock() {

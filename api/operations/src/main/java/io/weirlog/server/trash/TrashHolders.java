@@ -17,6 +17,7 @@ import io.weirlog.server.Uuids;
 import io.weirlog.server.peer.BrokerFanOut;
 import io.weirlog.server.peer.NodeConnections;
 import io.weirlog.server.peer.NodeIdentity;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -27,7 +28,8 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 
 /// Makes blocking calls to the trash of the brokers, this one included.
-public record TrashHolders(NodeIdentity identity, BrokerFanOut fanOut, NodeConnections connections) {
+public record TrashHolders(
+        NodeIdentity identity, BrokerFanOut fanOut, NodeConnections connections, InstantSource clock) {
     private static final long READ_SECONDS_MAX = 20;
     /// The largest batch, and room for the response around it.
     private static final int RESPONSE_BYTES_MAX = 65 << 20;
@@ -48,7 +50,7 @@ public record TrashHolders(NodeIdentity identity, BrokerFanOut fanOut, NodeConne
             } while (!request.getPageToken().isEmpty());
             return all.build();
         });
-        return Holdings.of(image, answers.join().given(), System.currentTimeMillis());
+        return Holdings.of(image, answers.join().given(), clock.millis());
     }
 
     /// Asks the in-sync replicas of some partitions to sync their logs, and does not wait for that.

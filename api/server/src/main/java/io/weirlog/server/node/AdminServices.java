@@ -64,9 +64,10 @@ final class AdminServices implements BrokerPart {
                         .definition());
         var local = connect(broker, Stream.concat(others.stream(), own.stream()).toList());
         var backups = new BackupApi(startCheckpoints(broker, local, delays), executor);
-        var holders = new TrashHolders(broker.identity, broker.fanOut, metadata.connections());
+        var holders = new TrashHolders(broker.identity, broker.fanOut, metadata.connections(), broker.clock);
         var trash = new TrashApi(
-                new TrashApi.Parts(topics, metadata.requests(), broker.openings, local, holders), executor);
+                new TrashApi.Parts(topics, metadata.requests(), broker.openings, local, holders),
+                executor);
         forClients = Stream.concat(own.stream(), Stream.of(backups.definition(status.flushes), trash.definition()))
                 .toList();
     }

@@ -96,7 +96,7 @@ final class NodeBroker implements AutoCloseable {
         this.metadata = metadata;
         this.cleanStop = cleanStop;
         var registry = meters.registry();
-        this.devices = resources.opened(new SystemDevices(config, identity, metadata));
+        this.devices = resources.opened(new SystemDevices(config, identity, metadata, dependencies.clock()));
         try {
             this.services = resources.opened(new BrokerServices(identity, metadata, devices, dependencies));
             var context = services.context;

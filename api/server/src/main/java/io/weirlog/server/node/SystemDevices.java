@@ -15,6 +15,7 @@ import io.weirlog.replication.directory.ReadPools;
 import io.weirlog.replication.directory.TimedStorage;
 import io.weirlog.replication.execution.ReplicationClock;
 import io.weirlog.replication.partition.IsrController;
+import io.weirlog.server.ClusterClock;
 import io.weirlog.server.ListenerNames;
 import io.weirlog.server.NodeStartException;
 import io.weirlog.server.archive.UploadConfig;
@@ -52,11 +53,13 @@ final class SystemDevices implements BrokerDevices, AutoCloseable {
     private final BrokerDirectories directories;
     private final BrokerTransport transport;
 
-    SystemDevices(NodeConfig config, NodeIdentity identity, NodeMetadata metadata) throws NodeStartException {
+    SystemDevices(NodeConfig config, NodeIdentity identity, NodeMetadata metadata, ClusterClock cluster)
+            throws NodeStartException {
         this.self = config.nodeId();
         this.ballast = metadata.ballast();
+        // Retention must not follow a clock that is known to be ahead: a restart would then trust it.
         clock = new NodeClock(
-                ReplicationClock.SYSTEM,
+                cluster.earlier(),
                 config.dataDir(),
                 Thread.ofPlatform().daemon().name("weirlog-retention-time")::start);
         var logs = config.logs();

@@ -3,10 +3,12 @@ package io.weirlog.server.node;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.weirlog.replication.execution.ReplicationClock;
+import io.weirlog.server.ClusterClock;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -30,6 +32,19 @@ class NodeClockTest {
 
         assertEquals(NOW + 5 + HOUR, afterAStartAt(NOW + 240 * HOUR));
         assertEquals(NOW + 5 + 2 * HOUR, afterAStartAt(NOW + 240 * HOUR));
+    }
+
+    @Test
+    void aClockThatTheOtherNodesCorrectIsNotTrustedAfterARestart() {
+        afterAStartAt(NOW);
+        var cluster = new ClusterClock(new Stopped(0, NOW + 240 * HOUR));
+        cluster.vote(List.of(NOW, NOW));
+        var clock = new NodeClock(cluster.earlier(), home, Runnable::run);
+        for (int check = 0; check < 5; check++) {
+            assertEquals(NOW, clock.retentionMillis());
+        }
+
+        assertEquals(NOW + HOUR, afterAStartAt(NOW + 240 * HOUR));
     }
 
     @Test

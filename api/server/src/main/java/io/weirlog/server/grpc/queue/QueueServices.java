@@ -44,6 +44,7 @@ import io.weirlog.server.request.RequestMemory;
 import io.weirlog.server.request.ServiceBuilder;
 import io.weirlog.v1.QueueServiceGrpc;
 import io.weirlog.wire.BufferSource;
+import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -109,7 +110,11 @@ public final class QueueServices implements AutoCloseable {
                 topics,
                 routes,
                 listing,
-                new QueuePositions(topics, consumer::offsets, executor),
+                new QueuePositions(
+                        topics,
+                        consumer::offsets,
+                        () -> Instant.ofEpochMilli(partitions.clock().wallMillis()),
+                        executor),
                 groups::describeGroup,
                 () -> live.get(RequestKeys.QUEUE_LONG_RETRIES_ENABLE));
         this.records = new LeasedRecords(

@@ -3,6 +3,7 @@ package io.weirlog.server.queue.routing;
 import com.google.protobuf.ByteString;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.coordinator.queue.message.QueueSettings;
+import io.weirlog.coordinator.queue.message.Start;
 import io.weirlog.internal.v1.ChangeQueueRequest;
 import io.weirlog.internal.v1.JobOffset;
 import io.weirlog.internal.v1.JobPartition;
@@ -26,6 +27,7 @@ import io.weirlog.v1.QueueFigures;
 import io.weirlog.v1.QueuePosition;
 import io.weirlog.v1.QueueSeek;
 import io.weirlog.v1.StartPosition;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -44,10 +46,12 @@ public final class QueuePositions {
 
     private final TopicLookup topics;
     private final LogEnds ends;
+    private final InstantSource clock;
     private final Executor executor;
 
     /// @param executor runs blocking tasks
-    public QueuePositions(TopicLookup topics, LogEnds ends, Executor executor) {
+    public QueuePositions(TopicLookup topics, LogEnds ends, InstantSource clock, Executor executor) {
+        this.clock = clock;
         this.topics = topics;
         this.ends = ends;
         this.executor = executor;
@@ -77,7 +81,10 @@ public final class QueuePositions {
     ///
     /// A topic whose retention follows the queue is read from its start, because skipped records would be deleted.
     CompletableFuture<List<JobOffset>> starts(String queue, QueueSettings before, QueueSettings after) {
-        var start = SettingsMessages.position(after.start());
+        var start = SettingsMessages.position(
+                after.start() instanceof Start.Ago(var millis)
+                        ? new Start.Time(Math.max(0, clock.millis() - millis))
+                        : after.start());
         var queries = after.topics().keySet().stream()
                 .filter(name -> !before.topics().containsKey(name))
                 .flatMap(name -> topics.image().topic(name).stream())

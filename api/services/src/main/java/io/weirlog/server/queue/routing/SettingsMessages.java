@@ -1,5 +1,6 @@
 package io.weirlog.server.queue.routing;
 
+import io.weirlog.common.InvariantViolation;
 import io.weirlog.coordinator.queue.message.QueueLimits;
 import io.weirlog.coordinator.queue.message.QueueSettings;
 import io.weirlog.coordinator.queue.message.Start;
@@ -192,7 +193,7 @@ public final class SettingsMessages {
         return settings.committedOnly() ? Isolation.ISOLATION_READ_COMMITTED : Isolation.ISOLATION_READ_UNCOMMITTED;
     }
 
-    /// Converts a start to a position. A relative time is resolved against the current clock.
+    /// Converts a start to a position. The caller must resolve a relative time first.
     public static StartPosition position(Start start) {
         var position = StartPosition.newBuilder();
         switch (start) {
@@ -200,8 +201,7 @@ public final class SettingsMessages {
             case Start.Latest() -> position.setLatest(StartPosition.Latest.getDefaultInstance());
             case Start.At(var offset) -> position.setOffset(offset.value());
             case Start.Time(var millis) -> position.setTimestamp(ProtoTimes.timestamp(millis));
-            case Start.Ago(var millis) ->
-                position.setTimestamp(ProtoTimes.timestamp(System.currentTimeMillis() - millis));
+            case Start.Ago _ -> throw new InvariantViolation("a position with a relative time");
         }
         return position.build();
     }
