@@ -21,6 +21,7 @@ import io.weirlog.server.Positions;
 import io.weirlog.server.ProtoTimes;
 import io.weirlog.server.ServerProblems;
 import io.weirlog.server.Uuids;
+import io.weirlog.server.delay.DelayedCensus;
 import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.server.peer.TopicOpenings;
 import io.weirlog.server.request.ProblemException;
@@ -52,6 +53,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /// Implements `weirlog.v1.TrashService`.
@@ -67,12 +69,14 @@ public final class TrashApi {
     private final BlockingWork work;
 
     /// @param services a channel to this broker that bypasses authorization and quotas
+    /// @param census blocks, and is empty if a leader of `__delayed` has not counted its jobs
     public record Parts(
             TopicLookup topics,
             MetadataClient metadata,
             TopicOpenings openings,
             Channel services,
-            TrashHolders holders) {
+            TrashHolders holders,
+            Function<MetadataImage, Optional<DelayedCensus>> census) {
         MetadataImage image() {
             return topics.image();
         }

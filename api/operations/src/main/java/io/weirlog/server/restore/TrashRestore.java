@@ -19,6 +19,7 @@ import io.weirlog.record.MalformedBatchException;
 import io.weirlog.record.RecordBatch;
 import io.weirlog.server.ServerProblems;
 import io.weirlog.server.Uuids;
+import io.weirlog.server.delay.DelayedTopic;
 import io.weirlog.server.partition.RestoredTopics;
 import io.weirlog.server.request.ProblemException;
 import io.weirlog.server.request.RequestOrigin;
@@ -164,6 +165,7 @@ final class TrashRestore {
             if (!request.getValidateOnly()) {
                 carryOut();
             }
+            noteDroppedJobs();
             result.setState(
                     request.getValidateOnly()
                             ? RestoreState.RESTORE_STATE_PLANNED
@@ -182,6 +184,22 @@ final class TrashRestore {
         }
         numbers().forEach(partition -> result.addPartitions(describe(partition)));
         send(RestoreResponse.newBuilder().setTopic(result.setReplicationFactor(topic.replicationFactor())));
+    }
+
+    /// The trash drops delayed jobs for lack of space. The movers count them only by the name of their topic.
+    private void noteDroppedJobs() {
+        var image = parts.image();
+        if (!source.isDeleted() || DelayedTopic.TOPIC.in(image).isEmpty()) {
+            return;
+        }
+        var from = source.topic().name();
+        var dropped = parts.census().apply(image).map(census -> census.dropped().getOrDefault(from, 0L));
+        if (dropped.isEmpty()) {
+            note("the brokers could not count whether they have dropped delayed jobs of topic " + from);
+        } else if (dropped.get() > 0) {
+            note("delayed jobs of deleted topics named %s that were dropped, and do not come back: %s"
+                    .formatted(from, dropped.get()));
+        }
     }
 
     private Stream<Integer> numbers() {

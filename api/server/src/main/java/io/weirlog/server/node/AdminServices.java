@@ -66,7 +66,7 @@ final class AdminServices implements BrokerPart {
         var backups = new BackupApi(startCheckpoints(broker, local, delays), executor);
         var holders = new TrashHolders(broker.identity, broker.fanOut, metadata.connections(), broker.clock);
         var trash = new TrashApi(
-                new TrashApi.Parts(topics, metadata.requests(), broker.openings, local, holders),
+                new TrashApi.Parts(topics, metadata.requests(), broker.openings, local, holders, delays.census()),
                 executor);
         forClients = Stream.concat(own.stream(), Stream.of(backups.definition(status.flushes), trash.definition()))
                 .toList();

@@ -20,8 +20,9 @@ import java.util.function.Supplier;
 ///
 /// @param jobs the job counts, keyed by topic id as text
 /// @param gone the jobs of deleted topics, by name
-public record DelayedCensus(Map<String, Long> jobs, Map<String, Long> gone) {
-    public static final DelayedCensus NONE = new DelayedCensus(Map.of(), Map.of());
+/// @param dropped the part of `gone` that no restore can bring back
+public record DelayedCensus(Map<String, Long> jobs, Map<String, Long> gone, Map<String, Long> dropped) {
+    public static final DelayedCensus NONE = new DelayedCensus(Map.of(), Map.of(), Map.of());
 
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(40);
     private static final long SPAN_NANOS = TimeUnit.MILLISECONDS.toNanos(400);
@@ -40,7 +41,9 @@ public record DelayedCensus(Map<String, Long> jobs, Map<String, Long> gone) {
             boolean exact = resting && answers.equals(previous);
             if (exact || System.nanoTime() - endNanos >= 0) {
                 return Optional.of(new DelayedCensus(
-                        exact ? jobs : largest, sum(answers, ObserveBrokerResponse::getDelayedJobsGoneMap)));
+                        exact ? jobs : largest,
+                        sum(answers, ObserveBrokerResponse::getDelayedJobsGoneMap),
+                        sum(answers, ObserveBrokerResponse::getDelayedJobsDroppedMap)));
             }
             if (!resting) {
                 LockSupport.parkNanos(PAUSE_NANOS);

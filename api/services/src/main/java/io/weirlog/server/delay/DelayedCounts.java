@@ -93,8 +93,10 @@ public final class DelayedCounts {
         var reports = List.copyOf(steps.values());
         var jobs = new HashMap<String, Long>();
         var gone = new HashMap<String, Long>();
+        reports.forEach(
+                step -> step.checkpoint().drops().forEach(drop -> gone.merge(drop.topic(), drop.records(), Long::sum)));
+        response.putAllDelayedJobsDropped(gone);
         for (var step : reports) {
-            step.checkpoint().drops().forEach(drop -> gone.merge(drop.topic(), drop.records(), Long::sum));
             for (var count : step.counts()) {
                 image.topic(count.topicId())
                         .or(() -> RestoredTopics.successor(image, count.topicId(), count.topic()))
