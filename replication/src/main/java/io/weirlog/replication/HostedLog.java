@@ -7,6 +7,7 @@ import io.weirlog.log.PartitionLog;
 import io.weirlog.replication.partition.PartitionHost;
 import io.weirlog.replication.partition.PartitionView;
 import io.weirlog.replication.partition.ShardBinding;
+import io.weirlog.replication.trash.Trash;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -20,10 +21,12 @@ final class HostedLog implements CleanableLog {
     private final PartitionHost host;
     private final ShardBinding shard;
     private final PartitionLog log;
+    private final Trash trash;
 
-    HostedLog(PartitionHost host, ShardBinding shard, PartitionLog log) {
+    HostedLog(PartitionHost host, PartitionLog log, Trash trash) {
         this.host = host;
-        this.shard = shard;
+        this.shard = host.shard();
+        this.trash = trash;
         this.log = log;
     }
 
@@ -40,6 +43,9 @@ final class HostedLog implements CleanableLog {
     /// Records below the high watermark are never truncated, on a leader or a follower.
     @Override
     public Optional<Offset> cleanPointMax() {
+        if (trash.policy().defersCompaction(host.assignment().id().topicId())) {
+            return Optional.empty();
+        }
         return switch (host.view()) {
             case PartitionView.Leading leading -> Optional.of(leading.highWatermark());
             case PartitionView.Following following -> Optional.of(following.highWatermark());

@@ -28,6 +28,7 @@ import io.weirlog.replication.partition.PartitionHost;
 import io.weirlog.replication.partition.PartitionView;
 import io.weirlog.replication.partition.RepairManager;
 import io.weirlog.replication.partition.ShortLog;
+import io.weirlog.replication.trash.Trash;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -64,6 +65,7 @@ final class PartitionLogs implements PartitionHost.Disk {
     private final RecoveryProgress progress;
     private final LogDirectoryQueue turns = new LogDirectoryQueue();
     private final LogDisposal disposal;
+    private final Trash trash;
     private final LogOpener opener;
     private volatile Consumer<PartitionHost> openedUnread = _ -> {};
     private volatile boolean closing;
@@ -86,6 +88,7 @@ final class PartitionLogs implements PartitionHost.Disk {
         this.cleaner = execution.cleaner(config.cleaner(), clock);
         this.threads = new DiskThreads(directories.online(), execution);
         this.disposal = new LogDisposal(disks, turns, threads, cleaner);
+        this.trash = disks.trash();
         this.opener = new LogOpener(self, disks, disposal, threads, later);
         this.recovering = execution.pool(Execution.Job.RECOVERY, config.recoveryThreads());
     }
@@ -412,7 +415,7 @@ final class PartitionLogs implements PartitionHost.Disk {
             }
             return;
         }
-        cleaner.add(new HostedLog(host, host.shard(), log));
+        cleaner.add(new HostedLog(host, log, trash));
         if (log.recovery().skipped().isPresent()) {
             openedUnread.accept(host);
         }

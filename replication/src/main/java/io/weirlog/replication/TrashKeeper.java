@@ -237,7 +237,7 @@ public final class TrashKeeper {
                 log.erasure()
                         .run(
                                 end,
-                                new HostedLog(host, host.shard(), log),
+                                new HostedLog(host, log, trash),
                                 bytes -> !hosted.isClosing() && room.mayWrite(root, bytes));
             } catch (OwnerBusyException | LogClosedException e) {
                 LOG.debug("{}: its records are erased later", host.name(), e);

@@ -5,10 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.ByteString;
 import io.weirlog.common.BrokerId;
 import io.weirlog.server.config.ControllerKeys;
 import io.weirlog.server.config.NodeKeys;
+import io.weirlog.server.config.StorageKeys;
 import io.weirlog.server.fixture.TestCluster;
+import io.weirlog.server.fixture.TestNode;
+import io.weirlog.v1.AppendRequest;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Set;
@@ -19,6 +23,42 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Tag("slow")
 class SafeDefaultsTest {
+    @Test
+    void aTopicThatChangesToCompactionIsCleanedOnlyAfterItsGrace(@TempDir Path folder) {
+        try (var cluster = new TestCluster(folder, 1, 1)
+                .with(StorageKeys.LOG_CLEANER_BACKOFF_MS, "20")
+                .startAll()) {
+            var node = cluster.node(1);
+            var client = node.client();
+            client.settings().set(Map.of("cluster.defaults", "safe"));
+            node.createTopic("slip", 1, Map.of("segment.ms", "1"));
+            writeOneKey(node, "slip");
+            client.admin().alterTopic("slip", Map.of("cleanup.policy", "compact"), Set.of());
+
+            // The cleaner has looked at all logs by the time that it has cleaned a later one.
+            node.createTopic("meant", 1, Map.of("segment.ms", "1", "cleanup.policy", "compact"));
+            writeOneKey(node, "meant");
+            await(() -> !node.values("meant", 0).contains("v0"));
+            assertTrue(node.values("slip", 0).contains("v0"));
+
+            client.trash().empty("slip");
+            await(() -> !node.values("slip", 0).contains("v0"));
+        }
+    }
+
+    private static void writeOneKey(TestNode node, String topic) {
+        long firstMillis = System.currentTimeMillis() - 60_000;
+        for (int i = 0; i < 10; i++) {
+            var request = AppendRequest.newBuilder().setTopic(topic).setPartition(0);
+            request.getRecordsBuilder()
+                    .addRecordsBuilder()
+                    .setKey(ByteString.copyFromUtf8("key"))
+                    .setValue(ByteString.copyFromUtf8("v" + i))
+                    .setTimestamp(ProtoTimes.timestamp(firstMillis + 1_000L * i));
+            assertTrue(node.producer().append(request.build()).getResults(0).hasAppended());
+        }
+    }
+
     @Test
     void aTopicFromARestartGetsThreeReplicasAndHealthNamesWeakDefaults(@TempDir Path folder) {
         try (var cluster = new TestCluster(folder, 3, 1)

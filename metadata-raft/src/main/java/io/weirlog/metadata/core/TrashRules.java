@@ -83,6 +83,15 @@ public final class TrashRules {
         return changed;
     }
 
+    /// Returns whether the safe defaults keep the cleaner from a topic, because it was not compacted until lately. The
+    /// present configs do not count, so a log that has not yet learnt of a correction is not cleaned either.
+    public static boolean defersCompaction(TrashTable trash, TopicImage topic) {
+        return SafeDefaults.covers(topic)
+                && formers(trash, topic).stream()
+                        .anyMatch(former ->
+                                !TopicConfigs.effective(former.configs()).isCompacted());
+    }
+
     private static List<TrashEntry.Former> formers(TrashTable trash, TopicImage topic) {
         return trash.entry(topic.id()).map(TrashEntry::formers).orElse(List.of());
     }

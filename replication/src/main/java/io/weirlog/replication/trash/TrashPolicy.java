@@ -31,7 +31,14 @@ public record TrashPolicy(
     /// A topic with a trash, and the most generous of its recent configs.
     ///
     /// @param byQueue whether `retention.queue` has applied all that time
-    public record Live(OptionalLong retentionMillis, OptionalLong retentionBytes, boolean byQueue) implements Topic {}
+    /// @param defersCompaction whether its logs must not be cleaned yet
+    public record Live(
+            OptionalLong retentionMillis, OptionalLong retentionBytes, boolean byQueue, boolean defersCompaction)
+            implements Topic {
+        public Live(OptionalLong retentionMillis, OptionalLong retentionBytes, boolean byQueue) {
+            this(retentionMillis, retentionBytes, byQueue, false);
+        }
+    }
 
     /// A topic that exists, and has no trash.
     public record Internal() implements Topic {}
@@ -49,6 +56,10 @@ public record TrashPolicy(
 
     public Topic topic(TopicId id) {
         return topics.apply(id);
+    }
+
+    public boolean defersCompaction(TopicId id) {
+        return topic(id) instanceof Live live && live.defersCompaction();
     }
 
     /// Returns the offset before which no file may keep the partition's deleted records.

@@ -64,9 +64,13 @@ final class TrashPolicies {
     private static TrashPolicy.Live live(MetadataImage image, TopicImage topic) {
         var configs = TopicConfigs.effective(TrashRules.generousConfigs(image.trash(), topic));
         var byQueue = !configs.text(TopicConfigs.RETENTION_QUEUE).isEmpty();
+        var defers = TrashRules.defersCompaction(image.trash(), topic);
         return byQueue || !configs.list(TopicConfigs.CLEANUP_POLICY).contains("delete")
-                ? new TrashPolicy.Live(OptionalLong.empty(), OptionalLong.empty(), byQueue)
+                ? new TrashPolicy.Live(OptionalLong.empty(), OptionalLong.empty(), byQueue, defers)
                 : new TrashPolicy.Live(
-                        configs.limit(TopicConfigs.RETENTION_MS), configs.limit(TopicConfigs.RETENTION_BYTES), false);
+                        configs.limit(TopicConfigs.RETENTION_MS),
+                        configs.limit(TopicConfigs.RETENTION_BYTES),
+                        false,
+                        defers);
     }
 }

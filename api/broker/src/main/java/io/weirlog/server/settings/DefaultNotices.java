@@ -57,6 +57,9 @@ public final class DefaultNotices {
         }
         addIfAny("min.insync.replicas rises for these topics: ", partitions((topic, one) -> rise(topic, one) > 0), "");
         notices.add("records expire no sooner than a day after they were written, or retention.ms if that is shorter");
+        if (after.trash().isOn()) {
+            notices.add("a topic that changes to compaction is first cleaned after trash.keep.ms");
+        }
         notices.add("existing groups read partitions that are added from now on from their start");
         notices.add("Kafka consumers with group.protocol=consumer send a heartbeat every second, unless their group"
                 + " sets the interval");
