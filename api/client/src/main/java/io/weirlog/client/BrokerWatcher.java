@@ -134,6 +134,7 @@ final class BrokerWatcher {
         aliases.values().removeIf(next::isSound);
         var fenced = without(next.fenced(), before.fenced());
         var shunned = without(next.shunned(), before.shunned());
+        watches.leave(fenced, nowMillis);
         var all = connections.all();
         var leavings = new ArrayList<Runnable>();
         for (var connection : all) {

@@ -15,6 +15,7 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /// A channel that knows its open calls and the brokers that answer them, so that a [Verdict] can end the right ones.
 /// Behind a proxy of HTTP/2, each call may lead to another broker. Thread-safe.
@@ -32,11 +33,14 @@ final class Connection extends ManagedChannel {
     private final Runnable onCall;
     private final Set<Call<?, ?>> calls = ConcurrentHashMap.newKeySet();
     private final Set<Integer> seen = ConcurrentHashMap.newKeySet();
+    private final AtomicBoolean spare;
     private volatile boolean answered;
     private volatile boolean replaced;
 
+    /// @param isSpare whether only a watch needs the connection
     /// @param onCall runs when a call has begun
-    Connection(Address address, ManagedChannel channel, Runnable onCall) {
+    Connection(Address address, ManagedChannel channel, boolean isSpare, Runnable onCall) {
+        this.spare = new AtomicBoolean(isSpare);
         this.address = address;
         this.channel = channel;
         this.onCall = onCall;
@@ -44,6 +48,15 @@ final class Connection extends ManagedChannel {
 
     Address address() {
         return address;
+    }
+
+    boolean isSpare() {
+        return spare.get();
+    }
+
+    /// Takes a spare connection from its watch, to use or to close it. Only the first caller succeeds.
+    boolean claim() {
+        return spare.compareAndSet(true, false);
     }
 
     /// Returns the ids of the brokers that have answered here. Brokers before 0.5.0 give none.

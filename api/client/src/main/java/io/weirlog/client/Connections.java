@@ -47,6 +47,10 @@ final class Connections implements AutoCloseable {
     /// The discarded connections, whose calls may still be open.
     private final Set<Connection> discarded = ConcurrentHashMap.newKeySet();
 
+    /// The spare connections to addresses that have no other. The first call at such an address takes its spare over,
+    /// because a broker's limits may allow this client only one connection.
+    private final ConcurrentMap<Address, Connection> offered = new ConcurrentHashMap<>();
+
     private final AvoidedAddresses avoided = new AvoidedAddresses();
     private final ClusterIdentity identity;
     private final Counters counters = new Counters();
@@ -112,9 +116,32 @@ final class Connections implements AutoCloseable {
         return channels.computeIfAbsent(address, this::open);
     }
 
-    /// Returns a new connection, which the caller closes.
-    Connection open(Address address) {
-        return new Connection(address, build(address), watcher::called);
+    private Connection open(Address address) {
+        var spare = offered.remove(address);
+        return spare != null && spare.claim() ? spare : new Connection(address, build(address), false, watcher::called);
+    }
+
+    /// Returns a new connection for a watch, which must [#release] it.
+    Connection spare(Address address) {
+        var spare = new Connection(address, build(address), true, watcher::called);
+        if (!channels.containsKey(address)) {
+            offered.putIfAbsent(address, spare);
+        }
+        return spare;
+    }
+
+    /// Takes the end of a watch. A channel that has failed to connect refuses calls during gRPC's backoff, even if its
+    /// broker is back. So a watch must not leave such a channel to later calls.
+    void release(Connection connection) {
+        offered.remove(connection.address(), connection);
+        if (connection.claim()) {
+            connection.shutdownNow();
+            return;
+        }
+        var state = connection.getState(false);
+        if (state != ConnectivityState.READY && !(state == ConnectivityState.CONNECTING && connection.hasCalls())) {
+            discard(connection.address(), connection);
+        }
     }
 
     private ManagedChannel build(Address address) {
@@ -258,9 +285,14 @@ final class Connections implements AutoCloseable {
         lookElsewhere(address);
     }
 
-    /// Switches requests that any broker can serve away from this one, which may be hanging.
+    /// Switches requests that any broker can serve away from this one, if there is no verdict against another.
     void lookElsewhere(Address address) {
         brokers.next(address);
+    }
+
+    /// Switches such requests away from a broker that may be hanging.
+    void silent(Address address) {
+        brokers.silent(address);
     }
 
     /// Records that a broker responded. Periodically fetches the broker list from it, for failover.

@@ -53,10 +53,21 @@ final class KnownBrokers {
 
     /// Switches to the next broker if the failed one is the current one.
     synchronized void next(Address failed) {
+        leave(failed, isPassedOver.negate());
+    }
+
+    /// Works like [#next], but takes a broker that is passed over if no other remains. The verdict against it may be
+    /// the silent broker's last word, and out of date.
+    synchronized void silent(Address address) {
+        next(address);
+        leave(address, other -> true);
+    }
+
+    private void leave(Address failed, Predicate<Address> isEligible) {
         if (failed.equals(current)) {
             var others = new ArrayList<>(all);
             Collections.rotate(others, -all.indexOf(failed) - 1);
-            current = others.stream().filter(isPassedOver.negate()).findFirst().orElse(failed);
+            current = others.stream().filter(isEligible).findFirst().orElse(failed);
             refusals = 0;
         }
     }

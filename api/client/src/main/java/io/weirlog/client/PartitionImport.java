@@ -129,7 +129,7 @@ public final class PartitionImport implements AutoCloseable {
             var event = current.take(timeoutNanos);
             if (event.isEmpty()) {
                 if (System.nanoTime() - current.heardNanos() > SILENCE_MAX.toNanos()) {
-                    calls.connections().lookElsewhere(current.address());
+                    calls.connections().silent(current.address());
                     again(Problems.problem(
                             Status.Code.UNAVAILABLE,
                             ErrorReason.ERROR_REASON_UNSPECIFIED,

@@ -112,7 +112,7 @@ final class ProduceRoutes {
         if (stream.isEmpty()) {
             return List.of();
         }
-        connections.lookElsewhere(stream.get().address());
+        connections.silent(stream.get().address());
         var overtaken = metadata.cached(lane.partition().topic())
                 .filter(topic -> isLedElsewhere(topic, lane.partition(), stream.get()))
                 .map(topic -> late.stream()

@@ -131,7 +131,7 @@ final class TransactionCoordinator {
                         address.get(), method, request, patience.compareTo(timeout) < 0 ? patience : timeout);
             } catch (WeirlogException e) {
                 if (UnaryCalls.isSilence(e.problem())) {
-                    calls.connections().lookElsewhere(address.get());
+                    calls.connections().silent(address.get());
                     silent = address;
                     coordinator = Optional.empty();
                 } else if (!RetryPolicy.isConnectionLoss(e.problem())) {

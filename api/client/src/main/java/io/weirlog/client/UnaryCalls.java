@@ -118,7 +118,7 @@ final class UnaryCalls {
                     // Reset the count, or repeated tries of one stopped broker would count as all brokers being down.
                     unreached = 0;
                     if (isSilence(failure.problem())) {
-                        connections.lookElsewhere(address);
+                        connections.silent(address);
                         if (attemptNanos < remainingNanos) {
                             silent++;
                             continue;
@@ -313,7 +313,7 @@ final class UnaryCalls {
             var problem = WeirlogException.explain("cannot reach " + address, failure);
             connections.failed(address, channel, problem);
             if (isSilence(problem)) {
-                connections.lookElsewhere(address);
+                connections.silent(address);
             }
             done.failed(problem);
         }

@@ -4,6 +4,7 @@ import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.Metadata;
 import io.grpc.Status;
+import io.weirlog.client.ClusterIdentity.Cluster;
 import io.weirlog.common.Backoff;
 import io.weirlog.v1.ClusterServiceGrpc;
 import io.weirlog.v1.ErrorReason;
@@ -69,6 +70,8 @@ final class Watches {
             var last = watch.last;
             var isUseful = watch.end == null
                     && !watch.connection.isShutdown()
+                    // The client may follow another cluster by now, in which the same ids name other brokers.
+                    && watch.cluster.matches(connections.cluster().known())
                     && (last == null
                             ? nowMillis - watch.openedMillis < FIRST_MESSAGE_MILLIS_MAX
                             : messages.size() < WANTED && !isNeedless(watch) && brokers.add(last.getBrokerId()));
@@ -83,10 +86,19 @@ final class Watches {
 
     /// Returns whether the client has meanwhile connected to a spare's broker for its own calls.
     private boolean isNeedless(Watch watch) {
-        return watch.isSpare
+        return watch.connection.isSpare()
                 && connections.inUse().stream()
                         .anyMatch(used -> used.address().equals(watch.place.address())
                                 && used.seen().equals(watch.connection.seen()));
+    }
+
+    /// Gives up the watches at brokers that were just fenced, which may never report anything again.
+    void leave(Set<Integer> fenced, long nowMillis) {
+        for (var watch : List.copyOf(open)) {
+            if (watch.leadsTo(watch.place.address(), fenced::contains)) {
+                giveUp(watch, nowMillis);
+            }
+        }
     }
 
     private void giveUp(Watch watch, long nowMillis) {
@@ -149,8 +161,15 @@ final class Watches {
         var watched = messages.stream().map(WatchBrokersResponse::getBrokerId).toList();
         var places = new ArrayList<Place>();
         var used = new HashSet<Address>();
+        var awaited = new HashSet<Address>();
         for (var connection : connections.inUse()) {
             used.add(connection.address());
+            // A first answer may need a handshake and a login. More connections would slow a busy broker further.
+            if (messages.isEmpty()
+                    && !connection.hasAnswered()
+                    && triesAt(new Place(connection.address(), false)).count() < 2) {
+                awaited.add(connection.address());
+            }
             var seen = connection.seen();
             if ((connection.hasCalls() || connection.hasAnswered())
                     && open.stream().noneMatch(watch -> watch.connection.equals(connection))
@@ -158,7 +177,12 @@ final class Watches {
                 places.add(connection.hasCalls() ? 0 : places.size(), new Place(connection.address(), false));
             }
         }
-        open.forEach(watch -> used.add(watch.place.address()));
+        for (var watch : open) {
+            used.add(watch.place.address());
+            if (watch.last == null && watch.place.isSpare()) {
+                awaited.add(watch.place.address());
+            }
+        }
         var advertised = messages.isEmpty()
                 ? connections.advertised()
                 : Standings.addresses(messages.get(0).getBrokersList());
@@ -170,6 +194,7 @@ final class Watches {
                 .forEach(address -> places.add(new Place(address, true)));
         // An address that is not a single broker's own may be a balancer, which gives a new connection another broker.
         used.stream()
+                .filter(address -> !awaited.contains(address))
                 .filter(address -> advertised.size() != 1 && Collections.frequency(advertised, address) != 1)
                 .forEach(address -> places.add(new Place(address, true)));
         places.removeIf(place -> connections.isFenced(place.address()) || !connections.mayUse(place.address()));
@@ -179,7 +204,7 @@ final class Watches {
     private void open(Place place, long nowMillis) {
         var count = triesAt(place).count();
         tries.put(place, new Tries(count + 1, nowMillis + PAUSE.millis(count)));
-        var connection = place.isSpare() ? connections.open(place.address()) : connections.connection(place.address());
+        var connection = place.isSpare() ? connections.spare(place.address()) : connections.connection(place.address());
         var watch = new Watch(place, connection, nowMillis);
         open.add(watch);
         watch.start();
@@ -192,11 +217,12 @@ final class Watches {
 
     /// Hands over a spare connection to this address that leads to such a broker. Its watch goes on.
     Optional<Connection> takeSpare(Address address, IntPredicate broker) {
-        var found = open.stream()
-                .filter(watch -> watch.isSpare && watch.leadsTo(address, broker))
-                .findAny();
-        found.ifPresent(watch -> watch.isSpare = false);
-        return found.map(watch -> watch.connection);
+        for (var watch : open) {
+            if (watch.leadsTo(address, broker) && watch.connection.claim()) {
+                return Optional.of(watch.connection);
+            }
+        }
+        return Optional.empty();
     }
 
     /// Resets all backoffs, because the brokers have changed.
@@ -216,7 +242,7 @@ final class Watches {
         private final Connection connection;
         private final long openedMillis;
         private final ClientCall<WatchBrokersRequest, WatchBrokersResponse> call;
-        private boolean isSpare;
+        private final Cluster cluster = connections.cluster().known();
         private volatile @Nullable WatchBrokersResponse last;
         private volatile @Nullable Problem end;
 
@@ -224,7 +250,6 @@ final class Watches {
             this.place = place;
             this.connection = connection;
             this.openedMillis = openedMillis;
-            this.isSpare = place.isSpare();
             this.call = connection.newCall(ClusterServiceGrpc.getWatchBrokersMethod(), CallOptions.DEFAULT);
         }
 
@@ -242,9 +267,7 @@ final class Watches {
 
         void close() {
             call.cancel("the watch is not needed", null);
-            if (isSpare) {
-                connection.shutdownNow();
-            }
+            connections.release(connection);
         }
 
         @Override
@@ -257,6 +280,8 @@ final class Watches {
         @Override
         public void onClose(Status status, Metadata trailers) {
             end = Problems.fromThrowable(status.asRuntimeException(trailers));
+            // A call may come before the watcher's next turn.
+            connections.release(connection);
             onNews.run();
         }
     }

@@ -3,7 +3,12 @@ package io.weirlog.client;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
+import io.grpc.Metadata;
+import io.weirlog.client.ClusterIdentity.Cluster;
 import io.weirlog.v1.AppendOutcome;
+import io.weirlog.v1.ConsumerServiceGrpc;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -189,6 +194,76 @@ class BrokerWatcherTest {
         within(later);
         awaitServing("Produce", 2);
         assertEquals(List.of("a", "b"), balancer.values("t", 0));
+    }
+
+    @Test
+    void aSpareAtAFencedBrokerIsReplaced() {
+        var first = withTopic(cluster.start(1));
+        withTopic(cluster.start(2));
+        var client = client(first, false);
+        pollUntilServedBy(consumer(client), 1);
+        awaitServing(WATCH, 1, 2);
+        withTopic(cluster.start(3));
+
+        cluster.freeze(2);
+        cluster.fence(2);
+        awaitServing(WATCH, 1, 3);
+    }
+
+    /// A broker's limits may allow a client only one connection.
+    @Test
+    void theFirstCallAtABrokerTakesOverItsSpare() {
+        var first = withTopic(cluster.start(1));
+        var second = withTopic(cluster.start(2));
+        var client = client(first, false);
+        pollUntilServedBy(consumer(client), 1);
+        awaitServing(WATCH, 1, 2);
+        var before = second.connectionsAccepted();
+
+        first.leader("t", second.address(), 4);
+        within(producer(client, false).send("t", "a"));
+        assertEquals(List.of("a"), second.values("t", 0));
+        assertEquals(before, second.connectionsAccepted());
+    }
+
+    private Connections connections(InMemoryBroker broker) {
+        var connections = Loopback.connections(broker, Optional.empty());
+        opened.push(connections);
+        return connections;
+    }
+
+    private static ClientCall<?, ?> slowCall(Connections connections) {
+        var call = connections
+                .channel(connections.any())
+                .newCall(ConsumerServiceGrpc.getConsumeMethod(), CallOptions.DEFAULT);
+        call.start(new ClientCall.Listener<>() {}, new Metadata());
+        return call;
+    }
+
+    /// gRPC would refuse the first call after the broker's restart, because the watch has failed to connect before.
+    @Test
+    void aWatchLeavesNoFailedChannelToLaterCalls() {
+        var only = withTopic(cluster.start(1));
+        var connections = connections(only);
+        var call = slowCall(connections);
+        awaitServing(WATCH, 1);
+        call.cancel("the program is idle", null);
+
+        only.close();
+        Await.until("the channel is gone", () -> connections.inUse().isEmpty());
+    }
+
+    @Test
+    void theWatchesAtAFormerClusterEnd() {
+        var first = withTopic(cluster.start(1));
+        withTopic(cluster.start(2));
+        var connections = connections(first);
+        connections.cluster().learn(connections.any(), new Cluster("former", ""));
+        slowCall(connections);
+        awaitServing(WATCH, 1, 2);
+
+        connections.cluster().learn(connections.any(), new Cluster("next", "its identity"));
+        awaitServing(WATCH);
     }
 
     @Test

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.protobuf.ByteString;
 import io.grpc.Attributes;
+import io.grpc.Grpc;
 import io.grpc.Metadata;
 import io.grpc.Server;
 import io.grpc.ServerCall;
@@ -14,6 +15,7 @@ import io.grpc.Status;
 import io.grpc.netty.NettyServerBuilder;
 import io.weirlog.common.TopicId;
 import io.weirlog.record.Record;
+import io.weirlog.v1.AccessServiceGrpc;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.Leader;
 import io.weirlog.v1.Problem;
@@ -21,6 +23,7 @@ import io.weirlog.wire.Problems;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -31,8 +34,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
@@ -56,7 +61,8 @@ final class InMemoryBroker implements AutoCloseable {
     private final TestTransactions transactions = new TestTransactions();
     private final Server server;
     private final int port;
-    private final AtomicInteger connectionsSeen = new AtomicInteger();
+    private final AtomicInteger connectionsAccepted = new AtomicInteger();
+    private final Set<SocketAddress> callers = ConcurrentHashMap.newKeySet();
     private int appendsSeen;
     private int consumeStreamsSeen;
     private int produceStreamsSeen;
@@ -88,7 +94,7 @@ final class InMemoryBroker implements AutoCloseable {
                 .addTransportFilter(new ServerTransportFilter() {
                     @Override
                     public Attributes transportReady(Attributes attributes) {
-                        connectionsSeen.incrementAndGet();
+                        connectionsAccepted.incrementAndGet();
                         return attributes;
                     }
                 })
@@ -107,6 +113,10 @@ final class InMemoryBroker implements AutoCloseable {
         @Override
         public <Q, R> ServerCall.Listener<Q> interceptCall(
                 ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
+            var method = call.getMethodDescriptor();
+            if (!Connection.isWatch(method) && !method.equals(AccessServiceGrpc.getLoginMethod())) {
+                callers.add(Objects.requireNonNull(call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR)));
+            }
             var refusal = refusalOfAll.map(Problems::toStatus);
             if (refusal.isEmpty()) {
                 return next.startCall(call, headers);
@@ -156,8 +166,13 @@ final class InMemoryBroker implements AutoCloseable {
         return transactions;
     }
 
+    /// Counts the connections that have carried a program's calls. A slow machine may cause more, for watches.
     int connectionsSeen() {
-        return connectionsSeen.get();
+        return callers.size();
+    }
+
+    int connectionsAccepted() {
+        return connectionsAccepted.get();
     }
 
     String address() {

@@ -213,6 +213,19 @@ class OtherBrokersTest {
     }
 
     @Test
+    void aSilentBrokerIsLeftEvenForOneThatItHasCalledFenced() {
+        var brokers = new KnownBrokers(List.of(A, B, C), B::equals);
+        brokers.silent(A);
+        assertEquals(C, brokers.current());
+
+        brokers = new KnownBrokers(List.of(A, B), B::equals);
+        brokers.next(A);
+        assertEquals(A, brokers.current());
+        brokers.silent(A);
+        assertEquals(B, brokers.current());
+    }
+
+    @Test
     void theClusterIsAskedNowAndThen() {
         var brokers = new KnownBrokers(List.of(A), address -> false);
         assertTrue(brokers.takeDue(0));

@@ -33,6 +33,7 @@ final class TestLogins extends AccessServiceGrpc.AccessServiceImplBase implement
     private final Duration lifetime;
     private final Set<String> tokens = new HashSet<>();
     private final Deque<Problem> refusals = new ArrayDeque<>();
+    private final Set<String> used = new HashSet<>();
     private int logins;
 
     /// @param lifetime that clients are told; below zero it looks as if their clock were ahead
@@ -56,9 +57,9 @@ final class TestLogins extends AccessServiceGrpc.AccessServiceImplBase implement
         tokens.add(token);
     }
 
-    /// How many have succeeded.
+    /// Counts the logins that have served a program's calls. A slow machine may cause more, for watches.
     synchronized int logins() {
-        return logins;
+        return used.size();
     }
 
     @Override
@@ -69,6 +70,9 @@ final class TestLogins extends AccessServiceGrpc.AccessServiceImplBase implement
                 .equals(AccessServiceGrpc.getLoginMethod().getFullMethodName());
         var shown = String.valueOf(headers.get(ClientLogin.HEADER)).replaceFirst("^Bearer ", "");
         if (isLogin || tokens.contains(shown)) {
+            if (!isLogin && !Connection.isWatch(call.getMethodDescriptor())) {
+                used.add(shown);
+            }
             return next.startCall(call, headers);
         }
         var refused = Problems.toStatus(refusal(ErrorReason.ERROR_REASON_LOGIN_EXPIRED));
