@@ -56,10 +56,12 @@ class ClosedPortTest {
             await(() -> roles(node, "pair").equals("1 leads [2, 1]"));
             await(() -> node.append("led", 0, "a").getFirst().hasAppended());
             await(() -> node.append("pair", 0, "a").getFirst().hasAppended());
+            // The first broker that misses its answers causes the demotion, and the other may notice later.
+            await(() -> node.samples("weirlog_links_broken", "").sum() == 1);
+            await(() -> cluster.node(3).samples("weirlog_links_broken", "").sum() == 1);
             var health = node.client().admin().checkHealth().toString();
             assertTrue(health.contains("from broker 3 to broker 2 at " + PROXY_HOST + ":" + port), health);
             assertTrue(health.contains("DEMOTED_BROKERS"), health);
-            assertEquals(1, node.samples("weirlog_links_broken", "").sum());
             assertEquals(1, node.samples("weirlog_cluster_brokers_demoted", "").sum());
             assertEquals("1 leads [1, 3]", roles(node, "idle"));
 

@@ -24,12 +24,14 @@ import java.util.TreeSet;
 /// | B       | B's links have been good for the hold time                 | nobody                |
 /// | B       | B is fenced or registers again                             | nobody                |
 ///
-/// A link counts only while both ends send heartbeats with reports. So a silent broker is left to [BrokerLiveness], and
-/// one that reports nothing is neither judged nor compared with. The hold time doubles, up to 32 times, whenever the
-/// same broker is demoted again within ten hold times, so a flapping link does not move leaders back and forth.
+/// A wait counts only for as long as both ends have been in service and have sent heartbeats with reports. So a silent
+/// broker is left to [BrokerLiveness], also while its connections recover afterwards. One that reports nothing is
+/// neither judged nor compared with.
+///
+/// The hold time doubles, up to 32 times, whenever the same broker is demoted again within ten hold times, so a
+/// flapping link does not move leaders back and forth.
 final class LateLinks {
-    /// After a broker's pause, the waits for it count only in reports that are this much later. Others predate its
-    /// answers.
+    /// A new controller judges a fault that began before its term once both ends have reported for this long.
     private static final long SETTLE_MILLIS = 500;
 
     private static final int HOLD_FACTOR_MAX = 32;
@@ -47,7 +49,7 @@ final class LateLinks {
     /// When the broker of `last` last had a bad link.
     private long badMillis;
 
-    /// @param steadyMillis since when the broker's heartbeats have come without a gap
+    /// @param steadyMillis since when the broker has been in service, and its heartbeats have come without a gap
     private record Report(
             BrokerEpoch epoch, boolean isController, long atMillis, long steadyMillis, List<LinkDelay> delays) {}
 
@@ -75,9 +77,15 @@ final class LateLinks {
             boolean isController,
             LinkReport report) {
         var before = reports.get(broker);
-        long steadyMillis = before != null && before.epoch().equals(epoch) && isFresh(before, nowMillis)
-                ? before.steadyMillis()
-                : nowMillis;
+        long steadyMillis;
+        if (!isInService(image, broker, epoch)) {
+            steadyMillis = nowMillis;
+        } else if (before == null) {
+            steadyMillis = nowMillis + SETTLE_MILLIS - times.brokenMillis();
+        } else {
+            steadyMillis =
+                    before.epoch().equals(epoch) && isFresh(before, nowMillis) ? before.steadyMillis() : nowMillis;
+        }
         reports.put(broker, new Report(epoch, isController, nowMillis, steadyMillis, report.delays()));
         var inherited = report.demotion()
                 .filter(told -> before == null && last.isEmpty() && isInService(image, told.broker(), told.epoch()));
@@ -114,9 +122,9 @@ final class LateLinks {
             for (var delay : report.delays()) {
                 var callee = alive.get(delay.to());
                 if (callee != null && callee.epoch().equals(delay.epoch()) && !from.equals(delay.to())) {
-                    boolean settled = report.atMillis() - callee.steadyMillis() >= SETTLE_MILLIS;
+                    long watchedMillis = report.atMillis() - Math.max(report.steadyMillis(), callee.steadyMillis());
                     links.add(new LinkFaults.Link(
-                            from, delay.to(), settled ? delay.waitMillis() : 0, delay.usualMillis()));
+                            from, delay.to(), Math.min(delay.waitMillis(), watchedMillis), delay.usualMillis()));
                 }
             }
         });

@@ -6,6 +6,7 @@ import io.weirlog.common.TopicPartition;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.command.IsrChange;
 import io.weirlog.metadata.core.MetadataLimits;
+import io.weirlog.metadata.image.BrokerImage;
 import io.weirlog.metadata.image.PartitionImage;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -18,6 +19,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /// The active controller's decisions about replicas on disks that hang or are slow, and on a demoted broker.
 ///
@@ -38,6 +40,8 @@ import java.util.TreeSet;
 /// |------------------------------------|---------------------------------------------------------------------------|
 /// | `min.insync.replicas` are in sync  | it leaves the in-sync set, and is barred from joining                     |
 /// | fewer are in sync                  | it stays. Another in-sync replica that it can call leads, if there is one |
+///
+/// A replica that drains or has a late disk is about to leave, so it does not replace the demoted one.
 ///
 /// A slow replica leaves the in-sync set by the same command as a failed one, which every version applies alike. It
 /// must also be barred from joining: a hung replica of an idle partition has every record, so its leader would add it
@@ -101,7 +105,7 @@ public final class LateReplicas {
                         || !isOutpaced(image, nowMillis, id, partition, disk)) {
                     continue;
                 }
-                boolean isSpare = isSpare(image, id, partition, broker);
+                boolean isSpare = meetsMinimum(image, id, partition, inSyncBeside(partition, broker));
                 if (isSpare) {
                     report.barred().add(id);
                 }
@@ -178,7 +182,7 @@ public final class LateReplicas {
                     continue;
                 }
                 var id = new TopicPartition(topic.id(), partition.partition());
-                if (isSpare(image, id, partition, demotion.broker())) {
+                if (meetsMinimum(image, id, partition, substitutes(image, id, partition, demotion.broker()))) {
                     spare.add(id);
                 }
                 if (partition.leader().isPresent() && !partition.review().isPending()) {
@@ -194,11 +198,10 @@ public final class LateReplicas {
             MetadataImage image, long nowMillis, TopicPartition id, PartitionImage partition, Relief relief) {
         var demoted = relief.demotion().broker();
         // A broker that may be dead must not be left to meet the minimum.
-        var others = partition.inSyncReplicas().stream()
-                .filter(other -> !other.equals(demoted)
-                        && recentReport(image, nowMillis, other, true).isPresent())
+        var others = substitutes(image, id, partition, demoted).stream()
+                .filter(other -> recentReport(image, nowMillis, other, true).isPresent())
                 .toList();
-        if (others.size() >= image.minInSync(image.topic(id.topicId()).orElseThrow(), partition)) {
+        if (meetsMinimum(image, id, partition, others)) {
             if (partition.inSyncReplicas().contains(demoted)
                     && relief.leaving().size() < MetadataLimits.ISR_CHANGES_PER_COMMAND_MAX) {
                 relief.leaving().add(leave(image, id, partition, demoted));
@@ -213,6 +216,23 @@ public final class LateReplicas {
                         relief.handover().partitionEpochs().put(id, partition.partitionEpoch());
                     });
         }
+    }
+
+    /// Returns the in-sync replicas that can replace the demoted one. Those that are about to leave count only if the
+    /// demoted one has a broken link to a replica that stays, because it could not replace them then.
+    private List<BrokerId> substitutes(
+            MetadataImage image, TopicPartition id, PartitionImage partition, BrokerId demoted) {
+        var others = inSyncBeside(partition, demoted);
+        var staying = others.stream()
+                .filter(other ->
+                        image.broker(other).filter(BrokerImage::draining).isEmpty())
+                .filter(other -> Stream.ofNullable(reports.get(other)).allMatch(report -> report.meetsDeadlines(id)))
+                .toList();
+        return staying.size() < others.size()
+                        && staying.stream()
+                                .noneMatch(other -> links.isSuspect(demoted, other) || links.isSuspect(other, demoted))
+                ? staying
+                : others;
     }
 
     public Optional<Demotion> demotion() {
@@ -230,7 +250,8 @@ public final class LateReplicas {
                 && (!links.isUnreachable(replica)
                         || image.partition(id)
                                 .filter(partition -> partition.replicas().contains(demoted))
-                                .filter(partition -> !isSpare(image, id, partition, demoted))
+                                .filter(partition ->
+                                        !meetsMinimum(image, id, partition, substitutes(image, id, partition, demoted)))
                                 .isEmpty());
     }
 
@@ -299,18 +320,19 @@ public final class LateReplicas {
                         .isPresent());
     }
 
-    /// Whether `min.insync.replicas` are in sync without this broker's replica.
-    private static boolean isSpare(MetadataImage image, TopicPartition id, PartitionImage partition, BrokerId broker) {
-        int minimum = image.minInSync(image.topic(id.topicId()).orElseThrow(), partition);
-        long others = partition.inSyncReplicas().stream()
+    private static boolean meetsMinimum(
+            MetadataImage image, TopicPartition id, PartitionImage partition, List<BrokerId> inSync) {
+        return inSync.size() >= image.minInSync(image.topic(id.topicId()).orElseThrow(), partition);
+    }
+
+    private static List<BrokerId> inSyncBeside(PartitionImage partition, BrokerId broker) {
+        return partition.inSyncReplicas().stream()
                 .filter(other -> !other.equals(broker))
-                .count();
-        return others >= minimum;
+                .toList();
     }
 
     private static IsrChange leave(MetadataImage image, TopicPartition id, PartitionImage partition, BrokerId broker) {
-        var others = partition.inSyncReplicas().stream()
-                .filter(other -> !other.equals(broker))
+        var others = inSyncBeside(partition, broker).stream()
                 .flatMap(other -> image.broker(other).stream())
                 .map(other -> new IsrChange.Member(other.id(), other.epoch()))
                 .toList();

@@ -51,6 +51,7 @@ class DemotionTest {
 
     private final Map<List<Integer>, Long> waitingSince = new HashMap<>();
     private final Map<List<Integer>, Long> usual = new HashMap<>();
+    private final Map<Integer, List<DiskDelay>> disks = new HashMap<>();
     private final Set<Integer> silent = new HashSet<>();
     private final Set<Integer> withoutReports = new HashSet<>();
     /// Each broker that was demoted, or 0 when a demotion ended.
@@ -135,7 +136,7 @@ class DemotionTest {
         if (!withoutReports.contains(from)) {
             late.heardLinks(image(), nowMillis, id, epoch(from), from == controller, new LinkReport(delays, told));
         }
-        assertEquals(List.of(), late.heard(image(), nowMillis, id, epoch(from), List.of()));
+        assertEquals(List.of(), late.heard(image(), nowMillis, id, epoch(from), disks.getOrDefault(from, List.of())));
         told = late.demotion();
     }
 
@@ -282,6 +283,85 @@ class DemotionTest {
         run(100);
 
         assertEquals(Set.of(), barred(2));
+    }
+
+    @Test
+    void theDemotedBrokerMayJoinAgainWhileAnotherDiskIsLate() {
+        cluster(3);
+        var id = partition(2, 1, 2, 3);
+        cutCalls(1, 2);
+        run(DEMOTED_MILLIS_MAX);
+        waitingSince.clear();
+
+        disks.put(3, List.of(new DiskDelay(DiskDelay.State.LATE, 5_000, List.of(id))));
+        run(2 * BEAT_MILLIS);
+
+        assertEquals(List.of(2), history);
+        assertEquals(Set.of(), barred(2));
+    }
+
+    @Test
+    void theMinimumIsNotLeftToADrainingBroker() {
+        cluster(3);
+        var id = partition(1, 3, 2);
+        apply(Commands.drain(3, epoch(3)));
+        assertEquals("2 leads [3, 2]", roles(id));
+        cutCalls(1, 2);
+
+        run(DEMOTED_MILLIS_MAX);
+
+        assertEquals(List.of(2), history);
+        assertEquals("2 leads [3, 2]", roles(id));
+        assertEquals(Set.of(), barred(2));
+    }
+
+    @Test
+    void aDrainingBrokerMeetsTheMinimumIfTheLinkBetweenTheOthersIsBroken() {
+        cluster(3);
+        controller = 1;
+        var id = partition(2, 2, 3, 1);
+        apply(Commands.drain(3, epoch(3)));
+        cut(1, 2);
+
+        run(DEMOTED_MILLIS_MAX);
+
+        assertEquals("1 leads [3, 1]", roles(id));
+        assertEquals(Set.of(id), barred(2));
+    }
+
+    @Test
+    void theDemotedBrokerMayJoinAgainToSucceedADrainingOne() {
+        cluster(3);
+        var id = partition(1, 3, 2);
+        cutCalls(1, 2);
+        run(DEMOTED_MILLIS_MAX);
+        assertEquals(Set.of(id), barred(2));
+
+        apply(Commands.drain(3, epoch(3)));
+        run(100);
+
+        assertEquals(Set.of(), barred(2));
+    }
+
+    /// Its connections recover one by one, so its first reports still have waits from the time of its absence.
+    @ParameterizedTest
+    @CsvSource({"true, 1500, 0", "false, 1500, 0", "true, 3600, 3"})
+    void onlyTheWaitsAfterABrokersReturnCount(boolean fenced, long stuckMillis, int demoted) {
+        cluster(3);
+        silent.add(2);
+        waitingSince.put(List.of(2, 3), nowMillis);
+        run(2_800);
+        if (fenced) {
+            apply(Commands.fence(2, epoch(2)));
+            silent.clear();
+            run(20_000);
+            apply(Commands.unfence(2, epoch(2)));
+        }
+        silent.clear();
+
+        run(stuckMillis);
+
+        assertEquals(demoted, demoted());
     }
 
     @Test

@@ -18,6 +18,7 @@ import io.weirlog.metadata.controller.LinkDelay;
 import io.weirlog.metadata.controller.LinkReport;
 import io.weirlog.metadata.controller.LinkTimes;
 import io.weirlog.metadata.core.Feature;
+import io.weirlog.metadata.image.BrokerImage;
 import io.weirlog.metadata.image.Endpoint;
 import io.weirlog.scheduler.Scheduler;
 import io.weirlog.server.ListenerNames;
@@ -33,6 +34,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /// Probes the other brokers in service as [LinkWatch] decides, and answers their probes. Both run on network threads,
 /// over the connections of the heartbeats, so they never wait behind the work of clients. Thread-safe.
@@ -50,6 +52,9 @@ public final class BrokerLinks implements MetadataListener, AutoCloseable {
     private final ScheduledFuture<?> ticks;
     /// Guarded by this object.
     private final LinkWatch watch = new LinkWatch(nowMillis());
+
+    /// Whether this broker was unfenced after the last tick.
+    private final AtomicBoolean returned = new AtomicBoolean();
 
     private volatile MetadataImage image = MetadataImage.EMPTY;
     private volatile Optional<Demotion> demotion = Optional.empty();
@@ -75,7 +80,15 @@ public final class BrokerLinks implements MetadataListener, AutoCloseable {
 
     @Override
     public void onSnapshot(MetadataImage newest) {
+        boolean wasFenced = isFenced(image);
         image = newest;
+        if (wasFenced && !isFenced(newest)) {
+            returned.set(true);
+        }
+    }
+
+    private boolean isFenced(MetadataImage known) {
+        return known.broker(identity.nodeId()).filter(BrokerImage::fenced).isPresent();
     }
 
     public ServerServiceDefinition definition() {
@@ -96,9 +109,11 @@ public final class BrokerLinks implements MetadataListener, AutoCloseable {
     private void tick() {
         var known = image;
         var others = others(known);
+        List<BrokerId> stuck;
         List<LinkWatch.Probe> due;
         boolean isUnreachable;
         synchronized (this) {
+            stuck = returned.getAndSet(false) ? watch.abandon(nowMillis(), times.suspectMillis()) : List.of();
             due = watch.tick(nowMillis(), others);
             isUnreachable = watch.isUnreachable(nowMillis(), times.freshMillis());
         }
@@ -106,6 +121,8 @@ public final class BrokerLinks implements MetadataListener, AutoCloseable {
             nextAlarmMillis = nowMillis() + times.freshMillis();
             unreachable.run();
         }
+        // After an outage of this node, TCP's backoff may keep its old connections silent for many more seconds.
+        stuck.forEach(broker -> address(known, broker).ifPresent(connections::connectAnew));
         due.forEach(probe -> send(probe, address(known, probe.to()).orElseThrow()));
     }
 

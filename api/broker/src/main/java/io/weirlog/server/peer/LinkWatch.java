@@ -143,6 +143,15 @@ final class LinkWatch {
         return Optional.ofNullable(links.get(broker));
     }
 
+    /// Forgets the links that have waited this long, so that the next tick probes them anew. Returns their brokers.
+    List<BrokerId> abandon(long nowMillis, long waitMillis) {
+        var stuck = links.keySet().stream()
+                .filter(broker -> waitMillis(nowMillis, broker) >= waitMillis)
+                .toList();
+        stuck.forEach(links::remove);
+        return stuck;
+    }
+
     /// Records a probe of another broker.
     void calledBy(long nowMillis, BrokerId broker) {
         link(broker).ifPresent(link -> link.calledMillis = ownMillis(nowMillis));

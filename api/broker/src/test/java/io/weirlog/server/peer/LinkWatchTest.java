@@ -132,6 +132,19 @@ class LinkWatchTest {
     }
 
     @Test
+    void anAbandonedLinkIsProbedAnewThoughItsProbeIsStuck() {
+        run(3_000, _ -> false);
+        assertEquals(List.of(), watch.abandon(nowMillis, 4_000));
+        assertEquals(List.of(OTHER), watch.abandon(nowMillis, 2_000));
+        run(300, _ -> false);
+        watch.failed(inFlight.removeFirst(), "no answer");
+
+        assertEquals(2, sent);
+        assertEquals(200, delay().waitMillis());
+        assertEquals(Optional.empty(), watch.error(OTHER));
+    }
+
+    @Test
     void manyBrokersShareAHundredProbesASecond() {
         IntStream.rangeClosed(2, 101).forEach(id -> others.put(new BrokerId(id), EPOCH));
         run(10_000, _ -> true);
