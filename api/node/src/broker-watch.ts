@@ -121,6 +121,9 @@ export class BrokerWatch {
     const inUse = this.client.inUse();
     const taken = new Set([...inUse, ...watches.map(({ connection }) => connection)].map(({ address }) => address));
     const known = this.client.addresses(verdict.brokers.map(({ address }) => address));
+    // More connections would multiply the work of a broker that is only slow with its handshakes or logins.
+    const opening = new Set(watches.filter(({ key, connection, last }) =>
+      !last && (connection.isSpare || !(connection.answered || this.#pauses.has(key)))).map(({ connection }) => connection.address));
     const start = Math.floor(this.#turn * known.length);
     return [
       ...inUse.filter((one) => !watches.some(({ connection }) => connection === one) && !isWatched([...one.seen]))
@@ -128,7 +131,7 @@ export class BrokerWatch {
       ...[...known.slice(start), ...known.slice(0, start)]
         .filter((address) => !taken.has(address) && !isWatched(verdict.at(address)))
         .map((address) => ({ key: address, address })),
-      ...known.filter((address) => taken.has(address) && verdict.at(address).length !== 1)
+      ...known.filter((address) => taken.has(address) && !opening.has(address) && verdict.at(address).length !== 1)
         .map((address) => ({ key: `another at ${address}`, address, atBalancer: true })),
     ].filter(({ address }) => !verdict.isFencedAt(address));
   }
@@ -167,7 +170,12 @@ export class BrokerWatch {
     this.verdict = new Verdict(this.#messages);
     if (this.verdict.isNewsAfter(before)) this.#pauses.clear();
     this.client.judged(before, byMessage);
-    this.#update();
+    // Behind a proxy, other calls keep the connection of such a watch open.
+    const stale = [...this.#watches].find(({ last }) =>
+      last && this.verdict.fenced.has(last.brokerId) && !before.fenced.has(last.brokerId));
+    if (!stale) return this.#update();
+    this.#giveUp(stale);
+    this.#judge(false);
   }
 
   #giveUp(watch: Watch, refused = false): void {

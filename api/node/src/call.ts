@@ -3,20 +3,18 @@ import { failure, type WeirlogError } from './errors';
 /** A call that is open for this long may wait for a broker that hangs. */
 export const SLOW_MS = 1000;
 /** A shunned broker gets this long for an answer, before the client asks another. */
-export const MOVE_MS = 2000;
-
-/** The reason is transient and does not make the client avoid the address. */
-export const moved = (address: string) =>
-  failure('OVERLOADED', `the broker at ${address} is slow or cut off, so the client uses another: try again`);
+const MOVE_MS = 2000;
 
 /** One of the program's calls or streams, from before its connection is ready. */
 export class Call {
   readonly began = performance.now();
   /** The broker that serves it, once that has answered. */
   at?: number;
-  /** Moves the call to another broker. A call that must stay has none. */
-  onShunned?: () => void;
+  /** The client has ended the call because its broker is shunned. */
+  wasMoved = false;
   readonly #life = new AbortController();
+
+  constructor(private mayMove = false) {}
 
   get signal(): AbortSignal {
     return this.#life.signal;
@@ -24,6 +22,16 @@ export class Call {
 
   end(error: WeirlogError): void {
     this.#life.abort(error);
+  }
+
+  /** Ends the call unless it must stay. The reason is transient, and does not make the client avoid the address. */
+  move(address: string): void {
+    if (!this.mayMove) return;
+    this.mayMove = false;
+    this.atAge(MOVE_MS, () => {
+      this.wasMoved = true;
+      this.end(failure('OVERLOADED', `the broker at ${address} is slow or cut off, so the client uses another`));
+    });
   }
 
   /** Runs an action at once if the call is old enough, and otherwise when it would be. */

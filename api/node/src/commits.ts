@@ -1,4 +1,3 @@
-import { MOVE_MS } from './call';
 import type { ConsumeCall } from './consume-stream';
 import type { Committed } from './contract';
 import type { WeirlogError } from './errors';
@@ -10,7 +9,6 @@ import { within } from './waiting';
 export class Commits {
   readonly #waiting = new Map<number, (error?: WeirlogError) => void>();
   #lastId = 0;
-  #hurried = false;
 
   constructor(private readonly call: ConsumeCall) {
     void call.ended.then((error) => this.#waiting.forEach((answer) => answer(error)));
@@ -27,7 +25,6 @@ export class Commits {
     const answer = new Promise<WeirlogError | undefined>((resolve) => this.#waiting.set(commitId, resolve));
     for (const reading of due) reading.committed = undefined;
     this.call.send({ commit: { commitId, positions } });
-    if (this.#hurried) this.#limit(commitId);
     const error = await within(answer, timeoutMs, 'the commit').finally(() => this.#waiting.delete(commitId));
     if (error) throw error;
     due.forEach((reading, at) => {
@@ -37,17 +34,7 @@ export class Commits {
     });
   }
 
-  /** Makes a late answer move the stream, because a shunned broker may not reach the coordinator. */
-  hurry(): void {
-    this.#hurried = true;
-    for (const commitId of this.#waiting.keys()) this.#limit(commitId);
-  }
-
   answered({ commitId, problem }: Committed): void {
     this.#waiting.get(commitId)?.(problem ? fromProblem(problem) : undefined);
-  }
-
-  #limit(commitId: number): void {
-    setTimeout(() => this.#waiting.has(commitId) && this.call.move(), MOVE_MS).unref();
   }
 }

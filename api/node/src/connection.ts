@@ -1,6 +1,6 @@
 import * as grpc from '@grpc/grpc-js';
 import type { Addresses, ClusterName } from './addresses';
-import { Call, MOVE_MS, moved, SLOW_MS } from './call';
+import { Call, SLOW_MS } from './call';
 import { Channel, CONNECT_MS } from './channel';
 import type { WatchBrokersResponse } from './contract';
 import { currentToken } from './credentials';
@@ -141,19 +141,15 @@ export class Connection {
 
   moveCalls(verdict: Verdict): void {
     for (const call of this.#calls) {
-      const { onShunned, at } = call;
-      const ids = at === undefined ? [...this.seen] : [at];
-      if (ids.length === 0 || !ids.every((id) => verdict.shunned.has(id))) continue;
-      call.onShunned = undefined;
-      onShunned?.();
+      const ids = call.at === undefined ? [...this.seen] : [call.at];
+      if (ids.length > 0 && ids.every((id) => verdict.shunned.has(id))) call.move(this.address);
     }
   }
 
   /** Returns a new call, and the function for its end. */
   #begin({ pinned }: Limits): [Call, () => void] {
     const { life } = this.#owner;
-    const call = new Call();
-    if (!pinned) call.onShunned = () => call.atAge(MOVE_MS, () => call.end(moved(this.address)));
+    const call = new Call(!pinned);
     const forget = onAbort(life, () => call.end(asFailure(life.reason)));
     this.#calls.add(call);
     this.#channel?.holdProcess(true);

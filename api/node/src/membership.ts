@@ -14,7 +14,7 @@ import { fromMillis, toMillis } from './wire';
 interface Dropped {
   place: TopicPartition;
   end: number;
-  /** The program had the chance to commit in `onRevoked`. */
+  /** The program had the chance to commit in `onRevoked`, or the client itself has left a shunned broker. */
   orderly: boolean;
 }
 
@@ -44,8 +44,6 @@ export class Membership {
   /** The dropped records by partition, until the program has heard of them. */
   readonly #dropped = new Map<string, Dropped>();
   #listenersRunning = 0;
-  /** The stream's broker is shunned. */
-  #moving = false;
   #leaving = false;
 
   constructor(
@@ -55,7 +53,7 @@ export class Membership {
   ) {}
 
   get hasChanges(): boolean {
-    return this.#moving || this.#changes.length > 0;
+    return this.#changes.length > 0;
   }
 
   get inListener(): boolean {
@@ -78,13 +76,6 @@ export class Membership {
     this.#memberId = memberId;
     this.#memberEpoch = 0;
     this.#changes = [];
-    this.#moving = false;
-  }
-
-  /** Makes the next {@link step} commit, and continue at another broker. */
-  move(): void {
-    this.#moving = true;
-    this.#commits?.hurry();
   }
 
   receive(message: ConsumeResponse): void {
@@ -95,10 +86,6 @@ export class Membership {
 
   /** Handles the oldest change. */
   async step(routes: Routes): Promise<void> {
-    if (this.#moving) {
-      this.#moving = false;
-      return this.#release(this.assignment.readings, false).finally(() => routes.call.move());
-    }
     const { assigned, revoking, draining, sources } = this.#changes.shift()!;
     for (const { assignment, address } of sources?.partitions ?? []) {
       const reading = this.#numbered.get(assignment);
@@ -119,7 +106,7 @@ export class Membership {
 
   /** Gives up partitions whose offsets can no longer be committed. */
   async lose(readings = this.assignment.readings): Promise<void> {
-    this.#drop(readings, { orderly: false, moved: false });
+    this.#drop(readings, { orderly: this.#routes?.call.wasMoved === true, moved: false });
     await this.reportLost(readings);
   }
 
@@ -130,7 +117,11 @@ export class Membership {
   /** Commits the processed records. Reports once if others were dropped, and have not been read again. */
   async commit(): Promise<void> {
     const missed = this.#takeDropped().filter(({ place, end }) => (this.assignment.get(place)?.processed ?? 0) < end);
-    await this.#commits?.send(this.assignment.readings, this.cluster.timeoutMs);
+    const call = this.#routes?.call;
+    await this.#commits?.send(this.assignment.readings, this.cluster.timeoutMs).catch((error) => {
+      if (!call?.wasMoved) throw error;
+      this.cluster.warn(`group ${this.settings.group} may get the records of a commit again`, error);
+    });
     if (missed.length === 0) return;
     // Rebalances and restarts are routine, and a program with automatic commits expects repetitions.
     if (!this.settings.autoCommit && missed.some(({ orderly }) => !orderly)) throw notOwned(missed);

@@ -1,5 +1,5 @@
 import type { ClientDuplexStream, StatusObject } from '@grpc/grpc-js';
-import { type Call, moved } from './call';
+import type { Call } from './call';
 import type { Connection } from './connection';
 import { asFailure, failure, type WeirlogError } from './errors';
 import { Condition, onAbort, within } from './waiting';
@@ -44,6 +44,10 @@ export class Stream<M extends Method> {
     return this.#error;
   }
 
+  get wasMoved(): boolean {
+    return this.entry.wasMoved;
+  }
+
   send(request: Request<M>): void {
     if (!this.#error && this.#call.writable) this.#call.write(request);
   }
@@ -62,16 +66,6 @@ export class Stream<M extends Method> {
   listen(listener: (message: Response<M>) => void): void {
     this.#listener = listener;
     this.#unread.splice(0).forEach(listener);
-  }
-
-  /** Replaces the reaction to a shunned broker, which is to {@link move} the stream. */
-  onShunned(action: () => void): void {
-    this.entry.onShunned = action;
-  }
-
-  /** Ends the stream, so that its owner opens one at another broker. */
-  move(): void {
-    this.cancel(moved(this.connection.address));
   }
 
   /** Ends the requests, and gives the broker a moment to act on them. */

@@ -140,12 +140,6 @@ export class Subscription {
     const routes = (this.#routes = new Routes(cluster, settings, call, answer.initial?.brokerId, this.changed));
     this.#stall = undefined;
     membership?.joined(routes, answer.initial?.memberId ?? '');
-    if (membership) {
-      call.onShunned(() => {
-        membership.move();
-        this.changed.notify();
-      });
-    }
     for (const reading of assignment.readings) routes.add(reading);
     call.listen((message) => {
       membership?.receive(message);

@@ -122,7 +122,7 @@ describe('a cluster that judges its brokers', { concurrency: true }, () => {
       ]);
     });
 
-    judged(`a member and a worker leave a demoted broker ${how} in order`, async ({ cluster, open }) => {
+    judged(`a member and a worker leave a demoted broker ${how}`, async ({ cluster, open }) => {
       const client = open(balanced);
       const changes = [];
       const listeners = { onRevoked: () => changes.push('revoked'), onLost: () => changes.push('lost') };
@@ -132,20 +132,26 @@ describe('a cluster that judges its brokers', { concurrency: true }, () => {
       for (let count = 0; count < 2;) count += (await member.poll()).length;
       await eventually(() => cluster.workers.length === 1);
       cluster.judge({ demoted: [0] });
-      while (!homes(cluster).some((id) => id > 0) || cluster.workers.at(-1).id === 0) await member.poll({ waitMs: 5 });
-      assert.deepEqual([changes, cluster.committed.nextOffset], [['revoked'], 2]);
+      while (homes(cluster).includes(0) || homes(cluster).length === 0 || cluster.workers.at(-1).id === 0) await member.poll({ waitMs: 5 });
+      assert.deepEqual([changes, [...cluster.streams].find(({ initial }) => initial.group).initial.group.memberId], [['lost'], 'm']);
       await client.producer().send('t', { value: 'v' });
       assert.equal(cluster.appendedAt[0] === 0, !balanced, 'the leader still gets its records');
     });
   }
 
-  judged('a member leaves a demoted broker that cannot commit', async ({ cluster, open }) => {
-    cluster.change({ log: [0], mute: 0 });
-    const member = open(false).consumer('t', { group: 'g' });
-    await member.poll({ waitMs: 60_000 });
-    cluster.judge({ demoted: [0] });
-    while (!homes(cluster).some((id) => id > 0)) await member.poll({ waitMs: 5 });
-  });
+  for (const when of ['during', 'after']) {
+    judged(`a commit ${when} the move from a demoted broker only warns`, async ({ cluster, open, warnings }) => {
+      cluster.change({ log: [0], mute: 0 });
+      const member = open(false).consumer('t', { group: 'g', autoCommit: false });
+      await member.poll({ waitMs: 60_000 });
+      const committed = when === 'during' && member.commit();
+      cluster.judge({ demoted: [0], log: [] });
+      await committed;
+      while (!homes(cluster).some((id) => id > 0)) await member.poll({ waitMs: 5 });
+      await member.commit();
+      assert.equal(warnings.length, 1);
+    });
+  }
 
   judged('a broker is used again as soon as it returns', async ({ cluster, open, warnings }) => {
     const client = open(false);

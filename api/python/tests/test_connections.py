@@ -1,5 +1,6 @@
 """Which cluster a client reaches, by which route, and with which credentials."""
 
+import itertools
 import os
 import shutil
 import socket
@@ -72,7 +73,7 @@ class TokenTest(FakeBrokerTest):
         token = Mock(return_value="good")
         with self.client(token=token).producer() as producer:
             producer.send("t", "a").result()
-            token.side_effect = [OSError(), SystemExit(), None, "", "good"]
+            token.side_effect = itertools.chain([OSError(), SystemExit(), None, ""], itertools.repeat("good"))
             producer.send("t", "b")
         self.assertEqual(["a", "b"], self.broker.values)
 

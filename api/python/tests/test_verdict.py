@@ -5,6 +5,7 @@ import queue
 import unittest
 from collections.abc import Collection
 from concurrent.futures import ThreadPoolExecutor
+from time import monotonic
 from typing import Any
 from unittest.mock import patch
 
@@ -111,7 +112,9 @@ class VerdictTest(unittest.TestCase):
     def test_a_first_call_finds_its_way_past_a_frozen_broker_behind_a_balancer(self) -> None:
         self.cluster.freeze(0)
         client = self.client(self.cluster.balancer.address, bootstrap_only=True)
+        began = monotonic()
         self.assertEqual(0, self.threads.submit(client.append, "t", 0, ["a"]).result(DEADLINE).offset)
+        self.assertGreaterEqual(monotonic() - began, 3, "a slow handshake must not cause more connections")
 
     def test_a_member_and_a_worker_leave_a_demoted_broker_that_still_gets_what_it_leads(self) -> None:
         self.enterContext(patch("weirlog._call.MOVE_SECONDS", 0.1))
@@ -122,20 +125,48 @@ class VerdictTest(unittest.TestCase):
         )
         self.threads.submit(client.work, "q", print)
         until(lambda: "Take" in self.first.calls and member.poll(0.01))
-        self.enterContext(patch("weirlog._streams.MOVE_SECONDS", 600))
         self.cluster.judge(0, demoted=True)
-        until(lambda: not member.poll(0.01) and any(node.reader.initials for node in self.others))
+        until(lambda: member.poll(0.01) is not None and changes and any(node.reader.initials for node in self.others))
         until(lambda: any("Take" in node.calls for node in self.others))
         client.producer().send("t", "a").result(DEADLINE)
-        self.assertEqual((["revoked"], 3, ["a"]), (changes, self.cluster.log.committed.next_offset, self.first.values))
+        members = [one.group.member_id for node in self.others for one in node.reader.initials if one.HasField("group")]
+        self.assertEqual((["lost"], ["m"], ["a"]), (changes, members, self.first.values))
 
-    def test_a_member_leaves_a_demoted_broker_that_cannot_commit(self) -> None:
-        self.enterContext(patch("weirlog._streams.MOVE_SECONDS", 0.1))
+    def test_a_commit_that_meets_the_move_from_a_demoted_broker_only_warns(self) -> None:
+        self.enterContext(patch("weirlog._call.MOVE_SECONDS", 0.1))
         self.first.answers_commits = False
-        member = self.client().consumer("t", group="g")
-        self.assertTrue(member.poll(DEADLINE))
-        self.cluster.judge(0, demoted=True)
-        until(lambda: member.poll(0.01) is not None and any(node.reader.initials for node in self.others))
+        for during in (True, False):
+            self.cluster.judge(0)
+            self.cluster.log.committed.Clear()
+            for node in self.others:
+                node.reader.initials.clear()
+            client = self.client()
+            member = client.consumer("t", group="g", auto_commit=False)
+            self.assertTrue(member.poll(DEADLINE))
+            with self.assertLogs("weirlog", "WARNING") as logs:
+                committed = self.threads.submit(member.commit) if during else None
+                until(lambda during=during: not during or self.cluster.log.committed.next_offset)
+                self.cluster.judge(0, demoted=True)
+                until(lambda: any(node.reader.initials for node in self.others))
+                if committed:
+                    committed.result(DEADLINE)
+                member.commit()
+            self.assertEqual(1, len(logs.output), logs.output)
+            self.assertRaises(weirlog.PartitionLostError, client.write, {"t": ["a"]}, commit=member)
+            client.close(0)
+
+    def test_the_word_of_a_broker_ends_with_a_timeout_there(self) -> None:
+        self.first.hold("Take")
+        client = self.client()
+        self.threads.submit(client.work, "q", print)
+        until(lambda: len(self.watched()) == 2)
+        self.cluster.judge(1, fenced=True)
+        self.cluster.judge(2, fenced=True)
+        until(lambda: not any(client._session.cluster.usable(node.front.address) for node in self.others))
+        self.first.front.running.clear()
+        self.cluster.judge(1)
+        self.enterContext(patch("weirlog._cluster._ATTEMPT_SECONDS", 0.5))
+        self.assertTrue(self.threads.submit(client.write, {"t": ["a"]}).result(DEADLINE))
 
     def test_two_brokers_are_watched_unnoticed_while_a_call_is_slow(self) -> None:
         self.enterContext(patch("weirlog._watch._IDLE_SECONDS", 0.2))

@@ -12,24 +12,17 @@ SLOW_SECONDS = 1.0
 MOVE_SECONDS = 2.0
 
 
-def moved(address: str) -> Failure:
-    """The reason is transient and does not make the client avoid the address."""
-    message = f"the broker at {address} is slow or cut off, so the client uses another: try again"
-    return Failure("OVERLOADED", message, uncertain=True)
-
-
 class Call:
     """A call or a stream. The function `end` makes it fail at once."""
 
-    def __init__(self, end: Callable[[Failure], object], address: str, *, pinned: bool) -> None:
+    def __init__(self, end: Callable[[Failure], object], *, pinned: bool) -> None:
         self._end: Callable[[Failure], object] | None = end
         self.began = monotonic()
         # The broker that serves it, once that has answered.
         self.at: int | None = None
-        # This function moves the call to another broker. A call that must stay has none.
-        self.on_shunned: Callable[[], object] | None = None
-        if not pinned:
-            self.on_shunned = lambda: self._at_age(MOVE_SECONDS, lambda: self.end(moved(address)))
+        # A pinned call stays at a shunned broker.
+        self.pinned = pinned
+        self.was_moved = False
 
     def end(self, failure: Failure) -> None:
         if self._end:
@@ -37,7 +30,7 @@ class Call:
 
     def ended(self) -> None:
         """Breaks the reference cycles, which would keep gRPC's objects until a garbage collection."""
-        self._end = self.on_shunned = None
+        self._end = None
 
     def on_fenced(self, broker: int, route: str, is_only_peer: bool) -> None:
         """A call that another broker may be serving gets the time for a usual answer."""
@@ -48,6 +41,18 @@ class Call:
                 self.end(Failure("UNAVAILABLE", message, uncertain=True))
 
         self._at_age(0 if is_only_peer or self.at == broker else SLOW_SECONDS, end)
+
+    def on_shunned(self, address: str) -> None:
+        """The reason is transient and does not make the client avoid the address."""
+
+        def move() -> None:
+            self.was_moved = True
+            message = f"the broker at {address} is slow or cut off, so the client uses another: try again"
+            self.end(Failure("OVERLOADED", message, uncertain=True))
+
+        if not self.pinned:
+            self.pinned = True
+            self._at_age(MOVE_SECONDS, move)
 
     def _at_age(self, seconds: float, action: Callable[[], object]) -> None:
         asyncio.get_running_loop().call_later(self.began + seconds - monotonic(), action)

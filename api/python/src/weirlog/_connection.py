@@ -37,7 +37,7 @@ class Stream(Generic[R]):
 
     def __init__(self, method: grpc.StreamStreamMultiCallable, connection: "Connection", headers: Headers) -> None:
         self.connection = connection
-        self.entry = entry = Call(self._fail, connection.address, pinned=False)
+        self.entry = entry = Call(self._fail, pinned=False)
         self._route, self._transport = connection.route, connection.transport
         self._outbox: queue.SimpleQueue[bytes | None] = queue.SimpleQueue()
         self._inbox: asyncio.Queue[R | Failure] = asyncio.Queue()
@@ -151,7 +151,7 @@ class Connection:
         ends: asyncio.Queue[Failure | None] = asyncio.Queue()
         call.add_callback(self.transport.note_thread)
         call.add_done_callback(from_any_thread(lambda _: ends.put_nowait(None)))
-        entry, failure = self._begin(Call(ends.put_nowait, self.address, pinned=pinned)), None
+        entry, failure = self._begin(Call(ends.put_nowait, pinned=pinned)), None
         try:
             failure = await ends.get()
             if not failure and call.code() != grpc.StatusCode.OK:
@@ -191,6 +191,10 @@ class Connection:
             # The channel connects again by itself, perhaps to another broker.
             self.seen = {one.at for one in (*self._calls, *self._watches) if one.at is not None}
             self.answered = bool(self.seen)
+        elif failure and failure.reason == "DEADLINE_EXCEEDED":
+            # The last word of a broker that hangs must not keep the client from one that has returned.
+            for watch in list(self._watches):
+                watch.end(failure)
         if self.retired:
             self.retire()
 
@@ -215,9 +219,8 @@ class Connection:
     def move_calls(self, shunned: set[int]) -> None:
         for call in list(self._calls):
             brokers = self.seen if call.at is None else {call.at}
-            if brokers and brokers <= shunned and (move := call.on_shunned):
-                call.on_shunned = None
-                move()
+            if brokers and brokers <= shunned:
+                call.on_shunned(self.address)
 
     def retire(self) -> None:
         """Closes the channel after its last call. Behind a load balancer the others outlive one that has failed."""

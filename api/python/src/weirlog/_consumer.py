@@ -188,7 +188,7 @@ class ConsumerCore:
 
     async def _commit(self) -> None:
         with self._lock:
-            commit_id = self.reading.commit(self.reading.uncommitted())
+            commit_id = self.reading.commit(self.reading.uncommitted(omit_moved=True))
         if commit_id is None:
             return
         answer = self.streams.commits[commit_id] = asyncio.get_running_loop().create_future()

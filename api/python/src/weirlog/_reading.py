@@ -42,7 +42,7 @@ class Reading:
         self._ids = itertools.count(1)
         self._commits: dict[int, Offsets] = {}
         self._unannounced: list[Cursor] = []
-        self._draining = self._left = False
+        self._draining = False
 
     @property
     def at_goals(self) -> bool:
@@ -78,18 +78,22 @@ class Reading:
             self._unannounced = []
             return
         commits = change.kind == "on_revoked" and self._auto_commit
-        if not commits and any(cursor.has_uncommitted_records for cursor in change.cursors):
-            self.forfeited.add(change.kind)
+        if not commits:
+            self.forfeited |= {
+                "moved" if one.moved else change.kind for one in change.cursors if one.has_uncommitted_records
+            }
         if change.kind == "on_revoked":
             self.commit_done()
             self._release(change.cursors)
         gone = set(change.cursors)
         self.visible = [cursor for cursor in self.visible if cursor not in gone]
 
-    def uncommitted(self) -> Offsets:
+    def uncommitted(self, *, omit_moved: bool = False) -> Offsets:
         """Confirms all records that the program has got, and returns the offsets after them."""
         self.prefetch.confirm()
         offsets = {one: one.given for one in self.visible if one.given and one.given != one.committed}
+        if omit_moved:
+            offsets = {cursor: mark for cursor, mark in offsets.items() if not cursor.moved}
         if any(cursor.number is None for cursor in offsets):
             raise lost()
         return offsets
@@ -98,9 +102,14 @@ class Reading:
         """Raises after a loss. A rebalance is routine, so it must not end a program that commits now and then."""
         if "on_lost" in self.forfeited:
             raise lost()
-        if self.forfeited:
+        if "on_revoked" in self.forfeited:
             log.warning("a rebalance took partitions before their records were committed: commit in on_revoked")
-            self.forfeited.clear()
+        moved = [one for one in self.visible if one.moved and one.has_uncommitted_records]
+        if moved or "moved" in self.forfeited:
+            log.warning("the member left a slow broker before its records were committed: they may come again")
+        for cursor in moved:
+            cursor.returned = 0
+        self.forfeited.clear()
 
     def on_loss_reported(self) -> None:
         self.forfeited.clear()
@@ -145,13 +154,7 @@ class Reading:
         ]
         return [change for change in changes if change.cursors and getattr(self._subscription, change.kind)]
 
-    @property
-    def awaits_broker(self) -> bool:
-        """Whether a commit or the stream's end waits for its answer."""
-        return bool(self._commits) or self._left
-
     def leave(self) -> None:
-        self._left = True
         self.commit_done()
         self.routes.main.request(None)
 
@@ -188,13 +191,15 @@ class Reading:
         else:
             self.leave()
 
-    def on_stream_end(self) -> None:
+    def on_stream_end(self, *, moved: bool = False) -> None:
         """A member loses its partitions. Any other consumer continues after the records that the program has got."""
         self.routes.on_main_end()
         self._commits.clear()
         if self._subscription.group:
+            for cursor in self.cursors.values():
+                cursor.moved = moved
             self.cursors.clear()
-        self._draining, self._left, self.changed = False, False, True
+        self._draining, self.changed = False, True
 
     def _assign(self, one: pb.AssignedPartition) -> Cursor:
         if self._subscription.group:

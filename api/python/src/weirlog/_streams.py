@@ -6,7 +6,6 @@ import threading
 from collections.abc import Callable
 from time import monotonic
 
-from ._call import MOVE_SECONDS, moved
 from ._cluster import METADATA_MAX_AGE
 from ._columns import decode_batch
 from ._connection import Stream
@@ -26,7 +25,6 @@ from ._subscription import Subscription
 _COMMIT_SECONDS = 5.0
 _REFRESH_SECONDS = 5.0
 _ROUTE_SECONDS = 0.5
-_MOVE_TICK_SECONDS = 0.1
 
 
 class Streams:
@@ -50,7 +48,6 @@ class Streams:
         # The time of the last batch, or the end of a quota's delay.
         self.progress_at = 0.0
         self._recovery = Recovery(self._cluster, subscription, self._routes, self.lock, self.news.set)
-        self._moving = False
         self._helpers: set[asyncio.Task[None]] = set()
 
     async def run(self) -> None:
@@ -71,13 +68,14 @@ class Streams:
         """Ends all streams. A member joins again, and reads from the group's offsets."""
         with self.lock:
             stream, self.main = self.main, None
-            self.reading.on_stream_end()
+            moved = stream is not None and stream.entry.was_moved
+            self.reading.on_stream_end(moved=moved)
         if stream:
             stream.cancel()
         for helper in self._helpers:
             helper.cancel()
         while self.commits:
-            self.commits.popitem()[1].set_result(lost())
+            self.commits.popitem()[1].set_result(None if moved else lost())
 
     async def _guard(self, work: Callable[[], Work[None]]) -> None:
         try:
@@ -111,7 +109,6 @@ class Streams:
         stream, initial = await self._subscription.open_main(self._cluster, partitions, self.member_id)
         self.main, self.member_id, self.outage = stream, initial.member_id, None
         self._routes.main.send, self.reading.broker_id = stream.send, initial.broker_id
-        self._moving, stream.entry.on_shunned = False, lambda: self.spawn(lambda: self._move(stream))
         self.opened.set()
         self._repeat(_ROUTE_SECONDS, self._update_routes)
         self._repeat(_REFRESH_SECONDS, self._refresh_lag)
@@ -126,24 +123,11 @@ class Streams:
             if not failure.transient:
                 self._cluster.counters.failures += 1
                 raise failure.error() from None
-            if failure.of_broker and self.main and not (self.closed or self._moving):
+            if failure.of_broker and self.main and not self.closed:
                 log.info("the consumer connects again: %s", failure.message)
                 self._cluster.avoid(stream.connection)
         finally:
             self.end()
-
-    async def _move(self, stream: Stream[pb.ConsumeResponse]) -> None:
-        """Leaves a shunned broker like one that stops. It gets little time, since it may not reach the coordinator."""
-        self._moving = True
-        with self.lock:
-            self.reading.on_draining()
-        self.news.set()
-        since = monotonic()
-        while monotonic() - since < MOVE_SECONDS:
-            await asyncio.sleep(_MOVE_TICK_SECONDS)
-            if not self.reading.awaits_broker:
-                since = monotonic()
-        stream.entry.end(moved(stream.connection.address))
 
     def _connect(self, link: Link, first: pb.ExplicitPartition) -> None:
         self._session.runtime.soon(lambda: self.main and self.spawn(lambda: self._read_direct(link, first)))
@@ -151,7 +135,7 @@ class Streams:
     async def _read_direct(self, link: Link, first: pb.ExplicitPartition) -> None:
         try:
             stream, initial = await self._subscription.open_direct(self._cluster, link.address, first)
-            stream.entry.on_shunned = None
+            stream.entry.pinned = True
             try:
                 while not (response := await stream.receive(self._cluster.timeout)).HasField("assigned"):
                     pass

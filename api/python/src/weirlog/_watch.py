@@ -144,6 +144,12 @@ class BrokerWatch:
         others = known[start:] + known[:start]
         found = [_Candidate(one.address) for one in in_use if one not in watching and one.seen not in watched]
         found += [_Candidate(one) for one in others if one not in taken and verdict.at(one) not in watched]
+        # More connections would multiply the work of a broker that is only slow with its handshakes or logins.
+        taken -= {
+            one.connection.address
+            for one in self._silent
+            if one.connection.is_spare or not (one.connection.answered or one.candidate in self._pauses)
+        }
         found += [_Candidate(one, True) for one in known if one in taken and len(verdict.at(one)) != 1]
         return [one for one in found if now >= self._pause(one).until and not verdict.is_fenced_at(one.address)]
 
