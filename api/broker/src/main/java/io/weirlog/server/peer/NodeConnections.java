@@ -109,8 +109,16 @@ public final class NodeConnections implements AutoCloseable {
                 .isPresent();
     }
 
-    /// Returns a channel for one request or stream, whose calls end when the broker is fenced. A node that is not in
-    /// service now is called like any other, because a starting broker is asked for its logs.
+    /// Returns whether this incarnation of the broker has failed. A stopping broker asks for its fencing, and its last
+    /// answers may arrive later than that news.
+    private static boolean hasFailed(BrokerImage broker, MetadataImage image) {
+        return image.broker(broker.id())
+                .filter(now -> (!now.fenced() || now.draining()) && now.epoch().equals(broker.epoch()))
+                .isEmpty();
+    }
+
+    /// Returns a channel for one request or stream, whose calls end when the broker is fenced without a drain. A node
+    /// that is not in service now is called like any other, because a starting broker is asked for its logs.
     public Channel toBroker(BrokerId id, Endpoint address) {
         return toLeader(id, address, () -> true);
     }
@@ -122,7 +130,7 @@ public final class NodeConnections implements AutoCloseable {
     public Channel toLeader(BrokerId id, Endpoint address, BooleanSupplier leads) {
         var serving = metadata.get().broker(id).filter(broker -> !broker.fenced());
         return ClientInterceptors.intercept(channel(address), pending.until(() -> {
-            if (serving.isPresent() && !isInService(serving.get(), metadata.get())) {
+            if (serving.isPresent() && hasFailed(serving.get(), metadata.get())) {
                 return Optional.of("broker " + id + " was fenced");
             }
             if (hasGivenUp(id)) {

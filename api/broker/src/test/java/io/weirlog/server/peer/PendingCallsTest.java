@@ -109,6 +109,20 @@ class PendingCallsTest {
     }
 
     @Test
+    void theLastAnswersOfAStoppingBrokerArrive() throws Exception {
+        var call = call(connections.toBroker(BROKER, address));
+        var asked = Await.next(waiting);
+        var other = call(connections.toBroker(OTHER, address));
+
+        publish(new MetadataEvent.BrokerChanged(brokerImage(BROKER, 1, true).with(true, true)));
+        publish(new MetadataEvent.BrokerChanged(brokerImage(OTHER, 2, true)));
+
+        assertEnds(other, "broker 3 was fenced");
+        answer(asked);
+        assertEquals(AwaitTopicResponse.getDefaultInstance(), call.get());
+    }
+
+    @Test
     void aNewRegistrationEndsTheCallsToTheFormerProcess() throws Exception {
         var call = call(connections.toBroker(BROKER, address));
         Await.next(waiting);
