@@ -336,6 +336,30 @@ class ConnectionTest {
         }
     }
 
+    /// A producer would otherwise repeat an append that has succeeded.
+    @Test
+    void anInterruptionLeavesOneRoundForTheLastAnswers() throws IOException {
+        try (var answered = port.connect();
+                var stuck = port.connect()) {
+            var header = beat(answered);
+            await(() -> asked.size() == 1);
+            beat(stuck);
+            await(() -> asked.size() == 2);
+
+            port.listener.interrupt(_ -> true);
+
+            await(() -> asked.stream().allMatch(one -> one.context.hurry().isDone()));
+            asked.getFirst().answer(Errors.NONE);
+            assertEquals(Errors.NONE, answer(answered, header));
+            assertTrue(answered.isClosed());
+
+            port.listener.interrupt(_ -> true);
+
+            assertTrue(stuck.isClosed());
+            asked.getLast().answer(Errors.NONE);
+        }
+    }
+
     /// None of them keeps others from being served.
     @ParameterizedTest
     @ValueSource(

@@ -63,9 +63,9 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
     /// The node is about to stop: no more requests are taken.
     record Drain() {}
 
-    /// The broker cannot reach other nodes. Only connections that deliver stored records stay open. Acknowledged
-    /// appends
-    /// are no progress, because those with `acks=1` are lost if this leader has been replaced.
+    /// The broker cannot reach other nodes. Only connections that deliver stored records stay open. Appends are no
+    /// progress, because those with `acks=1` are lost if this leader has been replaced. The first event drains the
+    /// connection, so that its client repeats no request that has succeeded, and the next one closes it.
     record Interrupt(LongPredicate stalled) {}
 
     /// @param connected gets the client's id and principal
@@ -320,11 +320,11 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
     @Override
     public void userEventTriggered(ChannelHandlerContext context, Object event) {
         if (event instanceof Drain) {
-            drains = true;
-            inFlight.stop();
-            proceed(context);
-        } else if (event instanceof Interrupt(var stalled)) {
-            if (!inFlight.hasUnsent() && stalled.test(pacing.deliveredNanos())) {
+            drain(context);
+        } else if (event instanceof Interrupt(var stalled) && stalled.test(pacing.deliveredNanos())) {
+            if (!drains) {
+                drain(context);
+            } else if (!inFlight.hasUnsent()) {
                 var _ = context.close();
             }
         } else if (event instanceof SslHandshakeCompletionEvent handshake && handshake.isSuccess()) {
@@ -335,6 +335,12 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
             connected.known(session.client());
         }
         context.fireUserEventTriggered(event);
+    }
+
+    private void drain(ChannelHandlerContext context) {
+        drains = true;
+        inFlight.stop();
+        proceed(context);
     }
 
     @Override
