@@ -38,11 +38,14 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Links between nodes fall silent, while clients still reach every broker.
 @Tag("slow")
 @Timeout(240)
+@EnabledOnOs(value = OS.LINUX, disabledReason = "only Linux has loopback addresses beside 127.0.0.1")
 class BrokenLinkTest {
     private static final String TOPIC = "orders";
 
@@ -85,6 +88,8 @@ class BrokenLinkTest {
         assertEquals(2, reader.next(ConsumeResponse::hasBatch).getBatch().getNextOffset());
 
         // The broker can no longer forward requests for a partition that no other broker can lead.
+        // The silenced node hands the quorum over, and its successor must not hear the fenced broker.
+        links.cutFromControllers(cut);
         links.silenceBroker(active);
 
         assertEquals(
