@@ -83,6 +83,9 @@ final class ChaosRun {
                     Thread.sleep(lead);
                     var kind = fault.label() + (both ? ", with an operation" : "");
                     var episode = new Episode(Span.Type.FAULT, kind, step.length(), this::now);
+                    if (fault.isTolerated() && !both) {
+                        episode.demandProgress();
+                    }
                     return record(episode.run(() -> new Faults(stage, episode, faultRandom).inject(fault)));
                 }));
         step.operation()

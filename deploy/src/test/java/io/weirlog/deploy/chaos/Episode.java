@@ -13,6 +13,7 @@ final class Episode {
     private String target = "the cluster";
     private long startMillis;
     private long degradedMillis;
+    private long servedMillis;
 
     Episode(Span.Type type, String kind, Duration length, LongSupplier clock) {
         this.type = type;
@@ -24,6 +25,11 @@ final class Episode {
 
     Duration length() {
         return length;
+    }
+
+    /// Makes the judge demand progress while the fault lasts.
+    void demandProgress() {
+        servedMillis = length.toMillis();
     }
 
     /// Marks the start, which may follow a wait for the target.
@@ -54,6 +60,6 @@ final class Episode {
         } catch (Exception | AssertionError e) {
             failure = e.toString();
         }
-        return new Span(type, kind, target, startMillis, clock.getAsLong(), degradedMillis, failure);
+        return new Span(type, kind, target, startMillis, clock.getAsLong(), degradedMillis, servedMillis, failure);
     }
 }

@@ -8,7 +8,9 @@ enum Fault implements Kind {
     KILL,
     KILL_OF_ALL,
     PAUSE,
+    SLOW_NODE,
     ISOLATION,
+    CUT_LINK,
     PARTITION,
     ONE_WAY_PARTITION,
     FLAPPING_NETWORK,
@@ -29,13 +31,24 @@ enum Fault implements Kind {
     @Override
     public List<Tool> needs() {
         return switch (this) {
-            case KILL, KILL_OF_ALL, PAUSE, FLIPPED_BIT, LOST_LOG, LOST_DISK, OLDER_COPY, DISK_LEFT_OUT -> List.of();
-            case ISOLATION, PARTITION, ONE_WAY_PARTITION, FLAPPING_NETWORK -> List.of(Tool.NETWORK_NAMESPACES);
+            case KILL, KILL_OF_ALL, PAUSE, SLOW_NODE, FLIPPED_BIT, LOST_LOG, LOST_DISK, OLDER_COPY, DISK_LEFT_OUT ->
+                List.of();
+            case ISOLATION, CUT_LINK, PARTITION, ONE_WAY_PARTITION, FLAPPING_NETWORK ->
+                List.of(Tool.NETWORK_NAMESPACES);
             case POWER_CUT, POWER_CUT_OF_ALL, POWER_CUT_AFTER_MOVE ->
                 List.of(Tool.NETWORK_NAMESPACES, Tool.LOOP_DEVICES);
             case FULL_DISK, HUNG_DISK -> List.of(Tool.LOOP_DEVICES);
             case CLOCK_STEP -> List.of(Tool.FAKETIME);
             case KILLED_STORE, HUNG_STORE -> List.of(Tool.SEAWEEDFS);
+        };
+    }
+
+    /// Returns whether all clients must make progress while it lasts, unless an operation overlaps it.
+    boolean isTolerated() {
+        return switch (this) {
+            case KILL, PAUSE, SLOW_NODE, POWER_CUT, CLOCK_STEP -> true;
+            case ISOLATION, CUT_LINK, PARTITION, ONE_WAY_PARTITION, FLAPPING_NETWORK -> true;
+            default -> false;
         };
     }
 

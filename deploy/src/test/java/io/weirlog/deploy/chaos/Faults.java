@@ -33,11 +33,17 @@ final class Faults {
             case KILL -> nodes.claim(id, () -> kill(List.of(id)));
             case KILL_OF_ALL -> nodes.claimAll(() -> kill(nodes.members()));
             case PAUSE -> nodes.claim(id, () -> pause(id));
+            case SLOW_NODE -> nodes.claim(id, () -> slowDown(id));
             case ISOLATION -> isolate(id);
-            case PARTITION -> cutLinks(id, true, true);
+            case CUT_LINK -> {
+                var others = othersThan(id);
+                int directions = random.nextInt(3);
+                cutLinks(id, List.of(others.get(random.nextInt(others.size()))), directions != 0, directions != 1);
+            }
+            case PARTITION -> cutLinks(id, othersThan(id), true, true);
             case ONE_WAY_PARTITION -> {
                 boolean outgoing = random.nextBoolean();
-                cutLinks(id, outgoing, !outgoing);
+                cutLinks(id, othersThan(id), outgoing, !outgoing);
             }
             case FLAPPING_NETWORK -> flap(id);
             case POWER_CUT -> nodes.claim(id, () -> cutPower(List.of(id)));
@@ -93,6 +99,17 @@ final class Faults {
         nodes.process(id).resume();
     }
 
+    /// The node runs for a tenth of each second.
+    private void slowDown(int id) throws Exception {
+        episode.begin("node " + id);
+        for (long second = 0; second < episode.length().toSeconds(); second++) {
+            nodes.process(id).pause();
+            Thread.sleep(900);
+            nodes.process(id).resume();
+            Thread.sleep(100);
+        }
+    }
+
     private void isolate(int id) throws Exception {
         episode.begin("node " + id);
         hosts.network().unplug(id);
@@ -100,11 +117,12 @@ final class Faults {
         hosts.network().plug(id);
     }
 
-    /// The packets between the node and one other node or all of them get lost, in one direction or in both. Clients
-    /// still reach it.
-    private void cutLinks(int id, boolean outgoing, boolean incoming) throws Exception {
-        var others = nodes.permanent().stream().filter(other -> other != id).toList();
-        var cut = random.nextBoolean() ? others : List.of(others.get(random.nextInt(others.size())));
+    private List<Integer> othersThan(int id) {
+        return nodes.permanent().stream().filter(other -> other != id).toList();
+    }
+
+    /// The packets between the node and these others get lost, in one direction or in both. Clients still reach it.
+    private void cutLinks(int id, List<Integer> cut, boolean outgoing, boolean incoming) throws Exception {
         episode.begin("node " + id + (outgoing && incoming ? " and " : outgoing ? " to " : " from ") + cut);
         Consumer<BiConsumer<Integer, Integer>> links = change -> cut.forEach(other -> {
             if (outgoing) {
@@ -115,11 +133,7 @@ final class Faults {
             }
         });
         links.accept(hosts.network()::cut);
-        if (cut.equals(others)) {
-            episode.lastVisibly();
-        } else {
-            episode.last();
-        }
+        episode.lastVisibly();
         links.accept(hosts.network()::heal);
     }
 

@@ -18,6 +18,9 @@ final class Schedule {
     private static final List<Duration> LENGTHS =
             List.of(Duration.ofSeconds(4), Duration.ofSeconds(10), Duration.ofSeconds(22));
 
+    /// Half of the tolerated faults that come alone last this long, so that a client cannot just wait for their end.
+    private static final Duration LONG = Duration.ofSeconds(60);
+
     /// A fault, an operation, or both at once.
     ///
     /// @param lead how long the operation starts before the fault; negative if it starts during the fault
@@ -77,11 +80,12 @@ final class Schedule {
     }
 
     private Step step(Fault fault, Optional<Operation> operation) {
+        boolean isLong = random.nextBoolean() && fault.isTolerated() && operation.isEmpty();
         return new Step(
                 Optional.of(fault).filter(allowed::contains),
                 operation.filter(allowed::contains),
                 Duration.ofMillis(random.nextInt(-4000, 8000)),
-                LENGTHS.get(random.nextInt(LENGTHS.size())),
+                isLong ? LONG : LENGTHS.get(random.nextInt(LENGTHS.size())),
                 random.nextLong());
     }
 

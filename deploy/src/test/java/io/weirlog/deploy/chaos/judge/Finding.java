@@ -43,6 +43,8 @@ public record Finding(Kind kind, String subject, String message) {
         REPLICAS_DIFFER,
         CLIENT_CRASHED,
         OPERATION_FAILED,
+        /// A client waited through most of a fault that left a majority.
+        STALLED,
         NOT_HEALED,
         FALSELY_HEALTHY,
         THREAD_LEAK,

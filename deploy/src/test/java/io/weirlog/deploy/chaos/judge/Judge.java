@@ -33,6 +33,7 @@ public final class Judge {
                 case SCHEMAS -> SchemaRules.check(recording, findings);
             }
             ProgressRules.check(recording, evidence.calmMillis(), findings);
+            evidence.spans().forEach(span -> ProgressRules.checkDuring(span, recording, findings));
         }
         ClusterRules.check(evidence, new Findings("the cluster", all, counts));
         return new Verdict(all, counts, Outage.of(evidence), evidence.skipped());

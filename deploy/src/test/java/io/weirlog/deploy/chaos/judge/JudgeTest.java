@@ -340,6 +340,17 @@ class JudgeTest {
                         Kind.NOT_HEALED,
                         run -> run.add(new Event.Opened(new Lane("client", Activity.WRITES, 1)))),
                 new Spoil(
+                        "a wait as long as the fault",
+                        Kind.STALLED,
+                        run -> run.at(81_000).add(new Event.Succeeded(LANE, 61_000))),
+                new Spoil(
+                        "silence from the fault's middle on",
+                        Kind.STALLED,
+                        run -> run.events()
+                                .removeIf(timed -> timed.event().equals(success)
+                                        && timed.atMillis() > 30_000
+                                        && timed.atMillis() <= 80_000)),
+                new Spoil(
                         "a hanging transaction", Kind.NOT_HEALED, run -> run.add(new Event.TimedOut("the final read"))),
                 new Spoil("a library's bug", Kind.CLIENT_CRASHED, run -> run.add(new Event.Crashed("client", "null"))));
     }

@@ -4,9 +4,29 @@ package io.weirlog.deploy.chaos.judge;
 ///
 /// @param kind groups the outages. A kind with the word "clock" excuses delayed jobs that come early meanwhile
 /// @param degradedMillis how long from the start the cluster's health must report a problem
+/// @param servedMillis how long from the start all clients must make progress
 /// @param failure why an operation failed, or empty
 public record Span(
-        Type type, String kind, String target, long startMillis, long endMillis, long degradedMillis, String failure) {
+        Type type,
+        String kind,
+        String target,
+        long startMillis,
+        long endMillis,
+        long degradedMillis,
+        long servedMillis,
+        String failure) {
+    /// Makes a span that demands no progress.
+    public Span(
+            Type type,
+            String kind,
+            String target,
+            long startMillis,
+            long endMillis,
+            long degradedMillis,
+            String failure) {
+        this(type, kind, target, startMillis, endMillis, degradedMillis, 0, failure);
+    }
+
     public enum Type {
         FAULT,
         OPERATION
