@@ -37,11 +37,16 @@ public final class BeanstalkdNode extends Nodes {
 
     @Override
     public void start(int id) throws IOException, InterruptedException {
+        launch(id);
+        START.until(PROGRAM + " listens", this::listens);
+    }
+
+    @Override
+    public void launch(int id) throws IOException {
         launch(
                 id,
                 List.of(PROGRAM, "-l", HOST, "-p", Integer.toString(port), "-b", folder().toString(), "-f0"),
                 Map.of());
-        START.until(PROGRAM + " listens", this::listens);
     }
 
     private boolean listens() throws IOException {

@@ -125,7 +125,7 @@ public final class KafkaNodes extends Nodes {
     }
 
     @Override
-    public void start(int id) throws IOException {
+    public void launch(int id) throws IOException {
         var file = folder().resolve("node-" + id + ".properties");
         var command = java(logging(), "kafka.Kafka", file.toString());
         launch(id, command, Map.of());
@@ -155,17 +155,17 @@ public final class KafkaNodes extends Nodes {
 
     private Properties properties(int id) {
         var voters = IntStream.rangeClosed(1, controllers)
-                .mapToObj(node -> node + "@127.0.0.1:" + port(node, CONTROLLER))
+                .mapToObj(node -> node + "@" + host(node) + ":" + port(node, CONTROLLER))
                 .collect(Collectors.joining(","));
-        var listeners = protocol() + "://127.0.0.1:" + port(id, CLIENT);
+        var listeners = protocol() + "://" + host(id) + ":" + port(id, CLIENT);
         var advertised = protocol() + "://" + address(id);
         // Replication gets a listener of its own, so that a proxy sees either clients or peers.
         if (!delayed.isEmpty()) {
-            listeners += ",PEER://127.0.0.1:" + port(id, PEER);
-            advertised += ",PEER://" + advertised(port(id, PEER));
+            listeners += ",PEER://" + host(id) + ":" + port(id, PEER);
+            advertised += ",PEER://" + advertised(id, port(id, PEER));
         }
         if (id <= controllers) {
-            listeners += ",CONTROLLER://127.0.0.1:" + port(id, CONTROLLER);
+            listeners += ",CONTROLLER://" + host(id) + ":" + port(id, CONTROLLER);
         }
         var properties = new Properties();
         settings.forEach(properties::setProperty);
@@ -183,13 +183,13 @@ public final class KafkaNodes extends Nodes {
         return properties;
     }
 
-    private String advertised(int port) {
-        return (delayed.contains(port) ? DelayProxy.HOST : "127.0.0.1") + ":" + port;
+    private String advertised(int id, int port) {
+        return (delayed.contains(port) ? DelayProxy.HOST : host(id)) + ":" + port;
     }
 
     @Override
     public String address(int id) {
-        return advertised(port(id, CLIENT));
+        return advertised(id, port(id, CLIENT));
     }
 
     @Override

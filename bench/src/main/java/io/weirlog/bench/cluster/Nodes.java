@@ -26,6 +26,7 @@ public abstract class Nodes implements AutoCloseable {
     private final Map<Integer, Map<String, String>> ownSettings = new TreeMap<>();
     private final Map<Integer, Map<String, String>> environments = new TreeMap<>();
     private final List<DelayProxy> proxies = new ArrayList<>();
+    private Optional<Network> network = Optional.empty();
 
     Nodes(Path folder, int count, int portsEach) throws IOException {
         this.folder = folder;
@@ -39,10 +40,24 @@ public abstract class Nodes implements AutoCloseable {
         return ports.get(portsEach * (id - 1) + which);
     }
 
+    /// Gives each node a host of its own. This must precede the first start.
+    public final void placeIn(Network hosts) {
+        network = Optional.of(hosts);
+    }
+
+    final String host(int id) {
+        return network.map(hosts -> hosts.address(id)).orElse("127.0.0.1");
+    }
+
     public abstract void startAll() throws IOException, InterruptedException;
 
+    /// Starts a node, and does not wait for it.
+    public abstract void launch(int id) throws IOException;
+
     /// Starts a node that was stopped or killed.
-    public abstract void start(int id) throws IOException, InterruptedException;
+    public void start(int id) throws IOException, InterruptedException {
+        launch(id);
+    }
 
     /// Returns a node's client address.
     public abstract String address(int id);
@@ -71,7 +86,7 @@ public abstract class Nodes implements AutoCloseable {
         return ownSettings.computeIfAbsent(id, _ -> new TreeMap<>());
     }
 
-    final void setEnvironment(int id, Map<String, String> variables) {
+    public final void setEnvironment(int id, Map<String, String> variables) {
         environments.put(id, variables);
     }
 
@@ -102,7 +117,8 @@ public abstract class Nodes implements AutoCloseable {
     final void launch(int id, List<String> command, Map<String, String> environment) throws IOException {
         var all = new TreeMap<>(environment);
         all.putAll(environments.getOrDefault(id, Map.of()));
-        running.put(id, NodeProcess.start(command, all, folder.resolve("node-" + id + ".out")));
+        var placed = network.map(hosts -> hosts.on(id, command)).orElse(command);
+        running.put(id, NodeProcess.start(placed, all, folder.resolve("node-" + id + ".out")));
     }
 
     public final NodeProcess process(int id) {

@@ -106,13 +106,14 @@ public final class WeirlogNodes extends Nodes {
         awaitReady(id);
     }
 
-    private void launch(int id) throws IOException {
+    @Override
+    public void launch(int id) throws IOException {
         var all = new TreeMap<>(settings);
         all.put("node.id", Integer.toString(id));
         all.put("roles", roles.get(id - 1));
         all.put("cluster.id", "bench");
         all.put("data.dir", folder().resolve("node-" + id).toString());
-        all.put("client.host", "127.0.0.1");
+        all.put("client.host", host(id));
         all.put("client.port", Integer.toString(port(id, 0)));
         all.put("internal.port", Integer.toString(port(id, 1)));
         all.put("raft.port", Integer.toString(port(id, 2)));
@@ -138,7 +139,7 @@ public final class WeirlogNodes extends Nodes {
     private String quorum() {
         return IntStream.rangeClosed(1, roles.size())
                 .filter(id -> roles.get(id - 1).contains("controller"))
-                .mapToObj(id -> id + "@127.0.0.1:" + port(id, 2) + ":" + port(id, 1))
+                .mapToObj(id -> id + "@" + host(id) + ":" + port(id, 2) + ":" + port(id, 1))
                 .collect(Collectors.joining(","));
     }
 
@@ -152,7 +153,7 @@ public final class WeirlogNodes extends Nodes {
     }
 
     private String clientHost(int id) {
-        return ownSettings(id).getOrDefault(CLIENT_HOST, "127.0.0.1");
+        return ownSettings(id).getOrDefault(CLIENT_HOST, host(id));
     }
 
     @Override

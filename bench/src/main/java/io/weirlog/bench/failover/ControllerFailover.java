@@ -1,8 +1,6 @@
 package io.weirlog.bench.failover;
 
-import io.weirlog.bench.Benchmark;
 import io.weirlog.bench.cluster.Ports;
-import io.weirlog.bench.cluster.TemporaryDirectory;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -14,50 +12,24 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import picocli.CommandLine.Command;
-import picocli.CommandLine.Option;
 
 /// Repeatedly kills the active controller of a quorum of real processes. It measures the time until the successor
 /// answers a command, which includes the election, applying the log and one commit.
-@Command(
-        name = "bench/failover",
-        description = "Measure how soon after kill -9 of the active controller, or of a broker, others take over.")
-final class Failover extends Benchmark {
+final class ControllerFailover {
     private static final long EVENT_SECONDS_MAX = 60;
 
-    @Option(names = "--runs", defaultValue = "20", description = "How often to kill; default ${DEFAULT-VALUE}.")
-    private int runs;
-
-    @Option(names = "--voters", defaultValue = "3", description = "3 or 5; default ${DEFAULT-VALUE}.")
-    private int voters;
-
-    @Option(
-            names = "--led",
-            split = ",",
-            paramLabel = "N",
-            description = "Instead kill a broker that leads so many partitions, two replicas each, such as 1000,10000.")
-    private List<Integer> led = List.of();
-
+    private final int voters;
+    private final int runs;
     private final LinkedBlockingQueue<VoterProcess.Event> events = new LinkedBlockingQueue<>();
     private final TreeMap<Integer, VoterProcess> processes = new TreeMap<>();
 
-    public static void main(String[] arguments) {
-        System.exit(new Failover().execute(arguments));
+    ControllerFailover(int voters, int runs) {
+        this.voters = voters;
+        this.runs = runs;
     }
 
-    @Override
-    protected void run() throws Exception {
-        if (led.isEmpty()) {
-            try (var directory = TemporaryDirectory.create()) {
-                killControllers(directory.path());
-            }
-        }
-        for (int partitions : led) {
-            report(partitions + " partitions", new LeaderFailover(partitions, runs).run());
-        }
-    }
-
-    private void killControllers(Path directory) throws Exception {
+    /// Returns the milliseconds of each run.
+    List<Double> run(Path directory) throws IOException, InterruptedException {
         var ports = Ports.free(voters);
         var addresses = IntStream.rangeClosed(1, voters)
                 .mapToObj(id -> id + "@localhost:" + ports.get(id - 1))
@@ -84,7 +56,7 @@ final class Failover extends Benchmark {
                 awaitFollowing(active);
                 active = next.voter();
             }
-            report("controllers", millis);
+            return millis;
         } finally {
             processes.values().forEach(VoterProcess::kill);
         }
@@ -116,17 +88,5 @@ final class Failover extends Benchmark {
             throw new IOException("no voter has said anything for " + EVENT_SECONDS_MAX + " s");
         }
         return event;
-    }
-
-    private static void report(String what, List<Double> millis) {
-        var sorted = millis.stream().sorted().toList();
-        System.out.printf(
-                Locale.ROOT,
-                "failover of %s over %d kills: min %.0f ms, median %.0f ms, max %.0f ms%n",
-                what,
-                sorted.size(),
-                sorted.getFirst(),
-                sorted.get(sorted.size() / 2),
-                sorted.getLast());
     }
 }

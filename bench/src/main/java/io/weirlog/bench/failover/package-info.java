@@ -1,4 +1,4 @@
-/// Measures controller and leader failover: see `bench/failover --help`.
+/// Measures outages and failovers: see `bench/failover --help`.
 @NullMarked
 package io.weirlog.bench.failover;
 

@@ -1,0 +1,102 @@
+"""The Python clients of bench/failover. Program.java describes the arguments and the output."""
+
+import sys
+import threading
+import time
+from collections.abc import Callable
+from functools import partial
+from itertools import cycle
+
+import weirlog
+
+ADDRESSES, TOPIC, ROLE = sys.argv[1:4]
+KEYS = ("f", "a", "b")
+CLIENT = weirlog.Client(ADDRESSES)
+
+
+def say(line: str) -> None:
+    sys.stdout.write(line.replace("\n", " ") + "\n")
+    sys.stdout.flush()
+
+
+def now() -> str:
+    return str(time.time_ns() // 1_000_000)
+
+
+def acknowledged(key: str, sent: str, delivery: weirlog.Delivery) -> None:
+    try:
+        delivery.result()
+        say(f"writer {key} {sent}")
+    except weirlog.WeirlogError as error:
+        say(f"error {error}")
+
+
+def write() -> None:
+    producer = CLIENT.producer()
+    for key in cycle(KEYS):
+        sent = now()
+        producer.send(TOPIC, sent, key=key).add_done_callback(partial(acknowledged, key, sent))
+        time.sleep(0.083)
+
+
+def transact() -> None:
+    failing_since = None
+    while True:
+        sent = failing_since or now()
+        try:
+            CLIENT.write({f"{TOPIC}-transactions": [weirlog.NewRecord(sent, key=key) for key in KEYS]})
+            say(f"transaction - {sent}")
+            failing_since = None
+        except weirlog.WeirlogError as error:
+            say(f"error {error}")
+            failing_since = sent
+        time.sleep(0.25)
+
+
+def read() -> None:
+    for record in CLIENT.consumer(TOPIC):
+        say(f"reader - {record.text}")
+
+
+def work() -> None:
+    CLIENT.work(TOPIC, lambda job: say(f"worker - {job.record.text}"))
+
+
+def be_member() -> None:
+    with CLIENT.consumer(TOPIC, group=f"{TOPIC}-group") as consumer:
+        for record in consumer:
+            say(f"group - {record.text}")
+
+
+def start(loop: Callable[[], None]) -> threading.Thread:
+    """Runs a loop, and begins it again after a failure."""
+
+    def run() -> None:
+        while not CLIENT.stopping:
+            try:
+                loop()
+            except weirlog.WeirlogError as error:
+                say(f"error {error}")
+                time.sleep(0.1)
+
+    thread = threading.Thread(target=run, daemon=True)
+    thread.start()
+    return thread
+
+
+def main() -> None:
+    CLIENT.describe_topic(TOPIC)
+    say("ready")
+    if ROLE == "all":
+        for loop in (write, transact, read, work):
+            start(loop)
+    else:
+        sys.stdin.readline()
+    member = start(be_member)
+    sys.stdin.read()
+    CLIENT.stop()
+    member.join()
+    CLIENT.close(1)
+
+
+main()

@@ -1,0 +1,90 @@
+package io.weirlog.bench.failover;
+
+import io.weirlog.bench.Benchmark;
+import io.weirlog.bench.cluster.Network;
+import io.weirlog.bench.cluster.TemporaryDirectory;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.OptionalInt;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+@Command(name = "bench/failover", description = "Measure how long clients wait during single faults, beside Kafka.")
+final class Failover extends Benchmark {
+    private static final int OUTAGE_RUNS = 5;
+    private static final int KILLS = 20;
+
+    @Option(names = "--runs", description = "How often each fault strikes; default 5, or 20 with --voters or --led.")
+    private @Nullable Integer runs;
+
+    @Option(names = "--only", split = ",", paramLabel = "FAULT", description = "Some of: ${COMPLETION-CANDIDATES}.")
+    private List<Fault> faults = List.of(Fault.values());
+
+    @Option(names = "--at", split = ",", paramLabel = "PRODUCT", description = "Some of: ${COMPLETION-CANDIDATES}.")
+    private List<Product> products = List.of(Product.values());
+
+    @Option(names = "--full-seconds", defaultValue = "30", description = "Of FULL_PROCESSORS; default 30.")
+    private int fullSeconds;
+
+    @Option(names = "--voters", description = "Instead kill the active one of so many controllers, 3 or 5.")
+    private @Nullable Integer voters;
+
+    @Option(
+            names = "--led",
+            split = ",",
+            paramLabel = "N",
+            description = "Instead kill a broker that leads so many partitions, two replicas each, such as 1000,10000.")
+    private List<Integer> led = List.of();
+
+    public static void main(String[] arguments) {
+        System.exit(new Failover().execute(arguments));
+    }
+
+    @Override
+    protected void run() throws Exception {
+        var given = runs == null ? OptionalInt.empty() : OptionalInt.of(runs);
+        try (var folder = TemporaryDirectory.create()) {
+            if (voters != null) {
+                report("controllers", new ControllerFailover(voters, given.orElse(KILLS)).run(folder.path()));
+            } else if (led.isEmpty()) {
+                measureOutages(folder.path(), given.orElse(OUTAGE_RUNS));
+            }
+        }
+        for (int partitions : led) {
+            report(partitions + " partitions", new LeaderFailover(partitions, given.orElse(KILLS)).run());
+        }
+    }
+
+    /// One cluster runs at a time, because two would fill a small machine.
+    private void measureOutages(Path folder, int times) throws Exception {
+        var network = new Network(folder, Stage.NODES);
+        var table = new OutageTable();
+        for (var product : products) {
+            try (var stage = new Stage(product, Files.createDirectory(folder.resolve(product.name())), network)) {
+                stage.start();
+                for (int run = 0; run < times; run++) {
+                    for (var fault : faults) {
+                        new FaultRun(stage, table, run, Duration.ofSeconds(fullSeconds)).measure(fault);
+                    }
+                }
+            }
+        }
+        table.print(System.out);
+    }
+
+    private static void report(String what, List<Double> millis) {
+        var sorted = millis.stream().sorted().toList();
+        System.out.printf(
+                Locale.ROOT,
+                "failover of %s over %d kills: min %.0f ms, median %.0f ms, max %.0f ms%n",
+                what,
+                sorted.size(),
+                sorted.getFirst(),
+                sorted.get(sorted.size() / 2),
+                sorted.getLast());
+    }
+}

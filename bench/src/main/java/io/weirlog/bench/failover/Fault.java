@@ -1,0 +1,42 @@
+package io.weirlog.bench.failover;
+
+/// The faults of [FaultRun], with the goals for Weirlog's libraries and for Kafka's clients.
+enum Fault {
+    KILL("a node is killed", "1.5", "2"),
+    STOP("a node stops", "0.5", "0.5"),
+    RETURN("a node returns", "1", "1"),
+    PAUSE("a node is paused", "4", "35; 5"),
+    UNPLUGGED("a node is unplugged", "4", "35; 5"),
+    CUT_FROM_CONTROLLER("a node is cut from the active controller", "5", "5"),
+    CUT_BETWEEN_OTHERS("the other two are cut from each other", "5", "5"),
+    CUT_FROM_ALL("a node is cut from both others", "5", "5"),
+    SLOW_NODE("a slow node: until it leads nothing", "10", "10"),
+    MEMBER_JOINS("a member joins: until its first record", "0.5", "2; classic 3.5"),
+    MEMBER_LEAVES("a member leaves", "0.5", "2; classic 3.5"),
+    MEMBER_KILLED("a member is killed", "0.5", "50"),
+    RESTART_OF_ALL("all nodes are killed and started", "10", "10"),
+    SHORT_PAUSE("a pause of 2 s: moved leaders", "0", "0"),
+    FULL_PROCESSORS("the same with full processors", "0", "0");
+
+    private final String label;
+    private final String goal;
+    private final String kafkaGoal;
+
+    Fault(String label, String goal, String kafkaGoal) {
+        this.label = label;
+        this.goal = goal;
+        this.kafkaGoal = kafkaGoal;
+    }
+
+    String label() {
+        return label;
+    }
+
+    String goal() {
+        return goal;
+    }
+
+    String kafkaGoal() {
+        return kafkaGoal;
+    }
+}

@@ -1,0 +1,110 @@
+package io.weirlog.bench.failover;
+
+import java.io.PrintStream;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+
+/// Collects the figures of all runs, and prints their medians and maxima.
+final class OutageTable {
+    private static final List<String> KINDS =
+            List.of(Waits.WRITER, "reader", "group", "classic", Waits.TRANSACTION, "worker", Waits.ERRORS);
+
+    /// The name of a library's longest wait in a run, or of the figure that all libraries share.
+    private static final String WORST = "worst";
+
+    private record Cell(Fault fault, Product product, Library library, String kind) {}
+
+    private final Map<Cell, List<Double>> cells = new HashMap<>();
+    private final Set<Fault> faults = EnumSet.noneOf(Fault.class);
+
+    void add(Fault fault, Product product, Map<Library, Map<String, Double>> waits) {
+        waits.forEach((library, byKind) -> {
+            var line = new StringBuilder(fault + " at " + product + ", " + library + ":");
+            new TreeMap<>(byKind).forEach((kind, seconds) -> {
+                add(new Cell(fault, product, library, kind), seconds);
+                line.append(" ").append(kind).append(" ").append(text(seconds));
+            });
+            System.err.println(line);
+            byKind.entrySet().stream()
+                    .filter(wait -> !wait.getKey().equals(Waits.ERRORS))
+                    .mapToDouble(Map.Entry::getValue)
+                    .max()
+                    .ifPresent(worst -> add(new Cell(fault, product, library, WORST), worst));
+        });
+    }
+
+    /// Adds a figure of the cluster, which is the same for all libraries.
+    void add(Fault fault, Product product, double figure) {
+        System.err.println(fault + " at " + product + ": " + text(figure));
+        product.libraries().forEach(library -> add(new Cell(fault, product, library, WORST), figure));
+    }
+
+    private void add(Cell cell, double figure) {
+        faults.add(cell.fault());
+        cells.computeIfAbsent(cell, _ -> new ArrayList<>()).add(figure);
+    }
+
+    void print(PrintStream out) {
+        out.println("The longest wait of each kind of client in seconds, as median / maximum of the runs\n");
+        header(out, "Fault", "At", "Library", String.join(" | ", KINDS));
+        for (var fault : faults) {
+            for (var product : Product.values()) {
+                product.libraries().forEach(library -> printKinds(out, fault, product, library));
+            }
+        }
+        out.println("\nThe same for the kind of client that waited longest in each run\n");
+        header(out, "Fault", "Goal | Java | Python | Node", "Goal | Kafka's client | with 2 s", "At Kafka | with 2 s");
+        for (var fault : faults) {
+            var row = new ArrayList<>(List.of(fault.label(), fault.goal()));
+            for (var product : Product.values()) {
+                for (var library : product.libraries()) {
+                    if (product == Product.WEIRLOG && library == Library.KAFKA) {
+                        row.add(fault.kafkaGoal());
+                    }
+                    row.add(text(new Cell(fault, product, library, WORST)));
+                }
+            }
+            out.println("| " + String.join(" | ", row) + " |");
+        }
+    }
+
+    private void printKinds(PrintStream out, Fault fault, Product product, Library library) {
+        var row = KINDS.stream()
+                .map(kind -> new Cell(fault, product, library, kind))
+                .toList();
+        if (row.stream().anyMatch(cells::containsKey)) {
+            out.printf(
+                    "| %s | %s | %s | %s |%n",
+                    fault.label(),
+                    product == Product.WEIRLOG ? "Weirlog" : "Kafka",
+                    library.label(),
+                    String.join(" | ", row.stream().map(this::text).toList()));
+        }
+    }
+
+    private static void header(PrintStream out, String... titles) {
+        var line = "| " + String.join(" | ", titles) + " |";
+        out.println(line);
+        out.println(line.replaceAll("[^|]+", "---"));
+    }
+
+    private String text(Cell cell) {
+        var sorted = cells.getOrDefault(cell, List.of()).stream().sorted().toList();
+        if (sorted.isEmpty()) {
+            return "–";
+        }
+        return cell.kind().equals(Waits.ERRORS)
+                ? Math.round(sorted.stream().mapToDouble(count -> count).sum()) + " in all"
+                : text(sorted.get(sorted.size() / 2)) + " / " + text(sorted.getLast());
+    }
+
+    private static String text(double figure) {
+        return String.format(Locale.ROOT, figure == 0 || figure >= 10 ? "%.0f" : "%.1f", figure);
+    }
+}

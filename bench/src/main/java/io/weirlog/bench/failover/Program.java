@@ -1,0 +1,94 @@
+package io.weirlog.bench.failover;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/// A process with clients of one library. Its arguments are the addresses, the name of its topic, and a role.
+///
+/// - With `all` it runs a writer, a reader, a member of a group, a worker and a loop of transactions.
+/// - With `member` it runs only a further member, from the first line of its input until the input ends.
+///
+/// It prints `ready` once it is loaded, `KIND KEY SENT` for each success, and `error TEXT` for each failure. `SENT` is
+/// the
+/// record's value: the time of its send in milliseconds. A program ends with its input.
+final class Program implements AutoCloseable {
+    private static final long ANSWER_SECONDS_MAX = 120;
+
+    private final Library library;
+    private final Process process;
+    private final CompletableFuture<Boolean> ready = new CompletableFuture<>();
+    private final Map<String, Long> firstMillis = new ConcurrentHashMap<>();
+
+    Program(Library library, String addresses, String role, Waits waits) throws IOException {
+        this.library = library;
+        var command = new ArrayList<>(library.command());
+        command.addAll(List.of(addresses, library.topic(), role));
+        var root = Path.of(System.getProperty("weirlog.launcher", "weirlog")).resolveSibling(".");
+        process = new ProcessBuilder(command)
+                .directory(root.toFile())
+                .redirectError(ProcessBuilder.Redirect.INHERIT)
+                .start();
+        Thread.ofPlatform().daemon().start(() -> listen(waits));
+    }
+
+    private void listen(Waits waits) {
+        try (var output = process.inputReader()) {
+            for (var line = output.readLine(); line != null; line = output.readLine()) {
+                var words = List.of(line.split(" ", 3));
+                switch (words.getFirst()) {
+                    case "ready" -> ready.complete(true);
+                    case "error" -> {
+                        System.err.println(library.topic() + ": " + line);
+                        waits.failed();
+                    }
+                    default -> {
+                        long nowMillis = System.currentTimeMillis();
+                        firstMillis.putIfAbsent(words.getFirst(), nowMillis);
+                        waits.succeeded(words.getFirst(), words.get(1), Long.parseLong(words.get(2)), nowMillis);
+                    }
+                }
+            }
+        } catch (IOException e) {
+            ready.completeExceptionally(e);
+        }
+        ready.completeExceptionally(new IOException("the program of " + library + " has ended"));
+    }
+
+    Library library() {
+        return library;
+    }
+
+    void awaitReady() throws InterruptedException, ExecutionException, TimeoutException {
+        ready.get(ANSWER_SECONDS_MAX, TimeUnit.SECONDS);
+    }
+
+    void join() throws IOException {
+        process.getOutputStream().write("join\n".getBytes(UTF_8));
+        process.getOutputStream().flush();
+    }
+
+    /// Returns when each kind of its clients had its first success.
+    Map<String, Long> firstMillis() {
+        return Map.copyOf(firstMillis);
+    }
+
+    void leave() throws IOException {
+        process.getOutputStream().close();
+    }
+
+    /// Sends SIGKILL. The lines that the process has printed are still read.
+    @Override
+    public void close() {
+        process.toHandle().destroyForcibly();
+    }
+}
