@@ -34,6 +34,12 @@ public final class Streams extends Benchmark {
     @Option(names = "--streams", defaultValue = "5000", description = "Waiting readers; default ${DEFAULT-VALUE}.")
     private int streams;
 
+    @Option(names = "--clients", description = "Each of Weirlog's readers is a client of the Java library.")
+    private boolean clients;
+
+    @Option(names = "--nodes", defaultValue = "1", description = "Of which the first is measured; default 1.")
+    private int nodes;
+
     @Option(names = "--seconds", defaultValue = "8", description = "Of each measurement; default ${DEFAULT-VALUE}.")
     private int seconds;
 
@@ -57,12 +63,12 @@ public final class Streams extends Benchmark {
             for (var name : only) {
                 System.err.printf("round %d of %d: %s%n", round, rounds, name);
                 try (var folder = TemporaryDirectory.create();
-                        var contender = new Clusters(folder.path(), 1, false).connect(name)) {
+                        var contender = new Clusters(folder.path(), nodes, false).connect(name)) {
                     measure(name, contender, figures);
                 }
             }
         }
-        System.out.printf("One node; medians of %d rounds (lowest–highest, ×: of Kafka's)%n%n", rounds);
+        System.out.printf("Node 1 of %d; medians of %d rounds (lowest–highest, ×: of Kafka's)%n%n", nodes, rounds);
         figures.print(System.out);
     }
 
@@ -70,7 +76,9 @@ public final class Streams extends Benchmark {
         contender.createTopic("idle", PARTITIONS, 1);
         latency(contender, "warm-up");
         var before = watch(name, contender, 0, figures);
-        try (var _ = contender.idleReaders("idle", PARTITIONS, streams)) {
+        try (var _ = clients && contender instanceof WeirlogContender
+                ? new IdleClients(contender.nodes().address(1), "idle", PARTITIONS, streams)
+                : contender.idleReaders("idle", PARTITIONS, streams)) {
             TimeUnit.SECONDS.sleep(seconds);
             var after = watch(name, contender, streams, figures);
             figures.add("heap of each reader, KiB", name, (after - before) * 1024 / streams);
