@@ -5,6 +5,7 @@ import com.google.common.base.Throwables;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
+import io.netty.channel.ConnectTimeoutException;
 import io.weirlog.common.BrokerEpoch;
 import io.weirlog.common.BrokerId;
 import io.weirlog.internal.v1.LinkServiceGrpc;
@@ -23,6 +24,7 @@ import io.weirlog.metadata.image.Endpoint;
 import io.weirlog.scheduler.Scheduler;
 import io.weirlog.server.ListenerNames;
 import io.weirlog.server.request.ServiceBuilder;
+import java.net.ConnectException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -43,6 +45,7 @@ public final class BrokerLinks implements MetadataListener, AutoCloseable {
     private static final Duration PROBE_MAX = Duration.ofSeconds(6);
 
     private static final int ERROR_CHARS_MAX = 300;
+    private static final String REFUSED = "Connection refused";
 
     private final NodeIdentity identity;
     private final NodeConnections connections;
@@ -196,11 +199,15 @@ public final class BrokerLinks implements MetadataListener, AutoCloseable {
         }
     }
 
-    private static String describe(Throwable failure) {
+    static String describe(Throwable failure) {
         if (Status.fromThrowable(failure).getCode() == Status.Code.DEADLINE_EXCEEDED) {
             return "no answer within " + PROBE_MAX.toSeconds() + " s";
         }
         var cause = Throwables.getRootCause(failure);
+        if (cause instanceof ConnectException && !(cause instanceof ConnectTimeoutException)) {
+            // The system's own message is in the language of the locale.
+            return REFUSED;
+        }
         return Ascii.truncate(Objects.toString(cause.getMessage(), cause.toString()), ERROR_CHARS_MAX, "...");
     }
 
@@ -262,9 +269,7 @@ public final class BrokerLinks implements MetadataListener, AutoCloseable {
 
     /// Whether the broker's host refused the last probe's connection: the network works, but the process is gone.
     public synchronized boolean refuses(BrokerId other) {
-        return watch.error(other)
-                .filter(error -> error.contains("Connection refused"))
-                .isPresent();
+        return watch.error(other).filter(error -> error.contains(REFUSED)).isPresent();
     }
 
     /// Returns how long this broker has been waiting for the other to answer a probe. Unlike the silence, it also grows

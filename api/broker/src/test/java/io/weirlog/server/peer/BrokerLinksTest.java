@@ -1,0 +1,22 @@
+package io.weirlog.server.peer;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.grpc.Status;
+import io.netty.channel.ConnectTimeoutException;
+import java.net.ConnectException;
+import java.net.NoRouteToHostException;
+import org.junit.jupiter.api.Test;
+
+class BrokerLinksTest {
+    private static String describe(Exception cause) {
+        return BrokerLinks.describe(Status.UNAVAILABLE.withCause(cause).asRuntimeException());
+    }
+
+    @Test
+    void aRefusalIsRecognizedInEveryLocale() {
+        assertEquals("Connection refused", describe(new ConnectException("Verbindungsaufbau abgelehnt")));
+        assertEquals("connection timed out", describe(new ConnectTimeoutException("connection timed out")));
+        assertEquals("No route to host", describe(new NoRouteToHostException("No route to host")));
+    }
+}
