@@ -28,13 +28,13 @@ import java.util.TreeSet;
 /// broker is left to [BrokerLiveness], also while its connections recover afterwards. One that reports nothing is
 /// neither judged nor compared with.
 ///
-/// The hold time doubles, up to 32 times, whenever the same broker is demoted again within ten hold times, so a
+/// The hold time doubles, up to 8 times, whenever the same broker is demoted again within ten hold times, so a
 /// flapping link does not move leaders back and forth.
 final class LateLinks {
     /// A new controller judges a fault that began before its term once both ends have reported for this long.
     private static final long SETTLE_MILLIS = 500;
 
-    private static final int HOLD_FACTOR_MAX = 32;
+    private static final int HOLD_FACTOR_MAX = 8;
     private static final int RELAPSE_HOLDS = 10;
 
     private final LinkTimes times;
