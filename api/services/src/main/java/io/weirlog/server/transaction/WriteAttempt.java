@@ -21,6 +21,7 @@ import io.weirlog.server.request.ProblemException;
 import io.weirlog.server.request.RequestOrigin;
 import io.weirlog.v1.CommitOffsetsRequest;
 import io.weirlog.v1.EndTransactionRequest;
+import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.ProducerSequence;
 import io.weirlog.v1.TransactionOutcome;
 import io.weirlog.v1.TransactionRef;
@@ -209,10 +210,12 @@ final class WriteAttempt {
     }
 
     /// Retries a transient failure with the same sequence numbers, while time remains and the client still waits.
+    /// A broker that has given up on the leader leaves the retry to the client, which can use another broker.
     private CompletableFuture<WrittenRecords> again(
             Throwable failure, Supplier<CompletableFuture<WrittenRecords>> attempt) {
         var problem = Relay.problem(topics.self(), failure);
         if (problem.getCode() != Status.Code.UNAVAILABLE.value()
+                || problem.getReason() == ErrorReason.ERROR_REASON_METADATA_UNAVAILABLE
                 || millisLeft() <= RETRY_MILLIS
                 || failed
                 || call.isCancelled()) {
