@@ -61,6 +61,7 @@ public final class ClusterSim {
     private final List<TopicPartition> partitionIds = new CopyOnWriteArrayList<>();
 
     private final List<Activity> activities = new ArrayList<>();
+    private Optional<SimRaft> raft = Optional.empty();
     private boolean calm;
     private boolean atRest;
     private boolean anyWiped;
@@ -107,6 +108,16 @@ public final class ClusterSim {
         for (var i = 1; i <= plan.nodes(); i++) {
             nodes.add(new SimNode(this, i));
         }
+    }
+
+    /// Lets the nodes run their real controllers and heartbeats, with the default timers. No node may have started.
+    void runOn(SimRaft quorum) {
+        raft = Optional.of(quorum);
+        network.resetAtOnce();
+    }
+
+    Optional<SimRaft> raft() {
+        return raft;
     }
 
     SimNode node(int number) {
@@ -276,6 +287,9 @@ public final class ClusterSim {
         }
         if (plan.has(Variation.MISTAKES)) {
             activities.add(new SimMistakes(this));
+        }
+        if (plan.has(Variation.BROKEN_LINKS)) {
+            activities.add(new SimBrokenLinks(this));
         }
         if (plan.rollsBack()) {
             activities.addAll(List.of(rollback, new SimExpiringTopic(this)));

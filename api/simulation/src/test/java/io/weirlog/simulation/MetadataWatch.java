@@ -29,6 +29,9 @@ final class MetadataWatch {
         } else {
             cluster.archive.orElseThrow().store.living.committed(cluster.name, state);
         }
+        if (cluster.raft().isPresent()) {
+            return;
+        }
         var position = cluster.metadata.length() - 1;
         cluster.controller.tasks.feed.reached(position);
         for (var node : cluster.nodes()) {

@@ -15,8 +15,13 @@ import java.util.Map;
 /// Loads the program and the simulator once more, with simulated clocks and threads, and with patches.
 final class PatchedClasses extends ClassLoader {
     private static final String OURS = "io.weirlog.";
-    private static final Redirects REDIRECTS = new Redirects(
-            List.of(SimClocks.class, SimThreads.class, SimChance.class, SimHooks.class, FewerSteps.class));
+    private static final Redirects REDIRECTS = new Redirects(List.of(
+            SimClocks.class,
+            SimThreads.class,
+            SimChance.class,
+            SimHooks.class,
+            SimMemberHooks.class,
+            FewerSteps.class));
 
     private final List<Replacement> replacements;
     private final Map<Bug, List<Patch>> patches;

@@ -15,6 +15,8 @@ import org.jspecify.annotations.Nullable;
 
 /// One end of a gRPC call. It receives in order, and runs the callbacks of its listener one at a time.
 final class SimCallEnd {
+    private static final int NO_NODE = -1;
+
     private final ClusterSim cluster;
     private final SimProcess process;
     private final Executor callbacks;
@@ -25,6 +27,7 @@ final class SimCallEnd {
     private long requested;
     private long arrivalMicros;
     private boolean broken;
+    private boolean isCaller;
 
     /// @param onBreak runs when this end notices that the connection is broken
     SimCallEnd(ClusterSim cluster, SimProcess process, Executor callbacks, Runnable onBreak) {
@@ -46,7 +49,13 @@ final class SimCallEnd {
         }
     }
 
-    void connect(SimCallEnd other) {
+    void call(SimCallEnd callee) {
+        isCaller = true;
+        connect(callee);
+        callee.connect(this);
+    }
+
+    private void connect(SimCallEnd other) {
         peer = other;
         if (process instanceof SimLife life) {
             life.calls.add(this);
@@ -64,6 +73,12 @@ final class SimCallEnd {
     void send(Runnable arrival) {
         var to = peer;
         if (to == null || broken || (process instanceof SimLife life && !life.isAlive())) {
+            return;
+        }
+        var caller = (isCaller ? this : to).node().orElse(NO_NODE);
+        var callee = (isCaller ? to : this).node().orElse(NO_NODE);
+        if (cluster.network.isSilent(caller, callee)) {
+            cluster.network.hold(caller, callee, () -> send(arrival), this::breakConnection);
             return;
         }
         if (!process.equals(to.process) && (isCutFrom(to) || isReset())) {
@@ -98,7 +113,8 @@ final class SimCallEnd {
     void breakConnection() {
         for (var end : List.<SimCallEnd>of(this, Objects.requireNonNull(peer))) {
             end.broken = true;
-            end.process.after(process.random().nextInt(process.random().nextBoolean() ? 5_000 : 500_000), end.onBreak);
+            var micros = process.random().nextInt(process.random().nextBoolean() ? 5_000 : 500_000);
+            end.process.after(cluster.network.notice(micros), end.onBreak);
         }
     }
 

@@ -44,8 +44,8 @@ final class SimChannel extends ManagedChannel {
         return new SimChannel(
                 cluster,
                 () -> node.life()
-                        .filter(SimLife::isServing)
-                        .map(life -> new Server(life, life.broker().forNodes())));
+                        .map(life -> new Server(life, life.forNodes()))
+                        .filter(server -> !server.services().isEmpty()));
     }
 
     @Override

@@ -13,6 +13,7 @@ import io.weirlog.simulation.runtime.SimExecutor;
 import io.weirlog.simulation.runtime.SimProcess;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.net.ConnectException;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -56,20 +57,25 @@ final class SimClientCall<Q, R> extends ClientCall<Q, R> {
         var found = target.get();
         var served = found.flatMap(there -> there.method(method.getFullMethodName()));
         if (served.isEmpty()) {
-            process.after(
-                    cluster.network.delay(), () -> abort(found.isEmpty() ? Status.UNAVAILABLE : Status.UNIMPLEMENTED));
+            process.after(cluster.network.delay(), () -> abort(found.isEmpty() ? unanswered() : Status.UNIMPLEMENTED));
             return;
         }
         cluster.world.count("call: " + method.getBareMethodName());
         var call = new SimServerCall<>(cluster, found.orElseThrow().life(), served.get(), this);
         server = Optional.of(call);
-        end.connect(call.end);
-        call.end.connect(end);
+        end.call(call.end);
         end.send(() -> call.start(headers));
         callbacks.execute(listener::onReady);
         deadline.ifPresent(
                 at -> process.after(at.timeRemaining(TimeUnit.MICROSECONDS), () -> abort(Status.DEADLINE_EXCEEDED)));
         context.addListener(cancellation, Runnable::run);
+    }
+
+    /// The swarm's nodes may have lost power, so only the host of a node on [SimRaft] is known to refuse.
+    private Status unanswered() {
+        return cluster.raft().isPresent()
+                ? Status.UNAVAILABLE.withCause(new ConnectException("Connection refused"))
+                : Status.UNAVAILABLE;
     }
 
     @Override

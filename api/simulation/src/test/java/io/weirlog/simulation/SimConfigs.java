@@ -60,6 +60,13 @@ final class SimConfigs {
         return LOADED.computeIfAbsent(keys, SimConfigs::load);
     }
 
+    static NodeConfig withDefaultTimers(int node) {
+        var keys = new TreeMap<>(COMMON);
+        keys.keySet().removeIf(key -> key.endsWith(".interval"));
+        keys.put("node.id", Integer.toString(node));
+        return LOADED.computeIfAbsent(keys, SimConfigs::load);
+    }
+
     private static NodeConfig load(Map<String, String> keys) {
         return switch (NodeConfigLoader.load(new ConfigSources(Optional.empty(), Map.of(), List.of(), keys))) {
             case ConfigResult.Valid(var config, var _) -> config;

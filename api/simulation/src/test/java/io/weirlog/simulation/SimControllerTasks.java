@@ -130,7 +130,7 @@ final class SimControllerTasks extends SimHost {
         return answer;
     }
 
-    private static MetadataCommand decode(byte[] command) {
+    static MetadataCommand decode(byte[] command) {
         try {
             return CommandCodec.decode(ByteBuffer.wrap(command));
         } catch (MalformedRecordException e) {

@@ -39,4 +39,12 @@ public final class SimEntry {
         counts.put(TRACE, cluster.world.traceHash());
         return counts;
     }
+
+    /// @param outage the text of an [Outage]
+    /// @return the results of [OutageSim#run]
+    public static Map<String, Long> outage(String outage, long seed, long faultMillis, Optional<PrintStream> story) {
+        BugInForce.set(null);
+        story.ifPresent(_ -> LoggedErrors.logEverything());
+        return new OutageSim(Outage.parse(outage), seed, faultMillis, story).run();
+    }
 }

@@ -1,5 +1,6 @@
 package io.weirlog.simulation;
 
+import io.grpc.ServerServiceDefinition;
 import io.weirlog.common.BrokerEpoch;
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.TopicPartition;
@@ -21,22 +22,27 @@ import io.weirlog.server.ListenerNames;
 import io.weirlog.server.NodeStartException;
 import io.weirlog.server.group.CoordinatorPort;
 import io.weirlog.server.grpc.consume.ReadPort;
+import io.weirlog.server.node.BrokerMetadata;
 import io.weirlog.server.node.BrokerPort;
+import io.weirlog.server.node.MetadataPort;
 import io.weirlog.server.peer.NodeIdentity;
 import io.weirlog.simulation.runtime.SimExecutor;
 import io.weirlog.testing.LogBatches;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// One life of a broker's process: the wiring of a real node ([BrokerPort]), on [SimDevices].
@@ -63,6 +69,10 @@ final class SimLife extends SimHost {
     private final @Nullable PartitionView[] lookedAt;
     private final long[] endsSeen;
     private final SimQuorumAccess quorum;
+    /// Present in a cluster on [SimRaft], as is `control`.
+    private Optional<SimMember> member = Optional.empty();
+
+    private Optional<MetadataPort> control = Optional.empty();
     private @Nullable BrokerPort broker;
     private @Nullable ReadPort reads;
     private @Nullable BrokerEpoch epoch;
@@ -92,7 +102,7 @@ final class SimLife extends SimHost {
     }
 
     NodeIdentity identity() {
-        return quorum.identity;
+        return control.map(port -> port.identity).orElse(quorum.identity);
     }
 
     SimWorld world() {
@@ -130,6 +140,18 @@ final class SimLife extends SimHost {
 
     CoordinatorPort coordinators() {
         return broker().groups();
+    }
+
+    Optional<SimMember> member() {
+        return member;
+    }
+
+    /// Returns the services that other nodes reach now.
+    List<ServerServiceDefinition> forNodes() {
+        var services = isServing() ? broker().forNodes() : List.<ServerServiceDefinition>of();
+        return control.map(port -> Stream.concat(services.stream(), port.services().stream())
+                        .toList())
+                .orElse(services);
     }
 
     SimFeed feed() {
@@ -268,10 +290,11 @@ final class SimLife extends SimHost {
 
     void start() {
         here(() -> {
+            cluster.raft().ifPresent(this::join);
             // A data directory that a start cannot read is a failed disk, which needs an operator.
             try (var _ = cluster.plan.has(Fault.READ_ERRORS) ? disk.faults().spared() : null) {
                 broker = new BrokerPort(
-                        quorum.identity, quorum, new SimDevices(this, node), new SimExecutor(this, Integer.MAX_VALUE));
+                        identity(), metadata(), new SimDevices(this, node), new SimExecutor(this, Integer.MAX_VALUE));
             } catch (NodeStartException e) {
                 throw new ClusterOracle.Violation("n" + number() + " cannot start: " + e);
             }
@@ -289,8 +312,28 @@ final class SimLife extends SimHost {
             hangs.watch(broker().publisher(), broker().reserve(), node.folders());
             reads = new ReadPort(feed, partitions(), id());
             register(cluster.metadata.newRequest());
-            after(random().nextLong(TICK_MICROS), this::tick);
+            if (control.isEmpty()) {
+                after(random().nextLong(TICK_MICROS), this::tick);
+            }
         });
+    }
+
+    private void join(SimRaft raft) {
+        var own = new SimMember(this, raft);
+        member = Optional.of(own);
+        var voters = new TreeMap<BrokerId, Endpoint>();
+        cluster.nodes().stream()
+                .limit(SimRaft.VOTERS)
+                .forEach(voter -> voters.put(voter.id(), new Endpoint(voter.toString(), 7172)));
+        control = Optional.of(new MetadataPort(
+                SimConfigs.withDefaultTimers(number()), own, voters, new SimExecutor(this, Integer.MAX_VALUE)));
+        if (own.isVoter()) {
+            own.apply(raft.position(this));
+        }
+    }
+
+    private BrokerMetadata metadata() {
+        return control.<BrokerMetadata>map(port -> port).orElse(quorum);
     }
 
     ReplicationClock clock() {
@@ -383,6 +426,8 @@ final class SimLife extends SimHost {
                 partitions().recovered();
                 opened = true;
                 removed.checkDeleted();
+                control.ifPresent(port -> port.startHeartbeats(
+                        epoch().orElseThrow(), incarnation(), hangs.late().orElseThrow()));
                 broker().inService();
             } else {
                 after(20_000, () -> awaitOpen(removed));
@@ -405,7 +450,7 @@ final class SimLife extends SimHost {
 
     /// This broker's way to the controller.
     MetadataClient client() {
-        return quorum.requests();
+        return metadata().requests();
     }
 
     boolean reachesController() {

@@ -1,13 +1,24 @@
 package io.weirlog.simulation;
 
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
+import java.util.Set;
 
 /// Links between nodes and the connections over them. A message over a cut link is lost, and with it the stream:
 /// each end learns of that later, by its keepalive.
+///
+/// A *silent* link is harder on the product. It holds the messages of one node's connections to another in both
+/// directions, until it heals or the real timeouts of those connections end them.
 final class SimNetwork {
     static final int CONTROLLER = 0;
+
+    private static final long KEEP_ALIVE_MICROS = 15_000_000;
+    private static final long CONNECT_MICROS = 5_000_000;
 
     private final SimWorld world;
     private final Random random;
@@ -18,8 +29,15 @@ final class SimNetwork {
     /// The streams that a cut link has broken, and whose followers do not know yet.
     private final List<Connection> silent = new ArrayList<>();
 
+    private final Map<Link, Silence> silences = new LinkedHashMap<>();
+
+    private long noticeMicrosMax = Long.MAX_VALUE;
     private long slowUntilMicros;
     private long opened;
+
+    private record Link(int caller, int callee) {}
+
+    private record Silence(long sinceMicros, Set<Runnable> held) {}
 
     /// From a follower's node to a leader's: in order and without loss as long as it lives.
     final class Connection {
@@ -60,6 +78,10 @@ final class SimNetwork {
             if (broken) {
                 return;
             }
+            if (isSilent(from, to)) {
+                hold(from, to, () -> send(source, target, there, delivery), () -> breakNow(5_000));
+                return;
+            }
             var leavesAt = Math.max(world.nowMicros(), stalledUntilMicros[source][target]);
             var at = Math.max(there ? lastThere : lastBack, leavesAt + delay()) + 1;
             if (there) {
@@ -97,7 +119,7 @@ final class SimNetwork {
             world.note("broken", from, to, number);
             for (var end : ends) {
                 if (end != null) {
-                    world.after(1 + random.nextLong(noticeMicros), end);
+                    world.after(notice(1 + random.nextLong(noticeMicros)), end);
                 }
             }
         }
@@ -158,7 +180,46 @@ final class SimNetwork {
         cut[node][CONTROLLER] = isCut;
     }
 
+    /// From now on the end of a process resets its connections at once, as a living host does.
+    void resetAtOnce() {
+        noticeMicrosMax = 5_000;
+    }
+
+    /// Returns the time until a node notices a broken connection.
+    long notice(long drawnMicros) {
+        return Math.min(drawnMicros, noticeMicrosMax);
+    }
+
+    void silence(int caller, int callee) {
+        silences.putIfAbsent(new Link(caller, callee), new Silence(world.nowMicros(), new LinkedHashSet<>()));
+    }
+
+    boolean isSilent(int caller, int callee) {
+        return !silences.isEmpty() && silences.containsKey(new Link(caller, callee));
+    }
+
+    /// Sends a message when its silent link heals, unless its connection times out first.
+    void hold(int caller, int callee, Runnable send, Runnable timeOut) {
+        var silence = Objects.requireNonNull(silences.get(new Link(caller, callee)));
+        silence.held().add(send);
+        var keepAliveMicros = silence.sinceMicros() + KEEP_ALIVE_MICROS - world.nowMicros();
+        world.after(keepAliveMicros > 0 ? keepAliveMicros : CONNECT_MICROS, () -> {
+            if (silence.held().remove(send)) {
+                timeOut.run();
+            }
+        });
+    }
+
+    void heal(int caller, int callee) {
+        var silence = silences.remove(new Link(caller, callee));
+        if (silence != null) {
+            silence.held().forEach(Runnable::run);
+            silence.held().clear();
+        }
+    }
+
     void healAll() {
+        List.copyOf(silences.keySet()).forEach(link -> heal(link.caller(), link.callee()));
         for (var row : cut) {
             java.util.Arrays.fill(row, false);
         }

@@ -210,6 +210,7 @@ final class SimNode {
 
     /// Returns sizes and intervals that are smaller than a configuration allows.
     ReplicaManagerConfig partitionsConfig(ReplicaManagerConfig configured) {
+        var isDefault = cluster.raft().isPresent();
         return new ReplicaManagerConfig(
                 configured.dataDirectories(),
                 configured.absent(),
@@ -217,11 +218,15 @@ final class SimNode {
                 256,
                 new SyncConfig(1 + number % 2, number % 3 == 0, number * (32 << 10)),
                 2,
+                isDefault ? configured.retentionInterval() : Duration.ofSeconds(1),
+                isDefault ? configured.watermarkCheckpointInterval() : Duration.ofMillis(500),
+                isDefault ? configured.replicaLagMax() : Duration.ofMillis(cluster.plan.lagMillis()),
                 Duration.ofSeconds(1),
-                Duration.ofMillis(500),
-                Duration.ofMillis(cluster.plan.lagMillis()),
-                Duration.ofSeconds(1),
-                new CleanerConfig(1, 1 << 16, OptionalLong.empty(), Duration.ofMillis(700)),
+                new CleanerConfig(
+                        1,
+                        1 << 16,
+                        OptionalLong.empty(),
+                        isDefault ? configured.cleaner().backoff() : Duration.ofMillis(700)),
                 configured.reassignmentBytesPerSecond(),
                 configured.room());
     }
@@ -237,7 +242,7 @@ final class SimNode {
         // What it has of the metadata log begins at some snapshot.
         var isSuperseded = cluster.rollback.supersedes(this, metadataPosition);
         metadataPosition = random.nextInt(metadataPosition + 1);
-        if (isSuperseded || cluster.metadata.isLost(metadataPosition)) {
+        if (isSuperseded || cluster.raft().isPresent() || cluster.metadata.isLost(metadataPosition)) {
             metadataPosition = 0;
         }
         lives++;

@@ -6,6 +6,7 @@ import java.lang.reflect.InvocationTargetException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.slf4j.LoggerFactory;
 
 /// The result of one seed. This is the only caller of [SimEntry], and chooses the classes that it runs in.
@@ -34,13 +35,24 @@ record SimRun(Map<String, Long> counts, Optional<Throwable> failure) {
         return run(BUGGY, seed, isVaried, bug, Optional.empty());
     }
 
-    @SuppressWarnings("unchecked")
+    static SimRun outage(Outage outage, long seed, long faultMillis, Optional<PrintStream> story) {
+        return enter(SOUND, "outage", outage.toString(), seed, faultMillis, story);
+    }
+
     private static SimRun run(
             ClassLoader classes, long seed, boolean isVaried, Optional<Bug> bug, Optional<PrintStream> story) {
+        return enter(classes, "run", seed, isVaried, bug.map(Bug::name), story);
+    }
+
+    @SuppressWarnings("unchecked")
+    private static SimRun enter(ClassLoader classes, String method, Object... arguments) {
         try {
-            var counts = Class.forName(SimEntry.class.getName(), true, classes)
-                    .getMethod("run", long.class, boolean.class, Optional.class, Optional.class)
-                    .invoke(null, seed, isVaried, bug.map(Bug::name), story);
+            var counts = Stream.of(Class.forName(SimEntry.class.getName(), true, classes)
+                            .getMethods())
+                    .filter(each -> each.getName().equals(method))
+                    .findFirst()
+                    .orElseThrow()
+                    .invoke(null, arguments);
             return new SimRun((Map<String, Long>) counts, Optional.empty());
         } catch (InvocationTargetException e) {
             return failed(e.getTargetException());

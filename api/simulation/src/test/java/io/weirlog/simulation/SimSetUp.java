@@ -99,7 +99,7 @@ final class SimSetUp {
 
     /// A broker takes a directory that is missing at its start for a lost log. The earlier life that these metadata
     /// imply has spread them over its folders by turns.
-    private void createDirectories(SimNode node) {
+    void createDirectories(SimNode node) {
         var folders = node.folders();
         var created = 0;
         try {

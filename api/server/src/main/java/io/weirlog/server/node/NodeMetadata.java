@@ -81,8 +81,8 @@ final class NodeMetadata implements BrokerMetadata, AutoCloseable {
     private static final Duration ADDITION_INTERVAL = Duration.ofSeconds(2);
     private static final Duration DISPENSABLE_LOOK_INTERVAL = Duration.ofMillis(200);
     private static final Duration HAND_OVER_MAX = Duration.ofSeconds(2);
-    private static final Duration PROPOSAL_MAX = Duration.ofSeconds(10);
-    private static final long EAGER_HEARTBEAT_MILLIS = 20;
+    static final Duration PROPOSAL_MAX = Duration.ofSeconds(10);
+    static final long EAGER_HEARTBEAT_MILLIS = 20;
 
     private final NodeConfig config;
     private final LiveConfig liveConfig;
@@ -217,7 +217,7 @@ final class NodeMetadata implements BrokerMetadata, AutoCloseable {
         }
     }
 
-    private static boolean hearsFromActive(QuorumRole role) {
+    static boolean hearsFromActive(QuorumRole role) {
         return role instanceof QuorumRole.Active || role instanceof QuorumRole.Following;
     }
 

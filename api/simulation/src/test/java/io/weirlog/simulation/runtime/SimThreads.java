@@ -137,6 +137,14 @@ public final class SimThreads {
         return nanos - (SimClocks.nanoTime() - startNanos);
     }
 
+    /// The method that calls it may have lost its monitor ([Monitors]).
+    @Replaces(Object.class)
+    public static void notifyAll(Object monitor) {
+        if (Thread.holdsLock(monitor)) {
+            monitor.notifyAll();
+        }
+    }
+
     @Replaces(ClientCalls.class)
     public static <Q, R> R blockingUnaryCall(
             Channel channel, MethodDescriptor<Q, R> method, CallOptions options, Q request) {

@@ -1,0 +1,72 @@
+package io.weirlog.simulation;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+
+/// One fault of a cluster whose first three nodes are voters. Node 1 is the active controller when it strikes.
+///
+/// A link has the direction of its connections, as at a firewall: a caller gets no answers, and no error either.
+///
+/// @param other the other end of a link. For a fault of a whole node it is the relay of the clients that start
+/// elsewhere
+record Outage(int nodes, Kind kind, int node, int other) {
+    /// Each kind has the longest wait that it may cause.
+    enum Kind {
+        /// The node cannot call the other one.
+        ONE_WAY(5_000),
+        LINK(5_000),
+        /// The link breaks for 4 s and works for 4 s, by turns.
+        FLAPPING_LINK(5_000),
+        /// No node can call this one.
+        INBOUND(5_000),
+        OUTBOUND(5_000),
+        ISOLATION(5_000),
+        KILL(1_500),
+        PAUSE(5_000),
+        /// A pause of 2 s, as by a garbage collection.
+        SHORT_PAUSE(2_500),
+        /// The node runs for a tenth of each second.
+        SLOW_NODE(5_000);
+
+        final long waitMillisMax;
+
+        Kind(long waitMillisMax) {
+            this.waitMillisMax = waitMillisMax;
+        }
+
+        boolean isOfLink() {
+            return compareTo(FLAPPING_LINK) <= 0;
+        }
+    }
+
+    static List<Outage> all(int nodes, Kind kind) {
+        var all = new ArrayList<Outage>();
+        for (var node = 1; node <= nodes; node++) {
+            for (var other = 1; other <= nodes; other++) {
+                var isWanted = kind.isOfLink()
+                        ? node < other || (node > other && kind == Kind.ONE_WAY)
+                        : other == node % nodes + 1;
+                if (isWanted) {
+                    all.add(new Outage(nodes, kind, node, other));
+                }
+            }
+        }
+        return all;
+    }
+
+    /// Reads the result of [#toString].
+    static Outage parse(String text) {
+        var words = text.split("[ -]", -1);
+        return new Outage(
+                Integer.parseInt(words[0]),
+                Kind.valueOf(words[1]),
+                Integer.parseInt(words[2]),
+                Integer.parseInt(words[3]));
+    }
+
+    @Override
+    public String toString() {
+        return String.format(Locale.ROOT, "%d %s %d-%d", nodes, kind, node, other);
+    }
+}
