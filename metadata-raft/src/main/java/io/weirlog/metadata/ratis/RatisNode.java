@@ -358,6 +358,11 @@ public final class RatisNode implements AutoCloseable {
     /// Returns an applied index that includes everything committed before this call. Fails if this member does not
     /// lead, or no majority confirms that it does. Completes on a thread that must not be blocked.
     public CompletableFuture<Long> newestIndex() {
+        // A read joins a round of heartbeats in progress, whose answers may be older than this call. The next is not.
+        return confirmedIndex().thenCompose(_ -> confirmedIndex());
+    }
+
+    private CompletableFuture<Long> confirmedIndex() {
         long callId = attempts.begin();
         return ask(callId)
                 .whenCompleteAsync((_, _) -> attempts.end(callId), answers)
@@ -376,7 +381,8 @@ public final class RatisNode implements AutoCloseable {
                 .setType(RaftClientRequest.readRequestType())
                 .build();
         try {
-            return server.submitClientRequestAsync(request);
+            var reads = ConfirmedReads.prepare(server.getDivision(group.getGroupId()));
+            return reads.hurry(server.submitClientRequestAsync(request));
         } catch (IOException | RuntimeException e) {
             return CompletableFuture.failedFuture(e);
         }

@@ -2,6 +2,7 @@ package io.weirlog.metadata.quorum;
 
 import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.metadata.Commands;
@@ -85,6 +86,21 @@ class LostLeaderTest {
             cluster.stop(3);
             await("its resignation", () -> !(cluster.node(1).role() instanceof QuorumRole.Active));
         }
+    }
+
+    /// The others may have elected a successor, and committed changes, long before the leader steps down.
+    @Test
+    void aLeaderThatIsCutOffConfirmsNoIndex() throws Exception {
+        try (var cluster = ledByFirst()) {
+            await("a confirmed index", () -> confirms(cluster.node(1)));
+            cluster.separate(1, 2);
+            cluster.separate(1, 3);
+            assertFalse(confirms(cluster.node(1)));
+        }
+    }
+
+    private static boolean confirms(MetadataQuorum member) {
+        return member.newestIndex().handle((_, failure) -> failure == null).join();
     }
 
     /// The voter that is cut off stands again and again, but the third one refuses its pre-votes.
