@@ -50,6 +50,8 @@ public final class BrokerLifecycleManager implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(BrokerLifecycleManager.class);
     /// The interval of polling for a silent controller and for a change of the active controller.
     private static final long LOOK_MILLIS = 50;
+    /// A longer gap between two polls is a pause of this process.
+    private static final long LOOK_MILLIS_MAX = 250;
     private static final long SILENCE_MILLIS_MIN = 500;
     private static final long SILENCE_MILLIS_MAX = 1_500;
     /// The longest heartbeat interval. `SILENCE_MILLIS_MAX` covers two such intervals.
@@ -77,6 +79,7 @@ public final class BrokerLifecycleManager implements AutoCloseable {
     private @Nullable HeartbeatStream current;
     private Optional<BrokerId> hint = Optional.empty();
     private long nextConnectMillis = nowMillis();
+    private long checkedMillis = nowMillis();
     private int retries;
     private long answeredMillis = nowMillis();
     /// The controller that answered last, until it ends a stream or says that it is not active.
@@ -226,6 +229,12 @@ public final class BrokerLifecycleManager implements AutoCloseable {
             return;
         }
         tellOutage();
+        long pausedMillis = now - checkedMillis - LOOK_MILLIS_MAX;
+        checkedMillis = now;
+        if (life != null && pausedMillis > 0) {
+            // The controller was not silent. Little is left of the session, and the open stream is the fastest way.
+            life.heardMillis = Math.min(now, life.heardMillis + pausedMillis);
+        }
         if (life == null) {
             if (now >= nextConnectMillis) {
                 connect(now);

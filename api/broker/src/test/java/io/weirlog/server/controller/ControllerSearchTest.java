@@ -172,6 +172,29 @@ class ControllerSearchTest {
         }
     }
 
+    @Test
+    @Tag("slow")
+    void aBrokerThatWasPausedKeepsItsStream() throws Exception {
+        try (var controller = new Telling(true);
+                var connections = connections()) {
+            controller.intervalMillis = 100_000;
+            var controllers = controllers(Map.of(new BrokerId(1), controller.address()));
+            // The second heartbeat stops the manager's only thread for longer than a controller may be silent.
+            BrokerLifecycleManager.Subject pausing = () -> {
+                if (controller.heartbeats.get() == 1) {
+                    long endNanos = System.nanoTime() + Duration.ofSeconds(2).toNanos();
+                    await(() -> System.nanoTime() - endNanos > 0);
+                }
+                return 0;
+            };
+            try (var _ = new BrokerLifecycleManager(
+                    BROKER, controllers, connections, new BrokerEpoch(1), UUID.randomUUID(), pausing)) {
+                await(() -> controller.heartbeats.get() >= 3);
+                assertEquals(1, controller.streams.get());
+            }
+        }
+    }
+
     /// A controller fences a broker soon after its newest stream breaks, whatever is left of the session.
     @Test
     @Tag("slow")
