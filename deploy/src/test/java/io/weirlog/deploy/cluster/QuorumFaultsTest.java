@@ -93,10 +93,21 @@ class QuorumFaultsTest {
                 () -> others(node).stream()
                         .allMatch(other ->
                                 count(workload.acknowledged(), other) >= count(acknowledgedBefore, other) + ACKS_MIN));
+        // After a slow election the others go on before the former leader's session has ended.
+        await("the fencing of node " + node, () -> isFenced(servers, node));
         end.run(node);
         awaitAllInService(servers);
         fencingsExpected.merge(node, 1, Integer::sum);
         assertEquals(fencingsExpected, fencings(servers, node));
+    }
+
+    private static boolean isFenced(ServerProcesses servers, int node) {
+        try (var client = client(servers.address(others(node).getFirst()))) {
+            return client.admin().describeCluster().brokers().stream()
+                    .anyMatch(broker -> broker.fenced() && broker.id().value() == node);
+        } catch (WeirlogException _) {
+            return false;
+        }
     }
 
     private static int count(Map<Integer, Integer> counts, int node) {

@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.function.Predicate;
 
 /// Tracks broker heartbeats on the active controller, and decides which brokers to fence, unfence, drain or let stop.
 ///
@@ -25,7 +26,8 @@ import java.util.UUID;
 ///
 /// A newly active controller has no heartbeat history, so each unfenced broker begins a full session. Only the broker
 /// on the former leader's node is likely to have failed, and Raft has kept its last contact: its session runs from
-/// there, or ends after the grace period if its connection has closed (ADR 71).
+/// there, or ends after the grace period if its connection has closed (ADR 71). Its fence waits for the brokers that
+/// have not reported yet, because they may have failed with it.
 ///
 /// After a period without an active controller, sessions begin at the first heartbeat from any broker, because a
 /// controller that has just started is slow to answer. They shrink to a third when a new incarnation of an awaited
@@ -171,6 +173,8 @@ public final class BrokerLiveness {
 
     /// Whether this controller became active after an outage, and has seen no sign that the brokers were restarted.
     private boolean patient;
+    /// Whether the former leader's connections have closed, so that all brokers began to look for a successor at once.
+    private boolean formerIsGone;
     /// After an outage, sessions do not expire until this time or the first heartbeat of any broker.
     private long firstHeartbeatDueMillis;
 
@@ -255,6 +259,7 @@ public final class BrokerLiveness {
         active = true;
         var recent = former.filter(leader -> leader.silenceMillis() < times.outageMillis());
         patient = recent.isEmpty();
+        formerIsGone = recent.filter(FormerLeader::gone).isPresent();
         firstHeartbeatDueMillis = nowMillis + times.firstHeartbeatMillis();
         tickedAtMillis = nowMillis;
         image.brokers().stream().filter(broker -> !broker.fenced()).forEach(broker -> {
@@ -394,10 +399,13 @@ public final class BrokerLiveness {
                 }
             }
         }
+        boolean someMayReport = sessions.values().stream().anyMatch(each -> each.awaited && !isSilent(each, nowMillis));
+        Predicate<Session> isJudged = session -> !(session.awaited && someMayReport);
         if (Feature.BROKERS_ARE_FENCED_TOGETHER.isIn(image.featureLevel())) {
-            fenceTogether(image, nowMillis, effects);
+            fenceTogether(image, nowMillis, isJudged, effects);
         }
-        List.copyOf(sessions.entrySet())
+        List.copyOf(sessions.entrySet()).stream()
+                .filter(entry -> isJudged.test(entry.getValue()))
                 .forEach(entry -> review(image, entry.getKey(), entry.getValue(), nowMillis, false, effects));
     }
 
@@ -418,7 +426,7 @@ public final class BrokerLiveness {
     /// When one session expires, also fences all brokers that have been silent for about as long, because they may have
     /// failed together. A broker with a proposal in flight does not trigger a fence, but is included in one: it
     /// would otherwise stay in service alone.
-    private void fenceTogether(MetadataImage image, long nowMillis, List<Effect> effects) {
+    private void fenceTogether(MetadataImage image, long nowMillis, Predicate<Session> isJudged, List<Effect> effects) {
         var gone = new ArrayList<BrokerLife>();
         boolean due = false;
         for (var entry : sessions.entrySet()) {
@@ -428,7 +436,7 @@ public final class BrokerLiveness {
                     .isPresent();
             if (serves && isSilent(session, nowMillis)) {
                 gone.add(new BrokerLife(entry.getKey(), session.epoch));
-                due |= session.openProposals == 0 && !isHeardOf(session, nowMillis);
+                due |= isJudged.test(session) && session.openProposals == 0 && !isHeardOf(session, nowMillis);
             }
         }
         if (due) {
@@ -440,8 +448,8 @@ public final class BrokerLiveness {
     private boolean isSilent(Session session, long nowMillis) {
         boolean quiet =
                 session.brokenAtMillis.isPresent() || nowMillis - session.heardAtMillis >= times.sessionMillis() / 2;
-        // A broker that is still looking for the new controller counts as silent only after its full timeout.
-        return !isHeardOf(session, nowMillis) || (quiet && !session.awaited);
+        // A broker that may still be waiting for a silent controller counts as silent only after its full timeout.
+        return !isHeardOf(session, nowMillis) || (quiet && (!session.awaited || formerIsGone));
     }
 
     /// @param speaks whether the broker's heartbeat has just arrived

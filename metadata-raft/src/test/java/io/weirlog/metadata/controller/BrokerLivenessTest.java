@@ -343,6 +343,38 @@ class BrokerLivenessTest {
         assertEquals(OptionalLong.of(9_000), fencedAfterFailover(6_000, true, 1, Long.MAX_VALUE));
     }
 
+    /// Fenced alone, the former leader would leave the other dead broker as the only one that can lead again.
+    @Test
+    void aBrokerThatFailedWithTheActiveControllerIsFencedWithIt() {
+        assertEquals(1_900, fencedWithTheFormerLeader(true));
+        assertEquals(3_400, fencedWithTheFormerLeader(false));
+    }
+
+    /// Nodes 1 and 2 of five fail at time 0, and the election takes 400 ms. Returns when both are fenced.
+    private long fencedWithTheFormerLeader(boolean gone) {
+        state = MetadataState.EMPTY;
+        together.clear();
+        apply(new MetadataCommand.FinalizeFeatureLevel(request(), 2));
+        step(failover(-10_000));
+        for (int id = 1; id <= 5; id++) {
+            inService(id, id, -10_000);
+        }
+        long now = 400;
+        step(new Event.Activated(now, Optional.of(new FormerLeader(ONE, now, gone))));
+        while (together.isEmpty() && now < 10_000) {
+            now += 50;
+            for (int id = 3; id <= 5; id++) {
+                beat(5 + id, now, id, Wish.SERVE);
+            }
+            step(new Event.Tick(now));
+        }
+        assertEquals(List.of(), proposals);
+        assertEquals(
+                List.of(ONE, new BrokerId(2)),
+                together.getFirst().stream().map(MetadataCommand.BrokerLife::id).toList());
+        return now;
+    }
+
     @Test
     void otherBrokersHaveAWholeSessionToFindTheSuccessor() {
         assertEquals(OptionalLong.of(3_400), fencedAfterFailover(400, true, 3, Long.MAX_VALUE));
