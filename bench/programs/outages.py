@@ -12,6 +12,7 @@ import weirlog
 ADDRESSES, TOPIC, ROLE = sys.argv[1:4]
 KEYS = ("f", "a", "b")
 CLIENT = weirlog.Client(ADDRESSES)
+hurry_until = 0.0
 
 
 def say(line: str) -> None:
@@ -21,6 +22,13 @@ def say(line: str) -> None:
 
 def now() -> str:
     return str(time.time_ns() // 1_000_000)
+
+
+def rest(ticks: int) -> None:
+    for _ in range(ticks):
+        time.sleep(0.083)
+        if time.monotonic() < hurry_until:
+            return
 
 
 def acknowledged(key: str, sent: str, delivery: weirlog.Delivery) -> None:
@@ -36,7 +44,7 @@ def write() -> None:
     for key in cycle(KEYS):
         sent = now()
         producer.send(TOPIC, sent, key=key).add_done_callback(partial(acknowledged, key, sent))
-        time.sleep(0.083)
+        rest(6)
 
 
 def transact() -> None:
@@ -50,7 +58,7 @@ def transact() -> None:
         except weirlog.WeirlogError as error:
             say(f"error {error}")
             failing_since = sent
-        time.sleep(0.25)
+        rest(18)
 
 
 def read() -> None:
@@ -85,6 +93,7 @@ def start(loop: Callable[[], None]) -> threading.Thread:
 
 
 def main() -> None:
+    global hurry_until
     CLIENT.describe_topic(TOPIC)
     say("ready")
     if ROLE == "all":
@@ -93,7 +102,8 @@ def main() -> None:
     else:
         sys.stdin.readline()
     member = start(be_member)
-    sys.stdin.read()
+    while sys.stdin.readline():
+        hurry_until = time.monotonic() + 1
     CLIENT.stop()
     member.join()
     CLIENT.close(1)

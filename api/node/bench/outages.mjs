@@ -7,6 +7,13 @@ const [addresses, topic, role] = process.argv.slice(2);
 const KEYS = ['f', 'a', 'b'];
 const client = new Client(addresses);
 const leaving = new AbortController();
+let hurryUntil = 0;
+
+/** @param {number} ticks */
+async function rest(ticks) {
+  do await sleep(83);
+  while (--ticks > 0 && Date.now() >= hurryUntil);
+}
 
 /** @param {unknown} error */
 function failed(error) {
@@ -18,12 +25,12 @@ async function write() {
   for (let turn = 0; ; turn++) {
     const [key, value] = [KEYS[turn % KEYS.length], String(Date.now())];
     producer.send(topic, { key, value }).then(() => console.log(`writer ${key} ${value}`), failed);
-    await sleep(83);
+    await rest(6);
   }
 }
 
 async function transact() {
-  for (let failingSince = ''; ; await sleep(250)) {
+  for (let failingSince = ''; ; await rest(18)) {
     const value = failingSince || String(Date.now());
     try {
       await client.write(KEYS.map((key) => ({ topic: `${topic}-transactions`, key, value })));
@@ -66,6 +73,6 @@ console.log('ready');
 process.stdin.on('end', () => leaving.abort());
 if (role === 'all') [write, transact, read, work].forEach(repeat);
 else await once(process.stdin, 'data');
-process.stdin.resume();
+process.stdin.on('data', () => { hurryUntil = Date.now() + 1000; });
 await repeat(beMember);
 process.exit();

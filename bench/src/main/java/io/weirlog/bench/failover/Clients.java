@@ -14,10 +14,13 @@ abstract class Clients {
 
     static final String TRANSACTIONS_SUFFIX = "-transactions";
 
-    private static final long SEND_MILLIS = 83;
-    private static final long TRANSACTION_MILLIS = 250;
+    private static final long TICK_MILLIS = 83;
+    private static final int SEND_TICKS = 6;
+    private static final int TRANSACTION_TICKS = 18;
+    private static final long HURRY_MILLIS = 1_000;
 
     private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
+    private volatile long hurryUntilMillis;
 
     /// Sends a record, and calls [#succeeded] or [#failed] later.
     abstract void send(String key, String sent);
@@ -42,7 +45,9 @@ abstract class Clients {
         }
         try (var threads = Executors.newCachedThreadPool()) {
             members().forEach(loop -> threads.execute(loop));
-            System.in.readAllBytes();
+            while (System.in.read() >= 0) {
+                hurryUntilMillis = System.currentTimeMillis() + HURRY_MILLIS;
+            }
             ended.complete(true);
         }
         System.exit(0);
@@ -51,7 +56,7 @@ abstract class Clients {
     private void write() {
         for (int turn = 0; isRunning(); turn++) {
             send(KEYS.get(turn % KEYS.size()), now());
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(SEND_MILLIS));
+            rest(SEND_TICKS);
         }
     }
 
@@ -67,9 +72,16 @@ abstract class Clients {
             } catch (RuntimeException e) {
                 failed(e);
             }
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(TRANSACTION_MILLIS));
+            rest(TRANSACTION_TICKS);
             sent = isCommitted ? now() : sent;
         }
+    }
+
+    private void rest(int ticks) {
+        int left = ticks;
+        do {
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(TICK_MILLIS));
+        } while (--left > 0 && System.currentTimeMillis() >= hurryUntilMillis);
     }
 
     private static String now() {
@@ -87,7 +99,7 @@ abstract class Clients {
                 poll.run();
             } catch (RuntimeException e) {
                 failed(e);
-                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(SEND_MILLIS));
+                rest(1);
             }
         }
     }

@@ -82,6 +82,7 @@ final class FaultRun {
 
     /// A wait that reaches [#FAULT_MAX] has lasted as long as the fault. A shorter one ended by itself.
     private void last(Fault fault, Action begin, Action end) throws Exception {
+        stage.hurry();
         stage.takeWaits();
         long begun = System.currentTimeMillis();
         long settled = begun + FAULT_MIN.toMillis();
@@ -194,9 +195,10 @@ final class FaultRun {
 
     private void changeMembers(Fault fault) throws Exception {
         var members = stage.launch("member");
+        stage.hurry();
         long begun = System.currentTimeMillis();
         for (var member : members) {
-            member.join();
+            member.prompt();
         }
         var firstRecords = new EnumMap<Library, Map<String, Double>>(Library.class);
         for (var member : members) {

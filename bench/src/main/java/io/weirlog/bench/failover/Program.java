@@ -15,7 +15,8 @@ import java.util.concurrent.TimeoutException;
 
 /// A process with clients of one library. Its arguments are the addresses, the name of its topic, and a role.
 ///
-/// - With `all` it runs a writer, a reader, a member of a group, a worker and a loop of transactions.
+/// - With `all` it runs a writer, a reader, a member of a group, a worker and a loop of transactions. It sends
+///   two records a second. For a second after each line of its input it sends and commits twelve times a second.
 /// - With `member` it runs only a further member, from the first line of its input until the input ends.
 ///
 /// It prints `ready` once it is loaded, `KIND KEY SENT` for each success, and `error TEXT` for each failure. `SENT` is
@@ -72,8 +73,9 @@ final class Program implements AutoCloseable {
         ready.get(ANSWER_SECONDS_MAX, TimeUnit.SECONDS);
     }
 
-    void join() throws IOException {
-        process.getOutputStream().write("join\n".getBytes(UTF_8));
+    /// Makes the program hurry, or its member join.
+    void prompt() throws IOException {
+        process.getOutputStream().write("\n".getBytes(UTF_8));
         process.getOutputStream().flush();
     }
 

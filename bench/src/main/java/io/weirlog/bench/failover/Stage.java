@@ -90,6 +90,14 @@ final class Stage implements AutoCloseable {
         return launched;
     }
 
+    /// Makes the writers send often for a second, so that a wait is measured from the start of a fault. That rate
+    /// would fill a small machine if it lasted.
+    void hurry() throws IOException {
+        for (var program : programs.subList(0, waits.size())) {
+            program.prompt();
+        }
+    }
+
     /// Returns whether no client is still in a wait that began before this time.
     boolean hasPassed(long millis) {
         return waits.values().stream().allMatch(each -> each.hasPassed(millis));
