@@ -385,6 +385,7 @@ class ArchitectureTest {
                 // Its periodic task repeats the same check.
                 "BrokerLifecycleManager",
                 // These retry or await a single operation.
+                "ConfirmedReads",
                 "CoordinatorCalls",
                 "DelayedFetch",
                 "LeaderQuery",
