@@ -1,7 +1,6 @@
 package io.weirlog.metadata.ratis;
 
 import io.weirlog.common.BrokerId;
-import io.weirlog.metadata.QuorumDescription;
 import io.weirlog.metadata.image.Endpoint;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -12,7 +11,6 @@ import java.net.SocketTimeoutException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
-import java.util.function.Supplier;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.util.LifeCycle;
 import org.slf4j.Logger;
@@ -22,6 +20,8 @@ import org.slf4j.LoggerFactory;
 ///
 /// The election begins with a pre-vote, which voters refuse while they hear from the leader. So one broken link does
 /// not depose it.
+///
+/// A probe may outlast its voter. So this class never reads Raft's log, which throws once it is closed.
 final class EarlyElection {
     private static final Logger LOG = LoggerFactory.getLogger(EarlyElection.class);
     private static final int PROBE_MILLIS_MAX = 1_000;
@@ -31,18 +31,12 @@ final class EarlyElection {
     private static final long TURN_MILLIS = 200;
 
     private final RaftServer.Division division;
-    private final Supplier<QuorumDescription> quorum;
     private final LeaderContact contact;
     private final BooleanSupplier isFit;
 
     /// @param isFit whether this voter's disk allows it to lead
-    EarlyElection(
-            RaftServer.Division division,
-            Supplier<QuorumDescription> quorum,
-            LeaderContact contact,
-            BooleanSupplier isFit) {
+    EarlyElection(RaftServer.Division division, LeaderContact contact, BooleanSupplier isFit) {
         this.division = division;
-        this.quorum = quorum;
         this.contact = contact;
         this.isFit = isFit;
     }
@@ -52,14 +46,17 @@ final class EarlyElection {
         if (contact.broke(sender)) {
             Thread.ofVirtual().name("metadata-probe").start(() -> {
                 if (isRunning()) {
-                    quorum.get().voter(sender).ifPresent(leader -> probe(sender, leader.endpoint()));
+                    RatisMembership.voters(division).stream()
+                            .filter(voter -> voter.id().equals(sender))
+                            .findAny()
+                            .ifPresent(leader -> probe(sender, leader.endpoint()));
                 }
             });
         }
     }
 
     /// Keeps the connection open for a moment, because a proxy or a dying process accepts one and then closes it.
-    private void probe(BrokerId leader, Endpoint address) {
+    void probe(BrokerId leader, Endpoint address) {
         standInTurn(leader);
         try (var socket = new Socket()) {
             var host = InetAddress.getAllByName(address.host())[0];
@@ -78,9 +75,9 @@ final class EarlyElection {
     }
 
     private void standInTurn(BrokerId leader) {
-        var known = quorum.get();
-        long before = known.voters().stream()
-                .filter(voter -> !voter.id().equals(leader) && voter.id().compareTo(known.self()) < 0)
+        var self = RatisMembership.brokerId(division.getId());
+        long before = RatisMembership.voters(division).stream()
+                .filter(voter -> !voter.id().equals(leader) && voter.id().compareTo(self) < 0)
                 .count();
         CompletableFuture.delayedExecutor(
                         FIRST_TURN_MILLIS + before * TURN_MILLIS, TimeUnit.MILLISECONDS, Thread::startVirtualThread)

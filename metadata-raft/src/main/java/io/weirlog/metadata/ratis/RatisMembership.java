@@ -87,6 +87,13 @@ final class RatisMembership {
                 Integer.parseInt(address.substring(colon + 1)));
     }
 
+    /// Returns the voters without their progress. Unlike [#describe], it also works after the division has closed.
+    static List<Member> voters(RaftServer.Division division) {
+        return division.getRaftConf().getAllPeers(RaftPeerRole.FOLLOWER).stream()
+                .map(peer -> member(peer.getId(), peer.getAddress(), Map.of()))
+                .toList();
+    }
+
     QuorumDescription describe(RaftServer.Division division) {
         var log = division.getRaftLog();
         long logEnd = log.getNextIndex();

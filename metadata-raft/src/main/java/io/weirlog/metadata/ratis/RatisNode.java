@@ -173,7 +173,6 @@ public final class RatisNode implements AutoCloseable {
     private void electEarly(RaftServer.Division division) {
         var election = new EarlyElection(
                 division,
-                () -> membership.describe(division),
                 contact,
                 () -> flushWaitMillis() < config.tuning().timeouts().flushMillis());
         requests.onBrokenStream(election::streamBroke);

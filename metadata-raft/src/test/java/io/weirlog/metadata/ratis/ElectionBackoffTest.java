@@ -92,7 +92,7 @@ class ElectionBackoffTest {
                 .with(QuorumConfig.Tuning.DEFAULT.with(new QuorumConfig.Timeouts(600, 1_500)));
     }
 
-    private static RaftServer server(QuorumConfig config, Path directory) throws IOException {
+    static RaftServer server(QuorumConfig config, Path directory) throws IOException {
         RatisEnvironment.prepare();
         var group = RaftGroup.valueOf(
                 RaftGroupId.valueOf(config.clusterId()),
