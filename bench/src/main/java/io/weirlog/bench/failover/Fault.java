@@ -36,6 +36,14 @@ enum Fault {
         return goal;
     }
 
+    /// Returns whether the goal applies to this kind of client. A change of members moves only its group's partitions.
+    boolean concerns(String kind) {
+        return switch (this) {
+            case MEMBER_JOINS, MEMBER_LEAVES, MEMBER_KILLED -> kind.equals("group") || kind.equals("classic");
+            default -> !kind.equals(Waits.ERRORS);
+        };
+    }
+
     String kafkaGoal() {
         return kafkaGoal;
     }

@@ -32,7 +32,7 @@ final class OutageTable {
             });
             System.err.println(line);
             byKind.entrySet().stream()
-                    .filter(wait -> !wait.getKey().equals(Waits.ERRORS))
+                    .filter(wait -> fault.concerns(wait.getKey()))
                     .mapToDouble(Map.Entry::getValue)
                     .max()
                     .ifPresent(worst -> add(new Cell(fault, product, library, WORST), worst));
