@@ -172,6 +172,7 @@ public final class GrpcListener implements ClientListener {
 
     @Override
     public void close(Duration grace) {
+        long deadlineNanos = System.nanoTime() + grace.toNanos();
         takeNothingNew();
         local.close();
         try {
@@ -179,6 +180,8 @@ public final class GrpcListener implements ClientListener {
                 server.shutdownNow();
                 server.awaitTermination(5, TimeUnit.SECONDS);
             }
+            // This listener closes last, so the wait also covers the calls of other protocols.
+            streams.awaitUnfinished(deadlineNanos - System.nanoTime());
         } catch (InterruptedException e) {
             server.shutdownNow();
             Thread.currentThread().interrupt();

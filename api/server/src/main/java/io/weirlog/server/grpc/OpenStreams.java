@@ -4,12 +4,16 @@ import io.weirlog.scheduler.Scheduler;
 import io.weirlog.server.Timers;
 import io.weirlog.v1.Problem;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,6 +29,7 @@ public final class OpenStreams implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(OpenStreams.class);
 
     private final Set<OpenStream> streams = ConcurrentHashMap.newKeySet();
+    private final Map<Object, CompletableFuture<?>> unfinished = new ConcurrentHashMap<>();
     private volatile Optional<Duration> draining = Optional.empty();
     private volatile Consumer<Interruption> otherProtocols = _ -> {};
     private final ScheduledExecutorService timer;
@@ -78,6 +83,25 @@ public final class OpenStreams implements AutoCloseable {
     public void drain(Duration grace) {
         draining = Optional.of(grace);
         tellAll(stream -> stream.drain(grace));
+    }
+
+    /// Makes a stopping node wait for work that can outlast its client's call, such as giving back leases.
+    public void delayStop(CompletableFuture<?> work) {
+        var key = new Object();
+        unfinished.put(key, work);
+        var _ = work.whenComplete((_, _) -> unfinished.remove(key));
+    }
+
+    /// Waits for the work that was passed to [#delayStop], whether it succeeds or fails.
+    void awaitUnfinished(long nanosMax) throws InterruptedException {
+        try {
+            CompletableFuture.allOf(unfinished.values().toArray(CompletableFuture<?>[]::new))
+                    .get(nanosMax, TimeUnit.NANOSECONDS);
+        } catch (ExecutionException e) {
+            LOG.debug("the last work of a call has failed", e);
+        } catch (TimeoutException e) {
+            LOG.info("stopping before {} calls have finished: their leases may run out", unfinished.size());
+        }
     }
 
     /// See [OpenStream#interrupt].

@@ -104,7 +104,7 @@ public final class QueueServices implements AutoCloseable {
                 .countedAs(message -> message instanceof LeaseRangesRequest take && take.getWaitMillis() > 0
                         ? RelayedRpc.QUEUE_WAITS
                         : RelayedRpc.QUEUES);
-        this.routes = new QueueCalls(topics, calls);
+        this.routes = new QueueCalls(topics, calls, streams::delayStop);
         this.listing = new QueueListing(topics, coordinators, relay);
         this.queues = new RoutedQueues(
                 topics,

@@ -101,8 +101,10 @@ final class TakeCall implements OpenStreams.OpenStream {
     CompletableFuture<TakeResponse> start() {
         shared.streams().opened(this);
         context.addListener(_ -> hurry.complete(null), Runnable::run);
-        return CompletableFuture.supplyAsync(this::run, shared.executor())
-                .applyToEither(interrupted, response -> response)
+        var running = CompletableFuture.supplyAsync(this::run, shared.executor());
+        // A cancelled call goes on until it has given back its jobs.
+        shared.streams().delayStop(running);
+        return running.applyToEither(interrupted, response -> response)
                 .whenComplete((_, _) -> shared.streams().closed(this));
     }
 

@@ -110,6 +110,11 @@ final class WorkSession implements AutoCloseable {
         return shared.takes().settle(queue, round.settlements(), stream.rights());
     }
 
+    /// Completes when the leases that were abandoned so far are given back, or that has failed. It never fails.
+    CompletableFuture<Void> givenBack() {
+        return abandoned;
+    }
+
     boolean hasRoom() {
         return updates.hasRoom();
     }

@@ -62,6 +62,10 @@ final class WorkStream implements StreamObserver<WorkRequest>, OpenStreams.OpenS
     /// Accounts for the memory of the jobs that are being read from their partitions.
     private final UnreadAnswers reserved;
 
+    /// Completes when the stream has ended and its undelivered jobs are given back. A worker cancels a draining stream
+    /// at once, usually while a take is in flight.
+    private final CompletableFuture<Void> finished = new CompletableFuture<>();
+
     private final ConsumeQuota quota;
     private @Nullable WorkSession session;
     private long unreadAnswerBytes;
@@ -90,6 +94,7 @@ final class WorkStream implements StreamObserver<WorkRequest>, OpenStreams.OpenS
         observer.disableAutoRequest();
         observer.setOnReadyHandler(this::wake);
         observer.setOnCancelHandler(() -> execute(this::end));
+        shared.streams().delayStop(finished);
         shared.streams().opened(this);
         observer.request(1);
     }
@@ -282,8 +287,11 @@ final class WorkStream implements StreamObserver<WorkRequest>, OpenStreams.OpenS
         quota.close();
         unread.end();
         reserved.clear();
-        if (session != null) {
+        if (session == null) {
+            finished.complete(null);
+        } else {
             session.close();
+            var _ = session.givenBack().thenRun(() -> finished.complete(null));
         }
     }
 

@@ -13,8 +13,10 @@ import io.grpc.StatusRuntimeException;
 import io.weirlog.server.InternalTopics;
 import io.weirlog.server.ProtoTimes;
 import io.weirlog.server.Uuids;
+import io.weirlog.server.config.ControllerKeys;
 import io.weirlog.server.config.RequestKeys;
 import io.weirlog.server.fixture.TestCluster;
+import io.weirlog.server.fixture.TestLinks;
 import io.weirlog.server.fixture.TestQueue;
 import io.weirlog.v1.ControlQueueRequest;
 import io.weirlog.v1.CreateTopicRequest;
@@ -35,9 +37,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
@@ -98,6 +102,55 @@ class QueueFailoverTest {
                 assertEquals(List.of(), queue.done(held));
                 assertEquals(2, queue.figures().getDone());
             }
+        }
+    }
+
+    @Test
+    void aStoppingBrokerGivesBackALeaseThatArrivesAfterItsWorkerHasLeft() throws Exception {
+        // The long session keeps the coordinator in place while it is silent.
+        var cluster = new TestCluster(folder, 3, 1)
+                .with(ControllerKeys.BROKER_SESSION_TIMEOUT_MS, "120000")
+                .with(RequestKeys.SHUTDOWN_GRACE, "60s");
+        try (var links = new TestLinks(cluster, 3);
+                cluster) {
+            var topic = CreateTopicRequest.newBuilder().setName(NAME).putConfigs("min.insync.replicas", "1");
+            for (int id = 1; id <= 3; id++) {
+                topic.addReplicas(Replicas.newBuilder().addBrokerIds(id));
+            }
+            cluster.startAll().node(1).admin().createTopic(topic.build());
+            await(() -> creates(at(cluster, 1)));
+            int coordinator = at(cluster, 1).coordinator();
+            int stopping = coordinator == 2 ? 3 : 2;
+            var queue = at(cluster, coordinator);
+
+            CompletableFuture<Void> stopped;
+            try (var worker = new TestWorker(at(cluster, stopping), TestWorker.credit(1))) {
+                queue.awaitIdleWorkers(1);
+                links.silenceBroker(coordinator);
+                cluster.node(coordinator).append(NAME, coordinator - 1, "job");
+                stopped = CompletableFuture.runAsync(
+                        () -> cluster.stopBeforeItsClients(stopping),
+                        task -> Thread.ofPlatform().start(task));
+                worker.responses.next(WorkResponse::hasDraining);
+                // The libraries cancel their stream now. A broker that does not wait for its take then stops at once.
+            }
+            stopped.copy().completeOnTimeout(null, 3, TimeUnit.SECONDS).join();
+            links.heal();
+            stopped.join();
+
+            var job = queue.takeOne();
+            assertEquals("job", value(job));
+            assertEquals(1, job.getAttempt());
+        }
+    }
+
+    /// A busy machine may need longer to open `__queues` than one call waits.
+    private static boolean creates(TestQueue queue) {
+        try {
+            queue.create(settings());
+            return true;
+        } catch (StatusRuntimeException e) {
+            return e.getStatus().getCode() == Status.Code.ALREADY_EXISTS;
         }
     }
 

@@ -17,6 +17,7 @@ import io.weirlog.server.request.ProblemException;
 import io.weirlog.v1.Problem;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 
 /// Routes calls to the coordinator of their queue. A cluster without `__queues` has no queues, and only creating a
 /// queue creates that topic. Thread-safe.
@@ -27,10 +28,16 @@ public final class QueueCalls implements AutoCloseable {
     private final TopicLookup topics;
     private final CoordinatorCalls<QueueRequest, QueueReply> calls;
     private final CallsInFlight inFlight = new CallsInFlight();
+    private final Consumer<CompletableFuture<?>> delayStop;
 
-    public QueueCalls(TopicLookup topics, CoordinatorCalls<QueueRequest, QueueReply> calls) {
+    /// @param delayStop makes a stopping node wait for a call
+    public QueueCalls(
+            TopicLookup topics,
+            CoordinatorCalls<QueueRequest, QueueReply> calls,
+            Consumer<CompletableFuture<?>> delayStop) {
         this.topics = topics;
         this.calls = calls;
+        this.delayStop = delayStop;
     }
 
     public <M, A> CompletableFuture<A> call(CoordinatorCall<M, A, QueueRequest, QueueReply> call, M message) {
@@ -49,6 +56,13 @@ public final class QueueCalls implements AutoCloseable {
                     ? send(call, message, waitMillisMax)
                     : ProblemException.failed(QueueProblems.unknown(queue));
         });
+    }
+
+    /// As [#call], for a call that must not be lost when the node stops, although no client may wait for it.
+    <M, A> CompletableFuture<A> callBeforeStop(CoordinatorCall<M, A, QueueRequest, QueueReply> call, M message) {
+        var answer = call(call, message);
+        delayStop.accept(answer);
+        return answer;
     }
 
     CompletableFuture<ChangeQueueResponse> create(ChangeQueueRequest request) {

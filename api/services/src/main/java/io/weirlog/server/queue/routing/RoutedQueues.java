@@ -98,7 +98,7 @@ public final class RoutedQueues implements Queues {
                 .setHolder(request.holder())
                 .setVerdict(LeaseMessages.encodeVerdict(request.verdict()));
         request.partitions().ifPresent(only -> message.setOnly(LeaseMessages.encodeAll(only)));
-        return calls.call(QueueRpcs.SETTLE_HELD, message.build()).thenAccept(_ -> {});
+        return calls.callBeforeStop(QueueRpcs.SETTLE_HELD, message.build()).thenAccept(_ -> {});
     }
 
     @Override
