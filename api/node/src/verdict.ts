@@ -4,7 +4,7 @@ import type { BrokerStanding, WatchBrokersResponse } from './contract';
 /** What a client knows of the brokers at the other end of a connection. */
 export interface Peers {
   readonly address: string;
-  /** The brokers that have answered. Those before 0.5.0 do not name themselves. */
+  /** The brokers that have answered. Older ones do not name themselves. */
   readonly seen: ReadonlySet<number>;
   readonly answered: boolean;
 }

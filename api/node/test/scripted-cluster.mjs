@@ -41,7 +41,7 @@ class ScriptedCluster {
   /** The ids of the brokers with each standing. */
   fenced = [];
   demoted = [];
-  /** Brokers before 0.5.0 have neither the watch nor the header that names them. */
+  /** Older brokers have neither the watch nor the header that names them. */
   isOld = false;
   refusedWatches = 0;
   /** The id of a broker that answers no commit. */

@@ -49,7 +49,7 @@ class Verdict:
     def leads(self, fenced: int, address: str, seen: set[int], answered: bool) -> Literal["surely", "perhaps"] | None:
         """Returns whether a connection leads to a fenced broker. "perhaps" means that it may also lead to others.
 
-        `seen` has the brokers that have answered on the connection. Those before 0.5.0 do not name themselves.
+        `seen` has the brokers that have answered on the connection. Older ones do not name themselves.
         """
         if seen:
             return None if fenced not in seen else "surely" if len(seen) == 1 else "perhaps"
