@@ -33,6 +33,7 @@ class EachProcedureTest {
             "operations.md#measuring-a-cluster",
             "operations.md#checking-a-change", // CheckChangeTest
             "operations.md#moving-partitions",
+            "operations.md#stopping-a-node", // PlannedStopTest
             "operations.md#health",
             "operations.md#a-wrong-clock",
             "operations.md#logs",
@@ -40,11 +41,13 @@ class EachProcedureTest {
             "operations.md#looking-into-a-node",
             "recovery.md#readers-go-back-to-the-fork"); // OlderMetadataTest
 
-    /// The cluster recovers once the cause is gone. The named tests of `deploy` show that with real processes.
+    /// The cluster recovers once the cause is gone. The named tests show that with real nodes.
     private static final Set<String> NO_PROCEDURE = Set.of(
             "controllers.md#when-its-log-cannot-be-written", // MetadataDiskFullTest
             "disks.md#a-disk-hangs", // FrozenDiskTest
             "disks.md#a-disk-fills-up", // DiskFullTest
+            "operations.md#broken-links-and-slow-brokers", // ClosedPortTest
+            "operations.md#a-broker-that-is-cut-off", // BrokenLinkTest
             "operations.md#without-controllers"); // ControllersAwayTest
 
     /// `LostMetadataTest` of `deploy` runs every command of these sections.
