@@ -76,6 +76,8 @@ class DocumentedNamesTest {
         known.add(ConsumerConfig.FETCH_MAX_WAIT_MS_CONFIG);
         known.add(ConsumerConfig.HEARTBEAT_INTERVAL_MS_CONFIG);
         known.add(ConsumerConfig.REQUEST_TIMEOUT_MS_CONFIG);
+        known.add(ConsumerConfig.RETRY_BACKOFF_MAX_MS_CONFIG);
+        known.add(ConsumerConfig.RECONNECT_BACKOFF_MS_CONFIG);
 
         GroupConfigs.keys().forEach(known::add);
         ConfigKeys.ALL.forEach(key -> known.add(key.name()));

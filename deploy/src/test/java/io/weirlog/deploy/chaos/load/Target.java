@@ -111,6 +111,9 @@ public record Target(
         configs.put("enable.auto.commit", false);
         configs.put("auto.offset.reset", "earliest");
         configs.put("allow.auto.create.topics", false);
+        // Otherwise each reconnect to an unplugged leader postpones the request for metadata, as the manual says.
+        configs.put("retry.backoff.max.ms", 100);
+        configs.put("reconnect.backoff.ms", 250);
         return new KafkaConsumer<>(configs, new StringDeserializer(), new StringDeserializer());
     }
 }
