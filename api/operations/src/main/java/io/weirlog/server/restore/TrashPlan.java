@@ -1,0 +1,265 @@
+package io.weirlog.server.restore;
+
+import io.weirlog.common.TopicId;
+import io.weirlog.metadata.access.Operation;
+import io.weirlog.metadata.access.ReservedTopics;
+import io.weirlog.metadata.command.MetadataCommand;
+import io.weirlog.metadata.command.NewTopic;
+import io.weirlog.metadata.command.TopicRef;
+import io.weirlog.metadata.command.TrashRequest;
+import io.weirlog.metadata.core.TopicConfigs;
+import io.weirlog.metadata.core.TopicRules;
+import io.weirlog.metadata.image.TopicImage;
+import io.weirlog.server.ServerProblems;
+import io.weirlog.server.Uuids;
+import io.weirlog.server.partition.RestoredTopics;
+import io.weirlog.server.request.ProblemException;
+import io.weirlog.server.security.CallRights;
+import io.weirlog.server.security.RequiredPermission;
+import io.weirlog.server.trash.TrashedPartition;
+import io.weirlog.server.trash.TrashedTopic;
+import io.weirlog.v1.RestoreTrashRequest;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/// Decides what a [TrashRestore] creates and changes, and refuses one that cannot succeed. It changes nothing itself.
+/// Only the restore's own thread may call [#check], [#requireComplete] and [#survey].
+final class TrashPlan {
+    private final TrashApi.Parts parts;
+    private final ClusterCalls calls;
+    private final RestoreTrashRequest request;
+    private final Consumer<String> notes;
+    private final Map<String, String> requested = new TreeMap<>();
+    private final String name;
+
+    private TrashedTopic source;
+    private NewTopic topic;
+    /// The log ends of the new topic before this attempt, by partition.
+    private List<Long> positions = List.of();
+    /// The partitions of a live source whose latest deleted records may be only on an absent broker.
+    private List<Integer> doubtful = List.of();
+
+    /// @throws ProblemException if the request is invalid, or the caller lacks a right
+    TrashPlan(
+            TrashApi.Parts parts,
+            ClusterCalls calls,
+            CallRights rights,
+            RestoreTrashRequest request,
+            TrashedTopic source,
+            Consumer<String> notes) {
+        this.parts = parts;
+        this.calls = calls;
+        this.notes = notes;
+        this.request = request;
+        this.source = source;
+        name = request.getNewName().isEmpty()
+                ? source.target().map(TopicImage::name).orElseGet(source::freeName)
+                : request.getNewName();
+        request.getConfigsMap().forEach((key, value) -> requested.put(key, TopicConfigs.plain(key, value)));
+        var problems = new ArrayList<>(TopicConfigs.problems(requested));
+        if (requested.containsKey(TopicConfigs.IMPORTING)) {
+            problems.add(TopicConfigs.IMPORTING + ": a restore sets this config itself");
+        }
+        if (!problems.isEmpty()) {
+            throw ProblemException.invalid(BackupFolder.some(problems));
+        }
+        if (ReservedTopics.contains(name)) {
+            throw new ProblemException(ServerProblems.internalTopic(name));
+        }
+        authorize(rights);
+        topic = newTopic(_ -> {});
+    }
+
+    private void authorize(CallRights rights) {
+        var from = source.topic().name();
+        var needs = new ArrayList<RequiredPermission>(List.of(
+                RequiredPermission.topic(Operation.READ, from),
+                RequiredPermission.topic(Operation.DELETE, from),
+                new RequiredPermission.Either(
+                        RequiredPermission.topic(Operation.CREATE, name),
+                        RequiredPermission.cluster(Operation.CREATE))));
+        if (resetsSource()) {
+            needs.add(RequiredPermission.topic(Operation.ALTER_CONFIGS, from));
+        }
+        needs.forEach(need -> ProblemException.throwIfPresent(rights.lastingRefusal(need)));
+    }
+
+    boolean resetsSource() {
+        return !source.isDeleted()
+                && !request.getKeepSourceConfigs()
+                && !source.formerConfigs().isEmpty();
+    }
+
+    private NewTopic newTopic(Consumer<String> remarks) {
+        var target = source.target();
+        if (target.isPresent()) {
+            var begun = target.get();
+            int partitions =
+                    Math.min(begun.partitions().size(), source.partitions().size());
+            return new NewTopic(begun.name(), begun.id(), partitions, begun.replicationFactor(), Map.of());
+        }
+        var configs = source.configs(name, requested, source.holdings().nowMillis(), remarks);
+        int wanted = source.topic().replicationFactor();
+        int factor = Math.max(1, TopicRules.placeableReplicas(source.image().state(), wanted, configs));
+        if (factor < wanted) {
+            remarks.accept(
+                    "topic %s gets %s replicas instead of %s, for want of brokers".formatted(name, factor, wanted));
+        }
+        var id = RestoredTopics.trashId(source.topic().id(), source.isDeleted());
+        return new NewTopic(name, id, source.partitions().size(), factor, configs);
+    }
+
+    String name() {
+        return name;
+    }
+
+    TrashedTopic source() {
+        return source;
+    }
+
+    NewTopic topic() {
+        return topic;
+    }
+
+    /// Returns the configs that the request sets.
+    Map<String, String> requested() {
+        return requested;
+    }
+
+    Stream<Integer> numbers() {
+        return IntStream.range(0, topic.partitions()).boxed();
+    }
+
+    TrashedPartition partition(int number) {
+        return source.partitions().get(number);
+    }
+
+    long position(int partition) {
+        return partition < positions.size() ? positions.get(partition) : 0;
+    }
+
+    long remainingBytes() {
+        return numbers()
+                .mapToLong(one -> partition(one).bytesFrom(position(one)))
+                .sum();
+    }
+
+    /// Refuses a restore that cannot succeed, before anything changes.
+    void check() {
+        topic = newTopic(notes);
+        if (!topic.name().equals(name)) {
+            throw RestoreProblems.refused(
+                    "an unfinished restore has created topic %s: continue it under that name, or delete that topic"
+                            .formatted(topic.name()));
+        }
+        source.target()
+                .ifPresent(target -> positions = ClusterCalls.concurrently(
+                        numbers().toList(), partition -> new PartitionCopy(calls, target, partition).logEnd()));
+        if (resetsSource()) {
+            notes.accept("topic %s gets its former configs back: %s"
+                    .formatted(source.topic().name(), source.formerConfigs()));
+            ClusterCalls.requireAccepted(source.image().dryRun(reset()));
+        }
+        if (source.isDeleted()
+                && TopicConfigs.effective(source.topic().configs()).isTiered()) {
+            notes.accept(
+                    "the trash has only the records that were on the disks. `weirlog archive restore` also brings back"
+                            + " older ones");
+        }
+        requireComplete();
+        ClusterCalls.requireAccepted(source.image().dryRun(begin(false)));
+        if (!source.holdings().haveRoom(remainingBytes(), topic.replicationFactor())) {
+            throw RestoreProblems.refused("the brokers' disks lack the room for %s copies of %s bytes"
+                    .formatted(topic.replicationFactor(), remainingBytes()));
+        }
+    }
+
+    void requireComplete() {
+        var losing =
+                numbers().filter(one -> partition(one).losesFrom(position(one))).toList();
+        var absent = source.absentReplicas();
+        if (!losing.isEmpty() && !request.getAcceptLoss()) {
+            throw RestoreProblems.refused("records of partitions %s %s, or restore all other records with --accept-loss"
+                    .formatted(
+                            BackupFolder.some(
+                                    losing.stream().map(Object::toString).toList()),
+                            absent.isEmpty()
+                                    ? "have left the trash of all brokers. Look for a backup"
+                                    : "may be only on brokers " + absent + ". Start those"));
+        }
+        var silent = source.holdings().absent();
+        doubtful = source.isDeleted() || silent.isEmpty()
+                ? List.of()
+                : source.mayHaveLater(TrashApi.logStarts(calls, source.topic()));
+        if (!doubtful.isEmpty()) {
+            notes.accept(
+                    "the copy may lack deleted records of partitions %s. Restore the entry again when brokers %s are back"
+                            .formatted(
+                                    BackupFolder.some(doubtful.stream()
+                                            .map(Object::toString)
+                                            .toList()),
+                                    silent));
+        }
+        if (lacksRecords()) {
+            notes.accept("the entry stays in the trash, because "
+                    + (silent.isEmpty() ? "the copy lacks records" : "brokers " + silent + " may have more records"));
+        }
+    }
+
+    boolean lacksRecords() {
+        // The source may have got more partitions, and been deleted, since the copy was created.
+        return (source.isDeleted() && topic.partitions() < source.partitions().size())
+                || !doubtful.isEmpty()
+                || numbers()
+                        .anyMatch(one ->
+                                partition(one).mayHaveMore() || partition(one).losesFrom(position(one)));
+    }
+
+    /// A former value that the topic would inherit anyway is not stored.
+    MetadataCommand reset() {
+        var set = new TreeMap<>(source.formerConfigs());
+        var own = new TreeMap<>(source.topic().configs());
+        own.keySet().removeAll(set.keySet());
+        var inherited = TopicConfigs.effective(own);
+        var delete = new HashSet<>(set.keySet());
+        delete.removeIf(key -> !inherited.text(key).equals(set.get(key)));
+        set.keySet().removeAll(delete);
+        return new MetadataCommand.AlterTopicConfigs(
+                Uuids.newRequestId(), new TopicRef.ById(source.topic().id()), set, delete);
+    }
+
+    MetadataCommand begin(boolean lacksRecords) {
+        return new MetadataCommand.AlterTrash(
+                Uuids.newRequestId(),
+                new TrashRequest.BeginRestore(source.topic().id(), topic, lacksRecords));
+    }
+
+    /// Asks the brokers again what they hold.
+    void survey() {
+        TopicId id = source.topic().id();
+        boolean wasDeleted = source.isDeleted();
+        source = parts.survey(parts.newestImage(), id.toString(), _ -> true).topics().stream()
+                .filter(one -> one.isDeleted() == wasDeleted)
+                .findFirst()
+                .orElseThrow(() -> RestoreProblems.refused("the entry has left the trash, or its topic was deleted"));
+    }
+
+    /// A follower can delete records before its leader does, and those must not be erased yet.
+    Map<Integer, Long> erasedBefore() {
+        var ends = new TreeMap<Integer, Long>();
+        if (!source.isDeleted()) {
+            TrashApi.logStarts(calls, source.topic()).forEach((number, logStart) -> {
+                if (number < topic.partitions()) {
+                    ends.put(number, Math.min(logStart, partition(number).end()));
+                }
+            });
+        }
+        return ends;
+    }
+}
