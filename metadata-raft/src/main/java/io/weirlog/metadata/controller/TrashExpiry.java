@@ -10,9 +10,9 @@ import java.util.Optional;
 
 /// Decides when the entries of the trash get their times, and when they expire. Pure; not thread-safe.
 ///
-/// Each controller watches the entries, whether or not it is active. It reads the wall clock once for each entry, and
-/// then counts by the monotonic clock, so a jump of the wall clock expires nothing. A controller that starts cannot
-/// tell a wrong clock from a long stop, so it lets nothing expire in its first hour.
+/// Each controller watches the entries, whether or not it is active. It counts by the monotonic clock, so a jump of
+/// the wall clock expires nothing. The age that an entry had at its first sighting counts only after an hour, and only
+/// as far as the wall clock still confirms it. That leaves time for NTP or the other nodes to correct a wrong clock.
 public final class TrashExpiry {
     static final long WATCH_MILLIS_MIN = 60 * 60 * 1000;
 
@@ -21,14 +21,14 @@ public final class TrashExpiry {
 
     private TrashTable watched = TrashTable.EMPTY;
 
-    private record Sighting(long monotonicMillis, long ageMillis) {}
+    private record Sighting(long monotonicMillis, long ageMillis, long stampMillis) {}
 
     /// Returns the sweep that is due, if any. Only the active controller proposes it.
     public Optional<TrashRequest.Sweep> tick(MetadataImage image, long wallMillis, long monotonicMillis) {
         var trash = image.trash();
         watch(trash, wallMillis, monotonicMillis);
         long firstKept = sightings.entrySet().stream()
-                .filter(one -> !hasExpired(one.getValue(), trash.keepMillis(), monotonicMillis))
+                .filter(one -> !hasExpired(one.getValue(), trash.keepMillis(), wallMillis, monotonicMillis))
                 .mapToLong(Map.Entry::getKey)
                 .min()
                 .orElse(image.index() + 1);
@@ -45,17 +45,18 @@ public final class TrashExpiry {
         }
         var next = new HashMap<Long, Sighting>();
         trash.entries().flatMap(TrashEntry::stamps).forEach(stamp -> {
-            long ageMillis = Math.max(0, wallMillis - stamp.millis().orElse(wallMillis));
-            next.put(stamp.index(), sightings.getOrDefault(stamp.index(), new Sighting(monotonicMillis, ageMillis)));
+            long stampMillis = stamp.millis().orElse(wallMillis);
+            var sighting = new Sighting(monotonicMillis, Math.max(0, wallMillis - stampMillis), stampMillis);
+            next.put(stamp.index(), sightings.getOrDefault(stamp.index(), sighting));
         });
         sightings = next;
         watched = trash;
     }
 
-    private static boolean hasExpired(Sighting first, long keepMillis, long monotonicMillis) {
+    private static boolean hasExpired(Sighting first, long keepMillis, long wallMillis, long monotonicMillis) {
         long watchedMillis = monotonicMillis - first.monotonicMillis();
-        return watchedMillis >= Math.min(keepMillis, WATCH_MILLIS_MIN)
-                && watchedMillis >= keepMillis - first.ageMillis();
+        long ageMillis = Math.min(first.ageMillis() + watchedMillis, wallMillis - first.stampMillis());
+        return watchedMillis >= keepMillis || (watchedMillis >= WATCH_MILLIS_MIN && ageMillis >= keepMillis);
     }
 
     private static boolean expires(TrashEntry entry, long upToIndex) {

@@ -185,11 +185,28 @@ class TrashRulesTest {
         var restarted = new TrashExpiry();
         assertFalse(sweeps(restarted, NOW + 400 * DAY, 0));
         assertFalse(sweeps(restarted, NOW + 400 * DAY, HOUR - 1));
-        assertTrue(restarted.tick(MetadataImage.of(cluster.state()), NOW, HOUR).isPresent());
+        assertTrue(restarted
+                .tick(MetadataImage.of(cluster.state()), NOW + 400 * DAY, HOUR)
+                .isPresent());
 
         assertTrue(sweeps(expiry, 0, DAY));
         assertEquals(Optional.empty(), trash().entry(id));
         assertFalse(sweeps(expiry, NOW, 2 * DAY));
+    }
+
+    @Test
+    void aClockThatWasAheadAtTheFirstSightingExpiresNothingOnceItIsCorrected() {
+        found();
+        var id = create("t", Map.of());
+        delete(id);
+        assertTrue(sweeps(new TrashExpiry(), NOW, 0));
+
+        var successor = new TrashExpiry();
+        assertFalse(sweeps(successor, NOW + 10 * DAY + 2 * HOUR, 0));
+        assertFalse(sweeps(successor, NOW + 3 * HOUR, HOUR));
+        assertFalse(sweeps(successor, NOW + DAY - 1, 22 * HOUR - 1));
+        assertTrue(sweeps(successor, NOW + DAY, 22 * HOUR));
+        assertEquals(Optional.empty(), trash().entry(id));
     }
 
     @Test

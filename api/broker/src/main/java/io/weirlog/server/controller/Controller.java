@@ -35,6 +35,7 @@ import io.weirlog.server.Timers;
 import io.weirlog.server.Uuids;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -59,6 +60,7 @@ public final class Controller implements Submitter, AutoCloseable {
     private final Supplier<QuorumRole> role;
     private final Submitter quorum;
     private final MetadataFeed feed;
+    private final InstantSource clock;
     private final ScheduledExecutorService thread = Timers.named("weirlog-controller");
 
     private final Supplier<Optional<FormerLeader>> former;
@@ -76,6 +78,7 @@ public final class Controller implements Submitter, AutoCloseable {
 
     /// @param quorum submits a command once, through this node's own quorum member
     /// @param former is asked once each time that this controller becomes active
+    /// @param clock stamps and expires the entries of the trash
     public Controller(
             Supplier<QuorumRole> role,
             Supplier<Optional<FormerLeader>> former,
@@ -83,10 +86,12 @@ public final class Controller implements Submitter, AutoCloseable {
             MetadataFeed feed,
             BrokerLiveness.Times times,
             LeaderBalancer.Rules balance,
-            LogElector.Logs logs) {
+            LogElector.Logs logs,
+            InstantSource clock) {
         this.role = role;
         this.quorum = quorum;
         this.feed = feed;
+        this.clock = clock;
         this.elector = new LogElector(times.sessionMillis(), feed::image, logs, this::attempt, Controller::nowMillis);
         this.former = former;
         this.liveness = new BrokerLiveness(times);
@@ -250,7 +255,7 @@ public final class Controller implements Submitter, AutoCloseable {
 
     /// A sweep that fails is due again at the next turn, and one that is applied twice changes nothing.
     private void sweepTrash() {
-        var sweep = expiry.tick(feed.image(), System.currentTimeMillis(), nowMillis());
+        var sweep = expiry.tick(feed.image(), clock.millis(), nowMillis());
         if (sweep.isPresent() && term.isPresent()) {
             var _ = attempt(new MetadataCommand.AlterTrash(Uuids.newRequestId(), sweep.get()));
         }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.weirlog.common.BrokerEpoch;
 import io.weirlog.common.BrokerId;
+import io.weirlog.common.TopicId;
 import io.weirlog.metadata.LocalFeed;
 import io.weirlog.metadata.QuorumRole;
 import io.weirlog.metadata.Submission;
@@ -13,11 +14,15 @@ import io.weirlog.metadata.codec.CommandCodec;
 import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.command.MetadataReply;
 import io.weirlog.metadata.command.RequestId;
+import io.weirlog.metadata.command.TrashRequest;
 import io.weirlog.metadata.controller.BrokerLiveness;
 import io.weirlog.metadata.controller.LeaderBalancer;
 import io.weirlog.metadata.core.MetadataMachine;
 import io.weirlog.metadata.core.MetadataState;
 import io.weirlog.testing.Callbacks;
+import java.nio.ByteBuffer;
+import java.time.Instant;
+import java.time.InstantSource;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -26,6 +31,7 @@ import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -62,7 +68,8 @@ class ControllerTest {
                     feed,
                     TIMES,
                     new LeaderBalancer.Rules(false, 1_000, 10),
-                    NO_LOGS)) {
+                    NO_LOGS,
+                    InstantSource.system())) {
                 await(() -> proposals.get() >= 2);
             }
         }
@@ -89,11 +96,49 @@ class ControllerTest {
                     feed,
                     TIMES,
                     new LeaderBalancer.Rules(false, 1_000, 10),
-                    NO_LOGS)) {
+                    NO_LOGS,
+                    InstantSource.system())) {
                 var cancel = new MetadataCommand.UnfenceBroker(request(), BROKER, epoch);
                 var answer = controller.submit(CommandCodec.encode(cancel)).join();
                 assertEquals(0, proposals.get());
                 assertEquals(new Submission.Answered(new MetadataReply.Done(2)), answer);
+            }
+        }
+    }
+
+    @Test
+    @Timeout(60)
+    void theTrashIsStampedByTheGivenClock() throws Exception {
+        var state = MetadataState.EMPTY;
+        for (var command : List.of(
+                new MetadataCommand.FinalizeFeatureLevel(request(), 5),
+                register(false),
+                new MetadataCommand.CreateTopic(request(), "t", new TopicId(UUID.randomUUID()), 1, 1, Map.of()),
+                new MetadataCommand.DeleteTopic(request(), "t"))) {
+            state = MetadataMachine.apply(state, state.index() + 1, command).state();
+        }
+        var proposals = new LinkedBlockingQueue<byte[]>();
+        try (var feed = new LocalFeed()) {
+            feed.publish(state, List.of());
+            try (var _ = new Controller(
+                    () -> new QuorumRole.Active(1),
+                    Optional::empty,
+                    command -> {
+                        proposals.add(command);
+                        return new CompletableFuture<>();
+                    },
+                    feed,
+                    TIMES,
+                    new LeaderBalancer.Rules(false, 1_000, 10),
+                    NO_LOGS,
+                    InstantSource.fixed(Instant.ofEpochMilli(1_234)))) {
+                while (true) {
+                    if (CommandCodec.decode(ByteBuffer.wrap(proposals.take()))
+                            instanceof MetadataCommand.AlterTrash(var _, TrashRequest.Sweep sweep)) {
+                        assertEquals(1_234, sweep.nowMillis());
+                        return;
+                    }
+                }
             }
         }
     }
@@ -126,7 +171,8 @@ class ControllerTest {
                     feed,
                     TIMES,
                     new LeaderBalancer.Rules(false, 1_000, 10),
-                    NO_LOGS)) {
+                    NO_LOGS,
+                    InstantSource.system())) {
                 var cancel = new MetadataCommand.UnfenceBroker(request(), BROKER, epoch);
                 var _ = controller.submit(CommandCodec.encode(cancel)).join();
                 // The heartbeat still waits for the controller's thread when the drain comes.

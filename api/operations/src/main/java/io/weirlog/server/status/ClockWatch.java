@@ -12,7 +12,7 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Reads the clocks of a few other nodes for this broker's [ClusterClock]: once a minute, after each step of its own
+/// Reads the clocks of a few other nodes for this node's [ClusterClock]: once a minute, after each step of its own
 /// clock, and every two seconds while the others do not confirm that.
 public final class ClockWatch implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ClockWatch.class);
@@ -65,11 +65,11 @@ public final class ClockWatch implements AutoCloseable {
             wasWrong = !wasWrong;
             if (wasWrong) {
                 LOG.warn(
-                        "this machine's clock shows {}, so the broker uses the other nodes' time, {}",
+                        "this machine's clock shows {}, so the node uses the other nodes' time, {}",
                         Instant.now(),
                         clock.instant());
             } else {
-                LOG.info("the broker uses this machine's clock again");
+                LOG.info("the node uses this machine's clock again");
             }
         }
     }

@@ -5,11 +5,10 @@ import io.micrometer.core.instrument.Gauge;
 import io.weirlog.common.BrokerId;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.image.Endpoint;
-import io.weirlog.replication.execution.ReplicationClock;
 import io.weirlog.server.BuildInfo;
-import io.weirlog.server.ClusterClock;
 import io.weirlog.server.ListenerNames;
 import io.weirlog.server.NodeStartException;
+import io.weirlog.server.Timers;
 import io.weirlog.server.config.AdvertisedHosts;
 import io.weirlog.server.config.LiveConfig;
 import io.weirlog.server.config.NodeConfig;
@@ -29,7 +28,9 @@ import io.weirlog.server.replication.ReplicationApi;
 import io.weirlog.server.security.OpenListener;
 import io.weirlog.server.security.OpenPorts;
 import io.weirlog.server.security.TokenFiles;
+import io.weirlog.server.status.ClockWatch;
 import io.weirlog.server.status.NodeApi;
+import io.weirlog.server.status.NodeReports;
 import io.weirlog.server.tls.NodeTls;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -107,7 +108,7 @@ public final class Node implements AutoCloseable {
             var tokens = resources.opened(TokenFiles.open(
                     config.network().auth().adminTokenFile(),
                     config.network().http().metricsTokenFile()));
-            var clock = new ClusterClock(ReplicationClock.SYSTEM);
+            var clock = metadata.clock();
             var control = resources.opened(AccessControl.open(
                     config.network().auth(), tokens, metadata.feed(), clock, meters.registry(), executor));
             access.set(Optional.of(control));
@@ -131,6 +132,8 @@ public final class Node implements AutoCloseable {
                 watch(broker.get().failure());
                 http.serve(broker.get());
                 broker.get().start(new Endpoint(internalName(), internal.port()));
+            } else {
+                watchClock(new NodeReports(identity, api, metadata.controllers(), metadata.connections(), executor));
             }
             metadata.ballast()
                     .keep(
@@ -153,6 +156,13 @@ public final class Node implements AutoCloseable {
             resources.close();
             throw e;
         }
+    }
+
+    /// A broker has its own watch. A controller without one needs the right time for the trash.
+    private void watchClock(NodeReports nodes) {
+        var timer = Timers.named("weirlog-clock-watch");
+        resources.opened((AutoCloseable) timer::shutdownNow);
+        resources.opened(new ClockWatch(metadata.clock(), nodes, metadata.feed()::image, timer));
     }
 
     /// Interrupts the remaining tasks after a short wait, because the parts they could wait for are already closed.

@@ -17,6 +17,8 @@ import io.weirlog.metadata.image.Endpoint;
 import io.weirlog.metadata.image.FeatureRange;
 import io.weirlog.metadata.quorum.MetadataQuorum;
 import io.weirlog.metadata.quorum.ProposingClient;
+import io.weirlog.replication.execution.ReplicationClock;
+import io.weirlog.server.ClusterClock;
 import io.weirlog.server.NodeStartException;
 import io.weirlog.server.Uuids;
 import io.weirlog.server.balance.BalanceCalls;
@@ -91,6 +93,7 @@ final class NodeMetadata implements BrokerMetadata, AutoCloseable {
     private final DiskWatchdog disks;
     private final Ballast ballast;
     private final ResourceStack resources = new ResourceStack();
+    private final ClusterClock clock = new ClusterClock(ReplicationClock.SYSTEM);
     private final UUID incarnation = UUID.randomUUID();
     private final Optional<MetadataQuorum> quorum;
     private final NodeConnections connections;
@@ -174,7 +177,8 @@ final class NodeMetadata implements BrokerMetadata, AutoCloseable {
                             liveness.brokenStreamGraceMillis(),
                             EAGER_HEARTBEAT_MILLIS),
                     config.cluster().balance(),
-                    new LogReports(identity, connections, executor)::of));
+                    new LogReports(identity, connections, executor)::of,
+                    clock));
             liveConfig.watch(now -> controller.reconfigure(now.cluster().balance()));
             own.complete(controller);
             resources.opened(new InternalTopicMaintenance(
@@ -444,6 +448,11 @@ final class NodeMetadata implements BrokerMetadata, AutoCloseable {
     @Override
     public NodeConnections connections() {
         return connections;
+    }
+
+    /// Returns the node's clock, which the controller shares with the broker.
+    ClusterClock clock() {
+        return clock;
     }
 
     /// Records the address of the port for nodes, once it is open.

@@ -39,6 +39,7 @@ import io.weirlog.server.status.LogReports;
 import io.weirlog.server.tls.NodeTls;
 import io.weirlog.simulation.SimMember;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -112,7 +113,8 @@ public final class MetadataPort implements BrokerMetadata {
                         cluster.liveness().brokenStreamGraceMillis(),
                         NodeMetadata.EAGER_HEARTBEAT_MILLIS),
                 cluster.balance(),
-                new LogReports(identity, connections, executor)::of);
+                new LogReports(identity, connections, executor)::of,
+                InstantSource.system());
         var probes = new LogProbes(identity, new BrokerFanOut(identity, connections, executor));
         var _ = new LogReviewer(member::role, gate, feed::image, probes);
         var feeds = new FeedServer(feed, () -> NodeMetadata.hearsFromActive(own.role()));
