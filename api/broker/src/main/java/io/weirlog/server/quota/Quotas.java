@@ -22,8 +22,9 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
-/// Enforces the client quotas in the metadata, per broker. Without quotas a check costs one field read.
+/// Enforces the client quotas in the metadata, per broker. Without quotas a check costs a few field reads.
 public final class Quotas implements Throttle, MetadataListener, AutoCloseable {
     /// Caps the debt, so that a limit mistakenly set near zero does not lock clients out for days.
     private static final Duration DEBT_MAX = Duration.ofHours(1);
@@ -34,13 +35,17 @@ public final class Quotas implements Throttle, MetadataListener, AutoCloseable {
     private static final QuotaEntity OTHERS = new QuotaEntity(Optional.empty(), Optional.empty());
     private static final Duration FORGET_INTERVAL = Duration.ofSeconds(1);
 
+    private final Supplier<AccessImage> access;
     private final LongSupplier nanoTime;
     private final QuotaMeters meters;
     private final TurnQueues turns;
     private final ConcurrentHashMap<Account, TokenBucket> rates = new ConcurrentHashMap<>();
     private final AtomicLong forgottenNanos;
-    private volatile QuotaTable table = QuotaTable.EMPTY;
+    private volatile Cached cached = new Cached(AccessImage.EMPTY, QuotaTable.EMPTY);
+    /// Only the feed's thread uses it.
     private AccessImage seen = AccessImage.EMPTY;
+
+    private record Cached(AccessImage image, QuotaTable table) {}
 
     /// A changed limit starts a new account, so that earlier usage is not charged at the new rate.
     private record Account(QuotaKey key, QuotaTable.Limit limit) {}
@@ -51,33 +56,45 @@ public final class Quotas implements Throttle, MetadataListener, AutoCloseable {
     /// @param memory the memory that all waiting requests may hold together
     public record Waiting(ScheduledExecutorService timer, Executor executor, RequestMemory memory) {}
 
+    /// @param access returns the newest image. An acknowledged change is in it before listeners hear of it
     /// @param nanoTime a monotonic clock
-    public Quotas(LongSupplier nanoTime, MeterRegistry registry, UserMeters users, Waiting waiting) {
+    public Quotas(
+            Supplier<AccessImage> access,
+            LongSupplier nanoTime,
+            MeterRegistry registry,
+            UserMeters users,
+            Waiting waiting) {
+        this.access = access;
         this.nanoTime = nanoTime;
         this.meters = new QuotaMeters(registry, users);
         this.forgottenNanos = new AtomicLong(nanoTime.getAsLong());
         this.turns = new TurnQueues(this::account, nanoTime, meters, waiting);
     }
 
+    /// Moves the waiting requests to the changed quotas.
     @Override
+    @SuppressWarnings("ReferenceEquality") // An unchanged image is the same instance.
     public void onSnapshot(MetadataImage image) {
-        follow(image.access());
-    }
-
-    /// The following methods run on the feed's thread.
-    // An unchanged image is the same instance.
-    @SuppressWarnings("ReferenceEquality")
-    private void follow(AccessImage image) {
-        if (image != seen) {
-            seen = image;
-            table = QuotaTable.of(image.quotas());
+        if (image.access() != seen) {
+            seen = image.access();
             turns.reassign();
         }
     }
 
+    @SuppressWarnings("ReferenceEquality") // An unchanged image is the same instance.
+    private QuotaTable table() {
+        var image = access.get();
+        var known = cached;
+        if (known.image != image) {
+            known = new Cached(image, QuotaTable.of(image.quotas()));
+            cached = known;
+        }
+        return known.table;
+    }
+
     @Override
     public boolean isOn() {
-        return !table.isEmpty();
+        return !table().isEmpty();
     }
 
     @Override
@@ -100,7 +117,7 @@ public final class Quotas implements Throttle, MetadataListener, AutoCloseable {
     }
 
     private Optional<QuotaTable.Limit> find(ClientIdentity client, QuotaKey key) {
-        var known = table;
+        var known = table();
         return known.isEmpty() ? Optional.empty() : known.find(key, client.principalName(), client.clientId());
     }
 

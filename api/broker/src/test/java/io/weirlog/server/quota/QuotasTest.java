@@ -33,12 +33,13 @@ class QuotasTest {
 
     private final SimpleMeterRegistry registry = new SimpleMeterRegistry();
     private long nowNanos = 42;
+    private MetadataState state = MetadataState.EMPTY;
     private final Quotas quotas = new Quotas(
+            () -> state.access(),
             () -> nowNanos,
             registry,
             new UserMeters(new SimpleMeterRegistry()),
             new Quotas.Waiting(Timers.named("unused"), Runnable::run, new RequestMemory(0, 0)));
-    private MetadataState state = MetadataState.EMPTY;
 
     @AfterEach
     void close() {
@@ -62,6 +63,15 @@ class QuotasTest {
 
     private static ClientIdentity client(String clientId) {
         return ClientIdentity.at("client", Optional.empty()).named(clientId);
+    }
+
+    @Test
+    void aQuotaAppliesBeforeListenersHearOfIt() {
+        var key = QuotaKey.BYTES_READ_PER_SECOND;
+        var quota = new Quota(new QuotaEntity(NOBODY, named("app")), Map.of(key, 1024.0));
+        state = state.evolve(new MetadataEvent.AccessChanged(new AccessEvent.QuotaChanged(quota)));
+
+        assertEquals(1024, quotas.atOnce(client("app"), key));
     }
 
     /// The order in Kafka's documentation ("Network Bandwidth Quotas Configuration"), and who shares each.

@@ -163,8 +163,12 @@ final class StatusServices implements BrokerPart {
     private static ClientPorts.Limits limits(BrokerContext broker) {
         var configured = broker.config.limits();
         var waiting = new Quotas.Waiting(broker.relay.timers(), broker.executor, broker.memory.of(Pool.THROTTLED));
-        var quotas =
-                broker.resources.opened(new Quotas(System::nanoTime, broker.registry, broker.monitor.users(), waiting));
+        var quotas = broker.resources.opened(new Quotas(
+                () -> broker.topics.image().access(),
+                System::nanoTime,
+                broker.registry,
+                broker.monitor.users(),
+                waiting));
         var connections = broker.resources.opened(new ClientConnections(configured.clients(), broker.registry));
         broker.metadata.liveConfig().watch(now -> {
             broker.monitor.reconfigure(now.limits());

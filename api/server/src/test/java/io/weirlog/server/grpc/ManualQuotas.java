@@ -21,9 +21,12 @@ final class ManualQuotas implements AutoCloseable {
     private static final QuotaEntity EACH =
             new QuotaEntity(Optional.of(new QuotaEntity.Name.Default()), Optional.empty());
 
+    private volatile MetadataImage image = MetadataImage.of(MetadataState.EMPTY);
+
     final ManualTimer timer = new ManualTimer();
     final OpenStreams streams = new OpenStreams(timer);
     final Quotas quotas = new Quotas(
+            () -> image.access(),
             timer::nanoTime,
             new SimpleMeterRegistry(),
             new UserMeters(new SimpleMeterRegistry()),
@@ -42,7 +45,8 @@ final class ManualQuotas implements AutoCloseable {
     }
 
     private void change(AccessEvent event) {
-        quotas.onSnapshot(MetadataImage.of(MetadataState.EMPTY.evolve(new MetadataEvent.AccessChanged(event))));
+        image = MetadataImage.of(MetadataState.EMPTY.evolve(new MetadataEvent.AccessChanged(event)));
+        quotas.onSnapshot(image);
     }
 
     @Override
