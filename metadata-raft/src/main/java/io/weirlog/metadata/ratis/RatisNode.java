@@ -380,7 +380,12 @@ public final class RatisNode implements AutoCloseable {
                 .setType(RaftClientRequest.readRequestType())
                 .build();
         try {
-            var reads = ConfirmedReads.prepare(server.getDivision(group.getGroupId()));
+            var division = server.getDivision(group.getGroupId());
+            if (!division.getInfo().isLeader()) {
+                // Ratis would forward the read to the last leader, which may be replaced and answer from memory.
+                throw new IOException("controller " + ownId + " does not lead");
+            }
+            var reads = ConfirmedReads.prepare(division);
             return reads.hurry(server.submitClientRequestAsync(request));
         } catch (IOException | RuntimeException e) {
             return CompletableFuture.failedFuture(e);

@@ -99,6 +99,14 @@ class LostLeaderTest {
         }
     }
 
+    /// Among five voters, a follower may be cut off together with its leader.
+    @Test
+    void aFollowerConfirmsNoIndex() throws Exception {
+        try (var cluster = ledByFirst()) {
+            assertFalse(confirms(cluster.node(2)));
+        }
+    }
+
     private static boolean confirms(MetadataQuorum member) {
         return member.newestIndex().handle((_, failure) -> failure == null).join();
     }
