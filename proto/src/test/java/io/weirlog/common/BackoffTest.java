@@ -1,6 +1,7 @@
 package io.weirlog.common;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import java.util.SplittableRandom;
@@ -21,6 +22,18 @@ class BackoffTest {
     void staysAtItsBoundWhereAShiftWouldOverflow() {
         IntStream.range(4, 200).forEach(retries -> assertEquals(250, backoff.millis(retries)));
         assertEquals(250, backoff.millis(Integer.MAX_VALUE));
+    }
+
+    @Test
+    void aGradualDelayIsAtMostAQuarterOfTheTimeSoFar() {
+        long waitedMillis = 0;
+        for (int retries = 0; retries < 30; retries++) {
+            long millis = backoff.gradualMillis(retries);
+            assertTrue(millis >= 20 && millis <= 21 + waitedMillis / 4, millis + " ms after " + waitedMillis);
+            waitedMillis += millis;
+        }
+        assertEquals(250, backoff.gradualMillis(12));
+        assertEquals(250, backoff.gradualMillis(Integer.MAX_VALUE));
     }
 
     @Test

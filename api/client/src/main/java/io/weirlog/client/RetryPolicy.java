@@ -19,6 +19,13 @@ record RetryPolicy(Backoff backoff) {
     static final RetryPolicy DEFAULT = new RetryPolicy(new Backoff(20, 1_000));
 
     private static final double JITTER_SPREAD = 0.4;
+    /// These errors usually end within a second, and do not mean that the broker is busy.
+    private static final Set<ErrorReason> LEADER_CHANGES = Set.of(
+            ErrorReason.ERROR_REASON_NO_LEADER,
+            ErrorReason.ERROR_REASON_NOT_LEADER,
+            ErrorReason.ERROR_REASON_NOT_COORDINATOR,
+            ErrorReason.ERROR_REASON_COORDINATOR_LOADING);
+
     private static final Set<ErrorReason> LOCAL_REASONS = Set.of(
             ErrorReason.ERROR_REASON_NO_LEADER,
             ErrorReason.ERROR_REASON_NOT_LEADER,
@@ -68,7 +75,10 @@ record RetryPolicy(Backoff backoff) {
             return new Fail(AppendOutcome.APPEND_OUTCOME_NOT_APPENDED);
         }
         var leaderIsNamed = problem.getMetadataMap().containsKey("leader_address");
-        var delayMillis = leaderIsNamed && attempts == 1 ? 0 : delayMillis(attempts, jitter);
+        var backoffMillis = LEADER_CHANGES.contains(problem.getReason())
+                ? jittered(backoff.gradualMillis(attempts - 1), jitter)
+                : delayMillis(attempts, jitter);
+        var delayMillis = leaderIsNamed && attempts == 1 ? 0 : backoffMillis;
         if (problem.hasRetryDelay()) {
             var advised = problem.getRetryDelay();
             delayMillis = Math.max(delayMillis, advised.getSeconds() * 1_000 + advised.getNanos() / 1_000_000);
@@ -85,7 +95,11 @@ record RetryPolicy(Backoff backoff) {
 
     /// Returns the exponential backoff, with jitter, before retry number `attempts`.
     long delayMillis(int attempts, double jitter) {
-        return Math.round(backoff.millis(attempts - 1) * (1 - JITTER_SPREAD / 2 + JITTER_SPREAD * jitter));
+        return jittered(backoff.millis(attempts - 1), jitter);
+    }
+
+    private static long jittered(long millis, double jitter) {
+        return Math.round(millis * (1 - JITTER_SPREAD / 2 + JITTER_SPREAD * jitter));
     }
 
     /// Whether no broker was reached, or the connection to it broke, so that the failure has no reason from a broker.

@@ -85,9 +85,19 @@ class RetryPolicyTest {
                 Map.of("leader_address", "127.0.0.1:1"));
         assertEquals(new RetryPolicy.Retry(0, true), policy.repeatable(named, 1, AGES_MILLIS, MIDDLE));
         assertEquals(
-                new RetryPolicy.Retry(200, true),
+                new RetryPolicy.Retry(125, true),
                 policy.repeatable(named, 2, AGES_MILLIS, MIDDLE),
                 "two brokers that name each other must not spin");
+    }
+
+    @Test
+    void backsOffMoreSlowlyForANewLeaderThanForAnOverload() {
+        assertEquals(
+                new RetryPolicy.Retry(195, true),
+                policy.repeatable(problem(ErrorReason.ERROR_REASON_NOT_COORDINATOR), 4, AGES_MILLIS, MIDDLE));
+        assertEquals(
+                new RetryPolicy.Retry(800, false),
+                policy.repeatable(problem(ErrorReason.ERROR_REASON_OVERLOADED), 4, AGES_MILLIS, MIDDLE));
     }
 
     @Test

@@ -197,7 +197,7 @@ final class Feed {
 
     private void fail(Source source, String why, Changes changes) {
         int failures = source.lookahead().failed(why, changes.wallMillis());
-        due.set(source.partition(), changes.nowMillis() + BACKOFF.millis(failures));
+        due.set(source.partition(), changes.nowMillis() + BACKOFF.gradualMillis(failures));
     }
 
     private void accept(Source source, Demand demand, Offer.Records offer, Changes changes) {

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.common.Offset;
 import io.weirlog.coordinator.queue.message.LeasedRange;
+import io.weirlog.coordinator.queue.message.Offer;
 import io.weirlog.coordinator.queue.message.QueueRequest;
 import io.weirlog.coordinator.queue.message.QueueRequest.Action;
 import io.weirlog.coordinator.queue.message.QueueSettings;
@@ -19,6 +20,8 @@ import java.util.OptionalLong;
 import java.util.TreeSet;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Reported failures, crashes and hung handlers, in simulated time.
 class OutageTest {
@@ -64,6 +67,24 @@ class OutageTest {
                 OUTAGE_SECONDS, jobs, totals.retried(), totals.dead(), seconds, normalSeconds);
         assertEquals(List.of(2L * jobs, 0L), List.of(totals.done(), totals.dead()));
         assertTrue(seconds <= 2 * normalSeconds);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {310, 630, 1300})
+    void jobsFollowSoonAfterTheirPartitionHasALeaderAgain(int outageMillis) {
+        createWithDefaults();
+        put(bench.mail, 1);
+        bench.silent.add(bench.mail);
+        bench.reload();
+        var take = bench.send(bench.taking(1, 60_000));
+        for (int millis = 0; millis < outageMillis; millis++) {
+            // The machine ignores further answers to a demand.
+            bench.ask(new QueueRequest.Offered(bench.lastDemand(bench.mail), new Offer.Failed("no leader", false)));
+            bench.pass(1);
+        }
+        bench.silent.clear();
+        bench.pass(20 + outageMillis / 4);
+        assertEquals("mail 0-1", bench.text(bench.ranges(take)));
     }
 
     @Test

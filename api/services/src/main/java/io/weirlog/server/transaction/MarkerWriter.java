@@ -35,8 +35,8 @@ public final class MarkerWriter {
     private static final Backoff BACKOFF = new Backoff(20, 1_000);
     /// After this many attempts the coordinator learns which partitions lack the marker.
     private static final int ATTEMPTS_OVERDUE = 3;
-    /// A warning is logged after this many failed attempts.
-    private static final int ATTEMPTS_QUIET = 10;
+    /// A warning is logged after this many failed attempts, which take at least four seconds.
+    private static final int ATTEMPTS_QUIET = 19;
 
     private final MarkerLeaders leaders;
     private final Executor executor;
@@ -197,7 +197,7 @@ public final class MarkerWriter {
                         leaders.name(left.getFirst().marker().partition()),
                         why);
             }
-            after(BACKOFF.millis(attempt - 1), () -> send(left, attempt + 1));
+            after(BACKOFF.gradualMillis(attempt - 1), () -> send(left, attempt + 1));
         }
 
         private void report(Ending ending) {
