@@ -1,4 +1,4 @@
-import type { Settlement, WorkUpdate } from './contract';
+import type { Settlement, WorkResponse, WorkUpdate } from './contract';
 import { type Job, settlement } from './queues';
 
 /** Keeps an update with long reasons below the smallest request limit of brokers. */
@@ -9,16 +9,20 @@ const UPDATE_BYTES_MAX = 60_000;
  *
  * | A job is | When its stream ends |
  * |---|---|
+ * | leased, but not received | the next stream gives it back, by the resume token |
  * | running | the next stream takes over its lease |
  * | finished, and unsent or unconfirmed | the next stream sends its result |
  */
 export class WorkLedger {
   stopping = false;
+  resumeToken?: Buffer;
   readonly #running = new Set<Job>();
   readonly #unconfirmed = new Map<number, Settlement[]>();
   #unsent: Settlement[] = [];
   #credit = 0;
   #lastUpdateId = 0;
+  /** A stream with credit has ended, and neither a job nor a heartbeat has arrived since. */
+  #stalled = false;
 
   constructor(private readonly concurrency: number) {}
 
@@ -30,6 +34,12 @@ export class WorkLedger {
   /** Returns whether the worker has stopped and its handlers have returned. */
   get isIdle(): boolean {
     return this.stopping && this.#running.size === 0;
+  }
+
+  /** Must get each response before its jobs run. An outdated token would give running jobs to other workers. */
+  received({ resumeToken, jobs, heartbeat }: WorkResponse): void {
+    if (resumeToken.length > 0) this.resumeToken = resumeToken;
+    if (jobs ?? heartbeat) this.#stalled = false;
   }
 
   /** Returns whether the job is to run. A worker that stops releases it instead. */
@@ -66,6 +76,11 @@ export class WorkLedger {
   }
 
   streamEnded(): void {
+    if (this.#credit > 0) {
+      // A job that breaks each stream must use up its attempts, or it would block the worker for ever.
+      if (this.#stalled) this.resumeToken = undefined;
+      this.#stalled = true;
+    }
     const results = [...this.#unconfirmed.values(), this.#unsent].flat()
       .filter(({ outcome }) => outcome !== 'JOB_OUTCOME_EXTEND');
     this.#unsent = [...results, ...[...this.#running].map((job) => settlement(job, 'extend'))];

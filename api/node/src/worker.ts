@@ -109,11 +109,13 @@ export class Worker {
   /** Returns the cause of the stream's end. */
   async #serve(maxHoldMs?: number) {
     const { signal } = this.#life;
-    const initial = { queue: this.queue, clientId: this.cluster.clientId, maxHold: fromMillis(maxHoldMs) };
-    const [stream] =
+    const { resumeToken } = this.#ledger;
+    const initial = { queue: this.queue, clientId: this.cluster.clientId, maxHold: fromMillis(maxHoldMs), resumeToken };
+    const [stream, first] =
       await this.cluster.retry((broker, limits) => broker.open('QueueService/Work', { initial }, limits), { signal });
     this.#connected = true;
     this.#stream = stream;
+    this.#ledger.received(first);
     stream.listen((message) => this.#receive(message));
     this.#flushSoon();
     const error = await stream.ended.finally(onAbort(signal, () => stream.cancel(closed('worker'))));
@@ -122,7 +124,9 @@ export class Worker {
     return error;
   }
 
-  #receive({ jobs, settled, draining }: WorkResponse): void {
+  #receive(message: WorkResponse): void {
+    const { jobs, settled, draining } = message;
+    this.#ledger.received(message);
     for (const leased of jobs?.jobs ?? []) {
       const job = toJob(this.queue, leased);
       if (this.#ledger.arrived(job)) void this.#handle(job);

@@ -110,6 +110,19 @@ test('a new stream repeats unconfirmed results and takes over running jobs', () 
   assert.ok(ledger.isDrained);
 });
 
+test('the second stream in a row without progress gives nothing back', () => {
+  const ledger = new WorkLedger(1);
+  const kept = [undefined, undefined, {}, undefined].map((heartbeat) => {
+    ledger.received({ resumeToken: Buffer.from('token') });
+    assert.equal(ledger.nextUpdate().credit, 1);
+    ledger.received({ resumeToken: Buffer.alloc(0), heartbeat });
+    ledger.streamEnded();
+    ledger.streamEnded(); // The next stream fails before it has credit, which changes nothing.
+    return ledger.resumeToken?.toString();
+  });
+  assert.deepEqual(kept, ['token', undefined, 'token', undefined]);
+});
+
 test('ready() waits until a refused record fits', async () => {
   const producer = new Producer(faultyCluster(1, []), { bufferBytes: 10_000 }, () => {});
   const send = (bytes) => producer.send('t', { value: `<<${'x'.repeat(bytes)}>>` }).catch((error) => error);

@@ -34,7 +34,7 @@ class ScriptedCluster {
   addresses = [];
   servers = [];
   streams = new Set();
-  /** The `id` and the `call` of each `Work` stream so far. */
+  /** The `id`, the `call` and the `initial` of each `Work` stream so far. */
   workers = [];
   /** The `id` and the `call` of each open `WatchBrokers` stream. */
   watches = new Set();
@@ -124,10 +124,10 @@ class ScriptedCluster {
       call.on('data', (request) => this.#receive(stream, request));
       call.on('end', () => this.streams.delete(stream) && call.end()).on('cancelled', () => this.streams.delete(stream));
     });
-    serve('QueueService', 'Work', 'bidi', (call) => call.on('data', ({ update }) => {
+    serve('QueueService', 'Work', 'bidi', (call) => call.on('data', ({ initial, update }) => {
       if (update) return call.write({ settled: { updateId: update.updateId } });
-      this.workers.push({ id, call });
-      call.write({ initial: {} });
+      const number = this.workers.push({ id, call, initial });
+      call.write({ initial: {}, resumeToken: this.isOld ? undefined : Buffer.from(`stream ${number}`) });
     }));
     const port = await promisify(server.bindAsync).call(server, '127.0.0.1:0', grpc.ServerCredentials.createInsecure());
     this.addresses[id] = `127.0.0.1:${port}`;

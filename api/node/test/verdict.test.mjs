@@ -108,6 +108,24 @@ describe('a cluster that judges its brokers', { concurrency: true }, () => {
       assert.ok(![...await texts(), `${cluster.workers[1].id}`].includes('0'));
     });
 
+    judged(`a worker ${how} tells the next broker what it has received`, async ({ cluster, open }) => {
+      const runs = [];
+      const stop = new AbortController();
+      const worked = open(balanced).work('q', ({ topic }) => runs.push(topic), { signal: stop.signal });
+      await eventually(() => cluster.workers.length === 1);
+      cluster.judge({ fenced: [0], leader: 1 });
+      await eventually(() => cluster.workers.length === 2);
+      const { call } = cluster.workers[1];
+      const job = { topic: 't', receipt: Buffer.from('receipt'), record: Buffer.alloc(0) };
+      call.write({ jobs: { jobs: [job] }, resumeToken: Buffer.from('job') });
+      await eventually(() => runs.length === 1);
+      call.emit('error', { code: status.UNAVAILABLE });
+      await eventually(() => cluster.workers.length === 3);
+      stop.abort();
+      await worked;
+      assert.deepEqual(cluster.workers.map(({ initial }) => initial.resumeToken?.toString()), [undefined, 'stream 1', 'job']);
+    });
+
     judged(`calls at a frozen broker ${how} end as after a kill`, async ({ cluster, fronts, open }) => {
       const client = open(balanced);
       const producer = client.producer();

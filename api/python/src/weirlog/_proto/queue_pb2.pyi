@@ -569,7 +569,7 @@ class TakeResponse(_message.Message):
     def __init__(self, jobs: _Optional[_Iterable[_Union[Job, _Mapping]]] = ..., refused: _Optional[_Iterable[_Union[RefusedReceipt, _Mapping]]] = ..., lease: _Optional[_Union[_duration_pb2.Duration, _Mapping]] = ..., coordinator: _Optional[_Union[_common_pb2.Leader, _Mapping]] = ...) -> None: ...
 
 class WorkInitial(_message.Message):
-    __slots__ = ["client_id", "credit", "lease", "max_bytes", "max_hold", "max_range_bytes", "queue"]
+    __slots__ = ["client_id", "credit", "lease", "max_bytes", "max_hold", "max_range_bytes", "queue", "resume_token"]
     CLIENT_ID_FIELD_NUMBER: _ClassVar[int]
     CREDIT_FIELD_NUMBER: _ClassVar[int]
     LEASE_FIELD_NUMBER: _ClassVar[int]
@@ -577,6 +577,7 @@ class WorkInitial(_message.Message):
     MAX_HOLD_FIELD_NUMBER: _ClassVar[int]
     MAX_RANGE_BYTES_FIELD_NUMBER: _ClassVar[int]
     QUEUE_FIELD_NUMBER: _ClassVar[int]
+    RESUME_TOKEN_FIELD_NUMBER: _ClassVar[int]
     client_id: str
     credit: int
     lease: _duration_pb2.Duration
@@ -584,7 +585,8 @@ class WorkInitial(_message.Message):
     max_hold: _duration_pb2.Duration
     max_range_bytes: int
     queue: str
-    def __init__(self, queue: _Optional[str] = ..., client_id: _Optional[str] = ..., credit: _Optional[int] = ..., max_bytes: _Optional[int] = ..., lease: _Optional[_Union[_duration_pb2.Duration, _Mapping]] = ..., max_hold: _Optional[_Union[_duration_pb2.Duration, _Mapping]] = ..., max_range_bytes: _Optional[int] = ...) -> None: ...
+    resume_token: bytes
+    def __init__(self, queue: _Optional[str] = ..., client_id: _Optional[str] = ..., credit: _Optional[int] = ..., max_bytes: _Optional[int] = ..., lease: _Optional[_Union[_duration_pb2.Duration, _Mapping]] = ..., max_hold: _Optional[_Union[_duration_pb2.Duration, _Mapping]] = ..., max_range_bytes: _Optional[int] = ..., resume_token: _Optional[bytes] = ...) -> None: ...
 
 class WorkInitialized(_message.Message):
     __slots__ = ["broker_id", "coordinator", "heartbeat_interval", "lease"]
@@ -629,12 +631,13 @@ class WorkRequest(_message.Message):
     def __init__(self, initial: _Optional[_Union[WorkInitial, _Mapping]] = ..., update: _Optional[_Union[WorkUpdate, _Mapping]] = ...) -> None: ...
 
 class WorkResponse(_message.Message):
-    __slots__ = ["draining", "heartbeat", "initial", "jobs", "ranges", "settled", "throttled"]
+    __slots__ = ["draining", "heartbeat", "initial", "jobs", "ranges", "resume_token", "settled", "throttled"]
     DRAINING_FIELD_NUMBER: _ClassVar[int]
     HEARTBEAT_FIELD_NUMBER: _ClassVar[int]
     INITIAL_FIELD_NUMBER: _ClassVar[int]
     JOBS_FIELD_NUMBER: _ClassVar[int]
     RANGES_FIELD_NUMBER: _ClassVar[int]
+    RESUME_TOKEN_FIELD_NUMBER: _ClassVar[int]
     SETTLED_FIELD_NUMBER: _ClassVar[int]
     THROTTLED_FIELD_NUMBER: _ClassVar[int]
     draining: _producer_pb2.Draining
@@ -642,9 +645,10 @@ class WorkResponse(_message.Message):
     initial: WorkInitialized
     jobs: WorkJobs
     ranges: _containers.RepeatedCompositeFieldContainer[WorkRange]
+    resume_token: bytes
     settled: WorkSettled
     throttled: _producer_pb2.Throttled
-    def __init__(self, initial: _Optional[_Union[WorkInitialized, _Mapping]] = ..., jobs: _Optional[_Union[WorkJobs, _Mapping]] = ..., settled: _Optional[_Union[WorkSettled, _Mapping]] = ..., heartbeat: _Optional[_Union[_producer_pb2.Heartbeat, _Mapping]] = ..., draining: _Optional[_Union[_producer_pb2.Draining, _Mapping]] = ..., throttled: _Optional[_Union[_producer_pb2.Throttled, _Mapping]] = ..., ranges: _Optional[_Iterable[_Union[WorkRange, _Mapping]]] = ...) -> None: ...
+    def __init__(self, initial: _Optional[_Union[WorkInitialized, _Mapping]] = ..., jobs: _Optional[_Union[WorkJobs, _Mapping]] = ..., settled: _Optional[_Union[WorkSettled, _Mapping]] = ..., heartbeat: _Optional[_Union[_producer_pb2.Heartbeat, _Mapping]] = ..., draining: _Optional[_Union[_producer_pb2.Draining, _Mapping]] = ..., throttled: _Optional[_Union[_producer_pb2.Throttled, _Mapping]] = ..., ranges: _Optional[_Iterable[_Union[WorkRange, _Mapping]]] = ..., resume_token: _Optional[bytes] = ...) -> None: ...
 
 class WorkSettled(_message.Message):
     __slots__ = ["refused", "update_id"]

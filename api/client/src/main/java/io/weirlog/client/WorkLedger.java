@@ -1,6 +1,7 @@
 package io.weirlog.client;
 
 import com.google.protobuf.ByteString;
+import io.weirlog.v1.WorkResponse;
 import io.weirlog.v1.WorkSettled;
 import io.weirlog.v1.WorkUpdate;
 import java.util.ArrayDeque;
@@ -16,6 +17,7 @@ import java.util.Set;
 ///
 /// | A job is | Next | When its stream ends |
 /// |---|---|---|
+/// | leased, but not received | prefetched | the next stream gives it back, by the resume token |
 /// | prefetched | running | it is released: its lease may run out before another broker answers |
 /// | running | unsent | the next stream takes its lease over |
 /// | unsent | unconfirmed | the next stream sends its result |
@@ -55,12 +57,29 @@ final class WorkLedger {
     private long settled;
     private boolean stopping;
     private boolean streamHasRanges;
+    private ByteString resumeToken = ByteString.EMPTY;
+    /// Whether a stream with credit has ended, and neither a job nor a heartbeat has arrived since.
+    private boolean stalled;
 
     /// @param window the most jobs that are prefetched or running
     /// @param prefetchedBytesMax the prefetched size at which the credit is cancelled; jobs in flight still arrive
     WorkLedger(int window, long prefetchedBytesMax) {
         this.prefetchedBytesMax = prefetchedBytesMax;
         this.window = window;
+    }
+
+    /// Must get each response before its jobs can begin. An outdated token would give running jobs to other workers.
+    void received(WorkResponse response) {
+        if (!response.getResumeToken().isEmpty()) {
+            resumeToken = response.getResumeToken();
+        }
+        if (response.hasJobs() || response.getRangesCount() > 0 || response.hasHeartbeat()) {
+            stalled = false;
+        }
+    }
+
+    ByteString resumeToken() {
+        return resumeToken;
     }
 
     void arrived(List<Job> jobs) {
@@ -182,6 +201,11 @@ final class WorkLedger {
     }
 
     void streamEnded() {
+        if (credit > 0) {
+            // A job that breaks each stream must use up its attempts, or it would block the worker for ever.
+            resumeToken = stalled ? ByteString.EMPTY : resumeToken;
+            stalled = true;
+        }
         credit = 0;
         streamHasRanges = false;
         for (var sent : unconfirmed) {

@@ -222,6 +222,7 @@ final class WorkSession {
                     .setQueue(options.queue())
                     .setClientId(connections.config().clientId())
                     .setMaxRangeBytes(connections.config().maxMessageBytes())
+                    .setResumeToken(ledger.resumeToken())
                     .setMaxHold(ToProto.duration(options.maxHold()));
             ClientCalls.asyncBidiStreamingCall(channel.newCall(WORK, Connection.AT_ANY_BROKER), this)
                     .onNext(WorkRequest.newBuilder().setInitial(initial).build());
@@ -243,6 +244,7 @@ final class WorkSession {
         }
 
         private void receive(WorkResponse response, List<Job> jobs) {
+            ledger.received(response);
             if (response.getRangesCount() > 0) {
                 ledger.rangesArrived();
                 arrived(jobs);

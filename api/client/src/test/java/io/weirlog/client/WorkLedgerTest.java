@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import io.weirlog.v1.Heartbeat;
 import io.weirlog.v1.JobOutcome;
 import io.weirlog.v1.RefusedReceipt;
 import io.weirlog.v1.WorkJobs;
@@ -52,6 +53,27 @@ class WorkLedgerTest {
                     .addRefused(RefusedReceipt.newBuilder().setReceipt(receipt.bytes()));
             assertEquals(breaks ? 0 : 1, ledger.confirmed(answer.build()));
         }
+    }
+
+    @Test
+    void theSecondStreamInARowWithoutProgressGivesNothingBack() {
+        var ledger = new WorkLedger(1, Long.MAX_VALUE);
+        var token = ByteString.copyFromUtf8("token");
+        var kept = new ArrayList<Boolean>();
+        for (var hasHeartbeat : List.of(false, false, true, false)) {
+            ledger.received(WorkResponse.newBuilder().setResumeToken(token).build());
+            assertEquals(1, ledger.nextUpdate().orElseThrow().getCredit());
+            if (hasHeartbeat) {
+                ledger.received(WorkResponse.newBuilder()
+                        .setHeartbeat(Heartbeat.getDefaultInstance())
+                        .build());
+            }
+            ledger.streamEnded();
+            // The next stream fails before it has credit, which changes nothing.
+            ledger.streamEnded();
+            kept.add(ledger.resumeToken().equals(token));
+        }
+        assertEquals(List.of(true, false, true, false), kept);
     }
 
     @Test

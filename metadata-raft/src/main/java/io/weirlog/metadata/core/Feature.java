@@ -153,6 +153,8 @@ public enum Feature {
     FULL_LEADERS_HAND_OVER(5, "A leader whose disk is full hands over to an in-sync replica that has space."),
     /// Brokers probe each other and report late links, and the active controller demotes a broker.
     LINKS_ARE_JUDGED(5, "A slow broker, or one end of a broken link, loses its leaderships within seconds."),
+    /// Coordinators of queues give back the leases that a worker's earlier stream has not delivered.
+    WORKERS_RESUME(5, "Jobs that a failed broker has leased but not delivered run as soon as their worker reconnects."),
     /// Queues store how many of their dead letters were deleted before a kick.
     DELETED_LETTERS(5, "Queues count the dead letters that expire or are deleted."),
     /// A leader that makes a follower cut its log names the common part, and says whether it overwrote the rest.

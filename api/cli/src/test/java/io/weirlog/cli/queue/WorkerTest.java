@@ -7,16 +7,23 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.weirlog.client.JobResult;
 import io.weirlog.client.ProducerRecord;
+import io.weirlog.client.QueueSettings;
 import io.weirlog.client.WeirlogClient;
 import io.weirlog.client.WorkerOptions;
 import io.weirlog.server.fixture.TestCluster;
+import io.weirlog.testing.FreePorts;
+import io.weirlog.testing.LossyProxy;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import org.junit.jupiter.api.Tag;
@@ -92,6 +99,41 @@ class WorkerTest extends QueueNode {
             result.complete(JobResult.doneWith(List.of(ProducerRecord.of("results", "first"))));
         }
         assertEquals("second", done("consume results --isolation read_committed --timeout 500ms"));
+    }
+
+    @Test
+    void aJobThatItsBrokerCouldNotDeliverRunsAtOnceAndARunningOneStays() throws Exception {
+        queues.create(
+                "missed",
+                Map.of(),
+                QueueSettings.builder().lease(Duration.ofHours(1)).build());
+        put("missed", "running");
+        var runs = new CopyOnWriteArrayList<String>();
+        var result = new CompletableFuture<JobResult>();
+        var front = new InetSocketAddress(InetAddress.getLoopbackAddress(), FreePorts.next());
+        var broker = new InetSocketAddress(InetAddress.getLoopbackAddress(), node.clientPort());
+        try (var proxy = new LossyProxy(front, broker);
+                var remote = WeirlogClient.builder()
+                        .bootstrap("127.0.0.1:" + front.getPort())
+                        .bootstrapOnly(true)
+                        .build();
+                var _ = remote.worker(
+                        WorkerOptions.builder("missed").concurrency(3).build(), job -> {
+                            runs.add(job.text() + job.attempt());
+                            return result.get();
+                        })) {
+            await(() -> runs.size() == 1);
+            proxy.loseAnswers();
+            put("missed", "missed");
+            awaitJobs("missed", jobs -> jobs.leased() == 2);
+            // A broker that still has the job gives it back by itself.
+            await(() -> proxy.lostBytes() > 0);
+            proxy.cut();
+            await(() -> runs.size() >= 2);
+            result.complete(JobResult.done());
+            awaitJobs("missed", jobs -> jobs.done() == 2);
+        }
+        assertEquals(List.of("running1", "missed1"), runs);
     }
 
     @Test

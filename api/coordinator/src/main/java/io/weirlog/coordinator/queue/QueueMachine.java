@@ -204,6 +204,10 @@ public final class QueueMachine {
                 queue.takes().withdraw(withdraw.request(), withdraw.call(), changes);
                 changes.replyDecided(number, ACCEPTED);
             }
+            case QueueRequest.GiveBackAfter back -> {
+                queue.takes().giveBackAfter(back.request(), changes);
+                changes.replyDecided(number, ACCEPTED);
+            }
             case QueueRequest.EndWait end -> {
                 queue.takes().endWait(end.request(), changes);
                 changes.replyDecided(number, ACCEPTED);

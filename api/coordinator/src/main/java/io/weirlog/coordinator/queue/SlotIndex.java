@@ -40,6 +40,12 @@ final class SlotIndex<K extends Comparable<K>> {
         return new ArrayList<>(view(value));
     }
 
+    /// Returns a copy of the slots after `value`, up to and including those with `last`.
+    List<OpenSlot> between(K value, K last) {
+        return new ArrayList<>(slots.subMap(new Key<>(value, Integer.MAX_VALUE), new Key<>(last, Integer.MAX_VALUE))
+                .values());
+    }
+
     Collection<OpenSlot> view(K value) {
         return slots.subMap(new Key<>(value, 0), new Key<>(value, Integer.MAX_VALUE))
                 .values();

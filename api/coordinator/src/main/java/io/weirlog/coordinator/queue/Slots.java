@@ -77,6 +77,11 @@ final class Slots {
         return byRequest.with(request);
     }
 
+    /// The slots of the takes after `request`, up to and including `last`.
+    List<OpenSlot> leasedBetween(UUID request, UUID last) {
+        return byRequest.between(request, last);
+    }
+
     List<OpenSlot> leasedTo(String holder) {
         return byHolder.with(holder);
     }

@@ -178,6 +178,17 @@ final class Takes {
         }
     }
 
+    void giveBackAfter(UUID received, Changes changes) {
+        var last = new UUID(received.getMostSignificantBits(), Long.MAX_VALUE);
+        waiting.keySet().stream()
+                .filter(request -> request.compareTo(received) > 0 && request.compareTo(last) <= 0)
+                .toList()
+                .forEach(request -> endWait(request, changes));
+        for (var open : queue.slots().leasedBetween(received, last)) {
+            queue.settling().apply(open, Verdict.GIVE_BACK, changes);
+        }
+    }
+
     void settleHeld(QueueRequest.SettleHeld held, Changes changes) {
         var only = held.partitions();
         for (var open : queue.slots().leasedTo(held.holder())) {

@@ -191,6 +191,11 @@ final class QueueOracle {
                 model.where(Job::isWithWorker)
                         .forEach(job -> model.apply(
                                 job, new Verdict.GiveBack(Optional.of(new Verdict.Call(withdraw.call(), false)))));
+            case QueueRequest.GiveBackAfter(var _, var received) ->
+                model.where(job -> job.isWithWorker()
+                                && job.lease.request().getMostSignificantBits() == received.getMostSignificantBits()
+                                && job.lease.request().getLeastSignificantBits() > received.getLeastSignificantBits())
+                        .forEach(job -> model.apply(job, Verdict.GIVE_BACK));
             case QueueRequest.Control control -> {
                 if (reply.orElseThrow() instanceof QueueReply.Controlled(var jobs)) {
                     check(jobs == model.control(control.action()), "Q3: %s has changed %d jobs", control, jobs);

@@ -36,6 +36,7 @@ class QueueSimTest {
             "takes withdrawn",
             "reads of withdrawn takes failed",
             "workers vanished",
+            "streams resumed",
             "results written",
             "dead letters written",
             "letters kicked",

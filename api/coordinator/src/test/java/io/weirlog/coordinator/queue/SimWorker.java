@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.UUID;
 import java.util.stream.Collectors;
 
 /// A worker that takes jobs in a loop. While faults are on, it is slow, fails, settles twice, or vanishes with its
@@ -27,6 +28,8 @@ final class SimWorker {
     private final Style style;
     private final SimTransactions transactions;
     private Set<String> knownTopics = Set.of();
+    /// As in a Work stream, the first half names the stream, and the second half counts its takes.
+    private UUID lastTake;
 
     enum Style {
         RECEIPTS,
@@ -40,6 +43,15 @@ final class SimWorker {
         this.name = "worker-" + number;
         this.style = sim.any(List.of(Style.values()));
         this.transactions = new SimTransactions(sim, number);
+        this.lastTake = newStream();
+    }
+
+    private UUID newStream() {
+        return new UUID(-sim.newId().getLeastSignificantBits(), 0);
+    }
+
+    private UUID plus(int takes) {
+        return new UUID(lastTake.getMostSignificantBits(), lastTake.getLeastSignificantBits() + takes);
     }
 
     void take(List<Settlement> settlements) {
@@ -52,7 +64,8 @@ final class SimWorker {
                         somePartitions(),
                         style == Style.SHARE_MEMBER && random.nextBoolean())
                 .passingSuspects(sim.fails(20));
-        var take = new QueueRequest.Take(queue, sim.newId(), 0, name, settlements, withSomeRights(wish));
+        lastTake = plus(1);
+        var take = new QueueRequest.Take(queue, lastTake, 0, name, settlements, withSomeRights(wish));
         if (sim.fails(5)) {
             sim.tell(new QueueRequest.EndWait(queue, take.request()));
         }
@@ -92,6 +105,10 @@ final class SimWorker {
             sim.count("workers vanished");
             if (sim.fails(50)) {
                 sim.tell(new QueueRequest.SettleHeld(queue, name, somePartitions(), failure()));
+            } else if (style == Style.RECEIPTS && sim.fails(50)) {
+                sim.count("streams resumed");
+                sim.tell(new QueueRequest.GiveBackAfter(queue, plus(-1)));
+                lastTake = newStream();
             }
             take(List.of());
             return;

@@ -104,6 +104,7 @@ public final class QueueKind implements CoordinatorKind<QueueRequest, QueueReply
             case QueueRequest.Settle _,
                     QueueRequest.SettleHeld _,
                     QueueRequest.Withdraw _,
+                    QueueRequest.GiveBackAfter _,
                     QueueRequest.EndWait _,
                     QueueRequest.Offered _,
                     QueueRequest.Obstructed _,

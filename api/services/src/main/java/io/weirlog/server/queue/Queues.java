@@ -49,6 +49,9 @@ public interface Queues {
 
     CompletableFuture<Void> settleHeld(QueueRequest.SettleHeld request);
 
+    /// As [QueueRequest.GiveBackAfter]. Below feature level 5 it does nothing, and the leases run out.
+    CompletableFuture<Void> giveBackAfter(String queue, UUID request);
+
     /// Fails with `STALE_RECEIPT`, with `TRANSACTION_IN_PROGRESS` if another transaction holds a record, or with
     /// `TRANSACTION_NOT_OPEN`.
     CompletableFuture<Void> hold(QueueRequest.Hold request, long waitMillisMax);

@@ -169,6 +169,12 @@ public sealed interface QueueRequest {
     /// answered one are given back, unless another call may have them too. Replies [QueueReply.Accepted].
     record Withdraw(String queue, UUID request, long call) implements ToQueue {}
 
+    /// Reports that a worker has left its stream, and has got no records after those of take `request`. The stream's
+    /// later takes end, and their records are given back. Replies [QueueReply.Accepted].
+    ///
+    /// @param request its first half names the stream, and its second half counts the stream's takes
+    record GiveBackAfter(String queue, UUID request) implements ToQueue {}
+
     /// Ends a waiting take early, without records. An answered one keeps its leases. Replies [QueueReply.Accepted].
     record EndWait(String queue, UUID request) implements ToQueue {}
 

@@ -104,6 +104,7 @@ public final class RequestChecks {
                     QueueRequest.Describe _,
                     QueueRequest.DescribeLosses _,
                     QueueRequest.Withdraw _,
+                    QueueRequest.GiveBackAfter _,
                     QueueRequest.EndWait _,
                     QueueRequest.Offered _,
                     QueueRequest.Obstructed _,

@@ -19,6 +19,8 @@ final class WorkReads {
     /// After stored batches could not be sent, this many reads do not try again: the cause, such as compression,
     /// usually lasts. A read with more jobs still tries, because the failed range may only have been too short.
     private static final int READS_AFTER_MISS = 16;
+    /// The size of a response's `resume_token`, with its tag and length.
+    private static final int RESUME_TOKEN_BYTES = 18;
 
     private final WorkerCalls shared;
     private final WorkStream stream;
@@ -41,7 +43,7 @@ final class WorkReads {
         this.stream = stream;
         this.queue = initial.getQueue();
         this.bytesMax = shared.delivery().bytesMax(initial.getMaxBytes());
-        this.rangeBytesMax = Math.min(initial.getMaxRangeBytes(), 2L * bytesMax);
+        this.rangeBytesMax = Math.min(initial.getMaxRangeBytes() - RESUME_TOKEN_BYTES, 2L * bytesMax);
     }
 
     static int jobs(List<LeasedRange> ranges) {

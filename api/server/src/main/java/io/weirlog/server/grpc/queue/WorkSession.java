@@ -10,6 +10,7 @@ import io.weirlog.v1.WorkUpdate;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -20,6 +21,9 @@ import org.slf4j.LoggerFactory;
 /// At most one take, one read and one separate round of settlements are in flight; later updates gather meanwhile. If
 /// no take is in flight, the settlements travel with the next one. That take does not wait, because it would delay
 /// their confirmation. [SuspectTurns] describes how a suspect gets the worker to itself.
+///
+/// Takes are numbered, and their jobs are sent in that order. So the id of the last take that a worker has received
+/// identifies all leases that it has missed, and serves as its resume token.
 final class WorkSession implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(WorkSession.class);
     private static final long WAIT_MILLIS = 30_000;
@@ -33,6 +37,9 @@ final class WorkSession implements AutoCloseable {
     private final HeldJobs held;
     private final WorkUpdates updates;
     private final SuspectTurns turns = new SuspectTurns();
+    /// Its first half names the stream, and its second half counts the takes.
+    private UUID lastTake = new UUID(UUID.randomUUID().getLeastSignificantBits(), 0);
+
     private long credit;
     private Queues.@Nullable Taking taking;
     /// The result of the last take, until its read begins.
@@ -51,6 +58,10 @@ final class WorkSession implements AutoCloseable {
         this.reads = reads;
         this.held = held;
         this.updates = new WorkUpdates(stream, queue, held);
+    }
+
+    UUID lastTake() {
+        return lastTake;
     }
 
     void update(WorkUpdate update) {
@@ -185,10 +196,11 @@ final class WorkSession implements AutoCloseable {
         var wish = JobDelivery.wish(
                 jobsMax, reads.bytesMax(), round.isPresent() ? 0 : waitMillis, OptionalLong.of(held.leaseMillis()));
         var settlements = round.map(WorkUpdates.Round::settlements).orElse(List.of());
+        lastTake = new UUID(lastTake.getMostSignificantBits(), lastTake.getLeastSignificantBits() + 1);
         var begun = shared.takes()
                 .take(
                         queue,
-                        JobDelivery.newRequest(),
+                        lastTake,
                         stream.holder(),
                         settlements,
                         wish.passingSuspects(othersFirst),
@@ -221,6 +233,8 @@ final class WorkSession implements AutoCloseable {
             abandonAll();
             return;
         }
+        // No take begins while `leased` has ranges, but one may begin during their read.
+        var take = lastTake;
         var ranges = removeLeased();
         var begun = new Reading(ranges, reads.start(ranges));
         reading = begun;
@@ -230,7 +244,7 @@ final class WorkSession implements AutoCloseable {
                 reading = null;
                 credit -= read.jobs().size();
                 held.delivered(read.jobs());
-                stream.deliver(read);
+                stream.deliver(read, take);
             }
         });
     }

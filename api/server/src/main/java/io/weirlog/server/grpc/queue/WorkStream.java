@@ -8,12 +8,14 @@ import io.weirlog.coordinator.queue.message.LeasedRange;
 import io.weirlog.metadata.access.QuotaKey;
 import io.weirlog.server.ProtoTimes;
 import io.weirlog.server.ServerProblems;
+import io.weirlog.server.Uuids;
 import io.weirlog.server.grpc.OpenStreams;
 import io.weirlog.server.grpc.consume.ConsumeQuota;
 import io.weirlog.server.grpc.consume.UnreadAnswers;
 import io.weirlog.server.request.ProblemException;
 import io.weirlog.server.request.RequestOrigin;
 import io.weirlog.server.security.CallRights;
+import io.weirlog.v1.DescribeQueueResponse;
 import io.weirlog.v1.Draining;
 import io.weirlog.v1.Heartbeat;
 import io.weirlog.v1.Problem;
@@ -28,6 +30,7 @@ import io.weirlog.wire.Framed;
 import io.weirlog.wire.Problems;
 import java.time.Duration;
 import java.util.List;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -123,6 +126,11 @@ final class WorkStream implements StreamObserver<WorkRequest>, OpenStreams.OpenS
         var lease = Receipts.leaseMillis("lease", initial.hasLease(), initial.getLease());
         long holdMillis = Receipts.leaseMillis("max_hold", initial.hasMaxHold(), initial.getMaxHold())
                 .orElse(HOLD_MILLIS_DEFAULT);
+        var token = initial.getResumeToken();
+        var received = Uuids.uuid(token);
+        if (received.isEmpty() && !token.isEmpty()) {
+            throw ProblemException.invalid("`resume_token` must have 16 bytes, not " + token.size());
+        }
         origin.named(initial.getClientId());
         quota.opened();
         when(shared.queues().describe(queue), found -> {
@@ -133,17 +141,24 @@ final class WorkStream implements StreamObserver<WorkRequest>, OpenStreams.OpenS
                     rights));
             long leaseMillis =
                     lease.orElse(ProtoTimes.millis(found.getSettings().getLease()));
-            session = new WorkSession(
-                    shared, this, queue, reads, new HeldJobs(shared, queue, leaseMillis, holdMillis, this::execute));
-            session.update(
-                    WorkUpdate.newBuilder().setCredit(initial.getCredit()).build());
-            send(WorkResponse.newBuilder()
-                    .setInitial(WorkInitialized.newBuilder()
-                            .setBrokerId(shared.topics().self().value())
-                            .setHeartbeatInterval(ProtoTimes.duration(OpenStreams.HEARTBEAT_INTERVAL))
-                            .setLease(ProtoTimes.duration(leaseMillis))
-                            .setCoordinator(found.getSummary().getCoordinator())));
+            var held = new HeldJobs(shared, queue, leaseMillis, holdMillis, this::execute);
+            // The answer replaces the worker's token, so it waits until the token has been used.
+            received.ifPresentOrElse(
+                    take -> when(shared.queues().giveBackAfter(queue, take), _ -> begin(initial, reads, held, found)),
+                    () -> begin(initial, reads, held, found));
         });
+    }
+
+    private void begin(WorkInitial initial, WorkReads reads, HeldJobs held, DescribeQueueResponse queue) {
+        session = new WorkSession(shared, this, initial.getQueue(), reads, held);
+        session.update(WorkUpdate.newBuilder().setCredit(initial.getCredit()).build());
+        send(WorkResponse.newBuilder()
+                .setResumeToken(Uuids.bytes(session.lastTake()))
+                .setInitial(WorkInitialized.newBuilder()
+                        .setBrokerId(shared.topics().self().value())
+                        .setHeartbeatInterval(ProtoTimes.duration(OpenStreams.HEARTBEAT_INTERVAL))
+                        .setLease(ProtoTimes.duration(held.leaseMillis()))
+                        .setCoordinator(queue.getSummary().getCoordinator())));
     }
 
     /// Passes the result to `next` on the stream's sequential executor. A failure ends the stream.
@@ -244,11 +259,12 @@ final class WorkStream implements StreamObserver<WorkRequest>, OpenStreams.OpenS
         quota.endTurn();
     }
 
-    void deliver(WorkReads.Read read) {
+    void deliver(WorkReads.Read read, UUID take) {
         if (read.jobs().isEmpty()) {
             endTurn();
         } else {
-            quota.sent(send(read.response()));
+            var message = read.response().message().toBuilder().setResumeToken(Uuids.bytes(take));
+            quota.sent(send(new Framed<>(message.build(), read.response().payloads())));
             progressNanos = System.nanoTime();
         }
     }

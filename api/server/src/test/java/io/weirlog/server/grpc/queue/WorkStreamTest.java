@@ -19,6 +19,7 @@ import io.weirlog.v1.JobOutcome;
 import io.weirlog.v1.QueueTopic;
 import io.weirlog.v1.RefusedReceipt;
 import io.weirlog.v1.Settlement;
+import io.weirlog.v1.WorkResponse;
 import io.weirlog.v1.WorkUpdate;
 import java.nio.file.Path;
 import java.util.List;
@@ -89,6 +90,22 @@ class WorkStreamTest {
     }
 
     @Test
+    void aResumeTokenReturnsOnlyTheJobsThatWereSentAfterIt() throws InterruptedException {
+        var queue = queue("resumed", "received");
+        try (var first = new TestWorker(queue, credit(2))) {
+            var received = first.responses.next(WorkResponse::hasJobs);
+            node.append(queue.name(), 0, "missed");
+            first.jobs();
+            try (var second = new TestWorker(queue, credit(2).setResumeToken(received.getResumeToken()))) {
+                var jobs = second.jobs();
+                assertEquals(List.of("missed"), texts(jobs));
+                assertEquals(1, jobs.getFirst().getAttempt());
+                assertEquals(List.of(), queue.done(received.getJobs().getJobs(0)));
+            }
+        }
+    }
+
+    @Test
     void cancelledCreditLeavesJobsToOthers() throws InterruptedException {
         var queue = queue("cancelled", "a");
         try (var worker = new TestWorker(queue, credit(5))) {
@@ -135,6 +152,7 @@ class WorkStreamTest {
         var queue = queue("mistakes", "a");
         try (var early = new TestWorker(queue);
                 var negative = new TestWorker(queue, credit(-1));
+                var cut = new TestWorker(queue, credit(0).setResumeToken(ByteString.copyFromUtf8("short")));
                 var vague = new TestWorker(queue, credit(0));
                 var lost = new TestWorker(new TestQueue(node.channel, "nowhere"), credit(1))) {
             early.send(WorkUpdate.newBuilder());
@@ -148,6 +166,9 @@ class WorkStreamTest {
             assertEquals(
                     ErrorReason.ERROR_REASON_INVALID_REQUEST,
                     vague.responses.failure().getReason());
+            assertEquals(
+                    "`resume_token` must have 16 bytes, not 5",
+                    cut.responses.failure().getMessage());
             assertEquals(
                     ErrorReason.ERROR_REASON_UNKNOWN_QUEUE,
                     lost.responses.failure().getReason());

@@ -123,6 +123,9 @@ public final class QueueRpcs {
 
     private static QueueRequest endTake(EndTakeRequest message) {
         var request = LeaseMessages.requestId(message.getRequestId());
+        if (message.getGivesBackLater()) {
+            return new QueueRequest.GiveBackAfter(message.getQueue(), request);
+        }
         return message.hasWithdrawnCall()
                 ? new QueueRequest.Withdraw(message.getQueue(), request, message.getWithdrawnCall())
                 : new QueueRequest.EndWait(message.getQueue(), request);

@@ -5,6 +5,7 @@ import io.weirlog.coordinator.queue.message.QueueSettings;
 import io.weirlog.coordinator.queue.message.Settlement;
 import io.weirlog.internal.v1.ChangeQueueRequest;
 import io.weirlog.internal.v1.ChangeQueueResponse;
+import io.weirlog.internal.v1.EndTakeRequest;
 import io.weirlog.internal.v1.HoldReceiptsRequest;
 import io.weirlog.internal.v1.SettleHeldRequest;
 import io.weirlog.internal.v1.SettleRangesRequest;
@@ -99,6 +100,18 @@ public final class RoutedQueues implements Queues {
                 .setVerdict(LeaseMessages.encodeVerdict(request.verdict()));
         request.partitions().ifPresent(only -> message.setOnly(LeaseMessages.encodeAll(only)));
         return calls.callBeforeStop(QueueRpcs.SETTLE_HELD, message.build()).thenAccept(_ -> {});
+    }
+
+    @Override
+    public CompletableFuture<Void> giveBackAfter(String queue, UUID request) {
+        if (!Feature.WORKERS_RESUME.isIn(topics.image().featureLevel())) {
+            return CompletableFuture.completedFuture(null);
+        }
+        var message = EndTakeRequest.newBuilder()
+                .setQueue(queue)
+                .setRequestId(Uuids.bytes(request))
+                .setGivesBackLater(true);
+        return calls.call(QueueRpcs.END_TAKE, message.build()).thenAccept(_ -> {});
     }
 
     @Override
