@@ -12,6 +12,7 @@ import io.weirlog.server.fixture.TestNode;
 import io.weirlog.testing.LossyProxy;
 import io.weirlog.v1.CreateTopicRequest;
 import io.weirlog.v1.DescribeClusterRequest;
+import io.weirlog.v1.DescribeQuorumRequest;
 import io.weirlog.v1.Replicas;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -90,6 +91,34 @@ class ClosedPortTest {
             await(() -> node.append("led", 0, "a").getFirst().hasAppended());
             links.heal();
         }
+    }
+
+    @Test
+    void anActiveControllerWithoutABrokerHandsOverToo(@TempDir Path folder) throws Exception {
+        var cluster = new TestCluster(folder, 4, 3);
+        List.of(1, 2, 3).forEach(id -> cluster.with(id, NodeKeys.ROLES, "controller"));
+        try (var links = new TestLinks(cluster, 4);
+                cluster) {
+            var node = cluster.startAll().node(4);
+            node.createOn("led", 4);
+            var found = new AtomicInteger();
+            await(() -> found.updateAndGet(_ -> quorumLeader(cluster.node(1))) != 0);
+            int closed = found.get();
+
+            links.closePort(closed);
+
+            await(() -> !List.of(0, closed).contains(quorumLeader(cluster.node(closed % 3 + 1))));
+            await(() -> roles(node, "led").equals("4 leads [4]"));
+            await(() -> node.append("led", 0, "a").getFirst().hasAppended());
+            links.heal();
+        }
+    }
+
+    private static int quorumLeader(TestNode controller) {
+        return controller
+                .quorum()
+                .describeQuorum(DescribeQuorumRequest.getDefaultInstance())
+                .getActiveNodeId();
     }
 
     private static int activeController(TestNode node) {

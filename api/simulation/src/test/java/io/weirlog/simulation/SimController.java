@@ -190,6 +190,7 @@ final class SimController {
         for (var effect : liveness.step(image(), event)) {
             switch (effect) {
                 case Effect.Answer _ -> {} // Brokers look into the metadata.
+                case Effect.HandOver() -> {} // The swarm registers no controllers, so there is no successor.
                 case Effect.EndLife(var stream, var _) -> cluster.world.after(0, () -> restart(stream));
                 case Effect.Propose propose
                 when tasks.elector().filter(elector -> elector.defers(propose)).isPresent() ->

@@ -46,7 +46,8 @@ import java.util.function.Predicate;
 /// | yes      | stop     | in service          | fence    |                                             |
 ///
 /// Brokers that fall silent together are fenced by one command. If they were fenced one by one, leadership would pass
-/// from one dead broker to the next, and only the last of them could lead again.
+/// from one dead broker to the next, and only the last of them could lead again. If all are silent, and
+/// no connection has closed, the controller first tries to hand over ([PortSuspicion]).
 ///
 /// These decisions are only proposals: each is guarded by the broker's epoch, and takes effect once it is in the log.
 /// Each broker has at most one proposal in flight, besides commands that fence several brokers.
@@ -129,6 +130,9 @@ public final class BrokerLiveness {
 
         record Propose(BrokerId broker, BrokerEpoch epoch, Step step) implements Effect {}
 
+        /// Asks another controller to become the active one.
+        record HandOver() implements Effect {}
+
         record FenceTogether(List<BrokerLife> lives) implements Effect {
             public FenceTogether {
                 lives = List.copyOf(lives);
@@ -161,6 +165,7 @@ public final class BrokerLiveness {
     }
 
     private final Times times;
+    private final PortSuspicion ownPort;
     private final TreeMap<BrokerId, Session> sessions = new TreeMap<>();
     private final Map<Long, BrokerId> streams = new HashMap<>();
     /// The draining brokers whose drain was cancelled while they could not serve. The next controller does not
@@ -180,6 +185,7 @@ public final class BrokerLiveness {
 
     public BrokerLiveness(Times times) {
         this.times = times;
+        this.ownPort = new PortSuspicion(times.sessionMillis());
     }
 
     /// @param image the newest metadata
@@ -205,6 +211,7 @@ public final class BrokerLiveness {
         if (!active || registered.isEmpty() || session == null || session.wish == Wish.STOP) {
             return Optional.empty();
         }
+        ownPort.excuse();
         if (patient && session.awaited) {
             patient = false;
             sessions.values().stream()
@@ -259,6 +266,11 @@ public final class BrokerLiveness {
         active = true;
         var recent = former.filter(leader -> leader.silenceMillis() < times.outageMillis());
         patient = recent.isEmpty();
+        if (patient) {
+            ownPort.excuse();
+        } else {
+            ownPort.trust();
+        }
         formerIsGone = recent.filter(FormerLeader::gone).isPresent();
         firstHeartbeatDueMillis = nowMillis + times.firstHeartbeatMillis();
         tickedAtMillis = nowMillis;
@@ -283,6 +295,7 @@ public final class BrokerLiveness {
     }
 
     private void heard(MetadataImage image, Event.Heard heard, List<Effect> effects) {
+        ownPort.trust();
         var registered = image.broker(heard.broker());
         var trouble = trouble(registered, heard);
         if (registered.isEmpty() || trouble.isPresent()) {
@@ -399,6 +412,7 @@ public final class BrokerLiveness {
                 }
             }
         }
+        doubtOwnPort(image, nowMillis, effects);
         boolean someMayReport = sessions.values().stream().anyMatch(each -> each.awaited && !isSilent(each, nowMillis));
         Predicate<Session> isJudged = session -> !(session.awaited && someMayReport);
         if (Feature.BROKERS_ARE_FENCED_TOGETHER.isIn(image.featureLevel())) {
@@ -407,6 +421,18 @@ public final class BrokerLiveness {
         List.copyOf(sessions.entrySet()).stream()
                 .filter(entry -> isJudged.test(entry.getValue()))
                 .forEach(entry -> review(image, entry.getKey(), entry.getValue(), nowMillis, false, effects));
+    }
+
+    private void doubtOwnPort(MetadataImage image, long nowMillis, List<Effect> effects) {
+        boolean hearsNobody = sessions.values().stream().anyMatch(each -> !isHeardOf(each, nowMillis))
+                && sessions.values().stream()
+                        .allMatch(each -> each.brokenAtMillis.isEmpty() && isSilent(each, nowMillis));
+        if (hearsNobody && image.controllers().size() > 1 && ownPort.allAreSilent(nowMillis)) {
+            renewSessions(nowMillis);
+        }
+        if (ownPort.takeHandOver(nowMillis)) {
+            effects.add(new Effect.HandOver());
+        }
     }
 
     private boolean awaitsFirstHeartbeat(long nowMillis) {

@@ -2,6 +2,7 @@ package io.weirlog.metadata.controller;
 
 import static io.weirlog.metadata.RegistrationBuilder.registration;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+
 import io.weirlog.common.BrokerId;
 import io.weirlog.metadata.FormerLeader;
 import io.weirlog.metadata.MetadataImage;
@@ -30,6 +31,7 @@ abstract class LivenessFixture {
     final List<Effect.Propose> proposals = new ArrayList<>();
     final List<List<MetadataCommand.BrokerLife>> together = new ArrayList<>();
     final List<Effect.EndLife> ended = new ArrayList<>();
+    int handOvers;
     MetadataState state = MetadataState.EMPTY;
 
     /// The former leader was no broker.
@@ -63,6 +65,7 @@ abstract class LivenessFixture {
                 case Effect.Answer answer -> answers.add(answer);
                 case Effect.EndLife life -> ended.add(life);
                 case Effect.Propose propose -> proposals.add(propose);
+                case Effect.HandOver() -> handOvers++;
                 case Effect.FenceTogether(var lives) -> together.add(lives);
             }
         }

@@ -75,6 +75,7 @@ public final class Controller implements Submitter, AutoCloseable {
     /// The term in which this node is the active controller; empty while it is not.
     private OptionalLong term = OptionalLong.empty();
     private long nextStream;
+    private volatile Runnable handOver = () -> {};
 
     /// @param quorum submits a command once, through this node's own quorum member
     /// @param former is asked once each time that this controller becomes active
@@ -105,6 +106,11 @@ public final class Controller implements Submitter, AutoCloseable {
     /// Replaces the rules by which leadership returns to preferred leaders.
     public void reconfigure(LeaderBalancer.Rules balance) {
         execute(() -> balancer.reconfigure(balance, nowMillis()));
+    }
+
+    /// Sets the action that lets another controller take over when no broker reaches this one. It must not block.
+    public void onUnreachable(Runnable action) {
+        handOver = action;
     }
 
     /// A broker's heartbeat.
@@ -302,6 +308,7 @@ public final class Controller implements Submitter, AutoCloseable {
                 case Effect.Propose propose
                 when elector.defers(propose) -> step(new Event.ProposalEnded(propose.broker()));
                 case Effect.Propose propose -> propose(propose);
+                case Effect.HandOver() -> handOver.run();
                 case Effect.FenceTogether(var lives) ->
                     propose(
                             "brokers " + lives + ": fence",

@@ -180,6 +180,7 @@ final class NodeMetadata implements BrokerMetadata, AutoCloseable {
                     new LogReports(identity, connections, executor)::of,
                     clock));
             liveConfig.watch(now -> controller.reconfigure(now.cluster().balance()));
+            controller.onUnreachable(this::unreachable);
             own.complete(controller);
             resources.opened(new InternalTopicMaintenance(
                     quorum.get()::role, gate, feed, config.coordination().topicCheckInterval()));

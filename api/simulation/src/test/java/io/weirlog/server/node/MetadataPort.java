@@ -115,6 +115,7 @@ public final class MetadataPort implements BrokerMetadata {
                 cluster.balance(),
                 new LogReports(identity, connections, executor)::of,
                 InstantSource.system());
+        controller.onUnreachable(this::unreachable);
         var probes = new LogProbes(identity, new BrokerFanOut(identity, connections, executor));
         var _ = new LogReviewer(member::role, gate, feed::image, probes);
         var feeds = new FeedServer(feed, () -> NodeMetadata.hearsFromActive(own.role()));
