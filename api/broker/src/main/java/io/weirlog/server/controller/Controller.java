@@ -55,6 +55,9 @@ public final class Controller implements Submitter, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Controller.class);
     private static final long TICK_MILLIS = 50;
     private static final long ANSWER_MILLIS_MAX = 3_000;
+    /// The barred replicas may be thousands, and a broker that starts or stops sends fifty heartbeats a second.
+    static final long BARS_INTERVAL_MILLIS_MIN = 200;
+
     private static final Duration TRASH_INTERVAL = Duration.ofSeconds(1);
 
     private final Supplier<QuorumRole> role;
@@ -75,7 +78,7 @@ public final class Controller implements Submitter, AutoCloseable {
     /// The term in which this node is the active controller; empty while it is not.
     private OptionalLong term = OptionalLong.empty();
     private long nextStream;
-    private volatile Runnable handOver = () -> {};
+    private volatile Runnable unreachable = () -> {};
 
     /// @param quorum submits a command once, through this node's own quorum member
     /// @param former is asked once each time that this controller becomes active
@@ -110,7 +113,7 @@ public final class Controller implements Submitter, AutoCloseable {
 
     /// Sets the action that lets another controller take over when no broker reaches this one. It must not block.
     public void onUnreachable(Runnable action) {
-        handOver = action;
+        unreachable = action;
     }
 
     /// A broker's heartbeat.
@@ -130,6 +133,8 @@ public final class Controller implements Submitter, AutoCloseable {
     /// A broker's stream to this controller.
     final class Stream {
         private final long id;
+        /// When an answer may repeat the barred replicas. Only the controller's thread uses it.
+        private long barsDueMillis = Long.MIN_VALUE;
 
         private Stream(long id) {
             this.id = id;
@@ -146,7 +151,7 @@ public final class Controller implements Submitter, AutoCloseable {
                         beat.incarnation(),
                         beat.metadataIndex(),
                         beat.wish()));
-                judgeDisks(id, beat);
+                judgeDisks(this, beat);
                 relieveFullLeader(id, beat);
             });
         }
@@ -308,7 +313,7 @@ public final class Controller implements Submitter, AutoCloseable {
                 case Effect.Propose propose
                 when elector.defers(propose) -> step(new Event.ProposalEnded(propose.broker()));
                 case Effect.Propose propose -> propose(propose);
-                case Effect.HandOver() -> handOver.run();
+                case Effect.HandOver() -> unreachable.run();
                 case Effect.FenceTogether(var lives) ->
                     propose(
                             "brokers " + lives + ": fence",
@@ -346,8 +351,8 @@ public final class Controller implements Submitter, AutoCloseable {
         }
     }
 
-    private void judgeDisks(long stream, Beat beat) {
-        var answers = streams.get(stream);
+    private void judgeDisks(Stream stream, Beat beat) {
+        var answers = streams.get(stream.id);
         if (answers == null) {
             return;
         }
@@ -355,6 +360,10 @@ public final class Controller implements Submitter, AutoCloseable {
                 .ifPresent(links ->
                         late.heardLinks(feed.image(), nowMillis(), beat.broker(), beat.epoch(), beat.isLocal(), links));
         var leaving = late.heard(feed.image(), nowMillis(), beat.broker(), beat.epoch(), beat.disks());
+        if (leaving.isEmpty() && nowMillis() < stream.barsDueMillis) {
+            return;
+        }
+        stream.barsDueMillis = nowMillis() + BARS_INTERVAL_MILLIS_MIN;
         // Tell all leaders which replicas are barred before these leave the in-sync sets, or they would be re-added.
         tellBarred(
                 leaving.isEmpty() ? List.of(answers) : streams.values(),

@@ -3,10 +3,12 @@ package io.weirlog.server.controller;
 import static io.weirlog.server.SomeBrokers.registration;
 import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.common.BrokerEpoch;
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.TopicId;
+import io.weirlog.internal.v1.HeartbeatResponse;
 import io.weirlog.metadata.LocalFeed;
 import io.weirlog.metadata.QuorumRole;
 import io.weirlog.metadata.Submission;
@@ -16,7 +18,9 @@ import io.weirlog.metadata.command.MetadataReply;
 import io.weirlog.metadata.command.RequestId;
 import io.weirlog.metadata.command.TrashRequest;
 import io.weirlog.metadata.controller.BrokerLiveness;
+import io.weirlog.metadata.controller.Demotion;
 import io.weirlog.metadata.controller.LeaderBalancer;
+import io.weirlog.metadata.controller.LinkReport;
 import io.weirlog.metadata.core.MetadataMachine;
 import io.weirlog.metadata.core.MetadataState;
 import io.weirlog.testing.Callbacks;
@@ -32,7 +36,9 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -72,6 +78,47 @@ class ControllerTest {
                     InstantSource.system())) {
                 await(() -> proposals.get() >= 2);
             }
+        }
+    }
+
+    @Test
+    @Timeout(90)
+    void eagerHeartbeatsDoNotMultiplyTheBars() {
+        var epoch = new BrokerEpoch(1);
+        var registered = MetadataMachine.apply(MetadataState.EMPTY, 1, register(false));
+        var answers = new CopyOnWriteArrayList<HeartbeatResponse>();
+        try (var feed = new LocalFeed();
+                var controller = new Controller(
+                        () -> new QuorumRole.Active(1),
+                        Optional::empty,
+                        _ -> new CompletableFuture<>(),
+                        feed,
+                        TIMES,
+                        new LeaderBalancer.Rules(false, 1_000, 10),
+                        NO_LOGS,
+                        InstantSource.system())) {
+            feed.publish(registered.state(), registered.events());
+            var beat = new Controller.Beat(
+                    BROKER,
+                    epoch,
+                    feed.image().broker(BROKER).orElseThrow().incarnation(),
+                    1,
+                    BrokerLiveness.Wish.SERVE,
+                    List.of(),
+                    List.of(),
+                    Optional.of(new LinkReport(List.of(), Optional.of(new Demotion(BROKER, epoch, 9_000)))),
+                    false);
+            long beginNanos = System.nanoTime();
+
+            var stream = controller.open(new Callbacks<>(answers::add));
+            IntStream.range(0, 100).forEach(_ -> stream.heard(beat));
+
+            await(() -> answers.stream().filter(HeartbeatResponse::hasStanding).count() == 100);
+            // The controller also tells all streams once if it finds the demotion ended.
+            long bars = answers.stream().filter(HeartbeatResponse::hasBarred).count();
+            long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - beginNanos);
+            assertTrue(answers.get(1).getBarred().hasDemoted(), answers.get(1)::toString);
+            assertTrue(bars <= 3 + millis / Controller.BARS_INTERVAL_MILLIS_MIN, bars + " in " + millis + " ms");
         }
     }
 
