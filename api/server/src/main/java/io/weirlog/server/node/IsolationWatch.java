@@ -2,6 +2,7 @@ package io.weirlog.server.node;
 
 import io.weirlog.common.BrokerId;
 import io.weirlog.metadata.MetadataImage;
+import io.weirlog.metadata.core.SafeDefaults;
 import io.weirlog.metadata.image.BrokerImage;
 import io.weirlog.scheduler.Scheduler;
 import io.weirlog.server.ServerProblems;
@@ -17,6 +18,7 @@ import org.slf4j.LoggerFactory;
 final class IsolationWatch implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(IsolationWatch.class);
     private static final Duration INTERVAL = Duration.ofMillis(500);
+    private static final String CUT_OFF = "is cut off: it hears no other node";
 
     private final BrokerContext broker;
     private final Isolation isolation;
@@ -29,9 +31,11 @@ final class IsolationWatch implements AutoCloseable {
         this.looks = Scheduler.every(INTERVAL, broker.relay.timers(), "isolation", this::look);
     }
 
-    /// Returns why clients should use another broker, if they should.
+    /// Returns why the broker is not ready. A broker that is cut off may be the last one, which a load balancer must
+    /// keep unless the cluster has the safe defaults (ADR 73).
     Optional<String> problem() {
-        return problem;
+        boolean mayLeave = SafeDefaults.isOn(broker.topics.image().state());
+        return problem.filter(why -> mayLeave || !why.equals(CUT_OFF));
     }
 
     private void look() {
@@ -57,7 +61,7 @@ final class IsolationWatch implements AutoCloseable {
             case CONNECTED -> Optional.empty();
             case DEMOTED -> Optional.of("is demoted, and " + others);
             case STRANDED -> Optional.of("is fenced, and " + others);
-            case CUT_OFF -> Optional.of("is cut off: it hears no other node");
+            case CUT_OFF -> Optional.of(CUT_OFF);
         };
     }
 
