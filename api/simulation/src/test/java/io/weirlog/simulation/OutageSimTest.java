@@ -7,6 +7,7 @@ import io.weirlog.simulation.Outage.Kind;
 import io.weirlog.simulation.SteadyLoad.Client;
 import io.weirlog.simulation.SteadyLoad.Phase;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -20,35 +21,79 @@ import org.junit.jupiter.api.Test;
 /// No single fault stops a client for longer than its bound, in virtual time and with the default timers. Each line of
 /// the output has an [Outage] and the longest waits in seconds, during the fault and after it.
 ///
-/// Only the outages of three nodes run by default.
+/// By default, the outages of three nodes run, and a share of those of five nodes that rotates with the day.
 /// `-Dweirlog.outages.only='3 (KILL|PAUSE).*'` chooses outages, `-Dweirlog.outages.seed=2` other timings, and
 /// `-Dweirlog.outages.seconds=60` the length of all faults. `-Dweirlog.outages.story=true` prints all events.
 class OutageSimTest {
-    private static final String ONLY = System.getProperty("weirlog.outages.only", "3 .*");
+    private static final Optional<String> ONLY = Optional.ofNullable(System.getProperty("weirlog.outages.only"));
+    /// The long tier's first seed is the date, followed by six zeros.
+    private static final long DAY = Long.getLong("weirlog.seeds.first", 0) / 1_000_000;
+
+    private static final int SHARES = 7;
     private static final long SEED = Long.getLong("weirlog.outages.seed", 1);
     private static final int THREADS =
             Integer.getInteger("weirlog.outages.threads", Runtime.getRuntime().availableProcessors());
     private static final long DEMOTION_MILLIS_MAX = 10_000;
 
+    /// @param waitMillis the longest wait of any client
+    /// @param misses the missed bounds
+    private record Result(Outage outage, long waitMillis, List<String> misses) {}
+
     @Test
     @Tag("slow")
     void clientsGoOnWhileTheLinkBetweenTwoFollowersIsBroken() {
-        assertEquals(List.of(), run(new Outage(3, Kind.LINK, 2, 3), 8));
+        assertEquals(List.of(), run(new Outage(3, Kind.LINK, 2, 3), 8).misses());
     }
 
     @Test
     @Tag("long")
     void clientsGoOnDuringEachFault() {
         try (var threads = Executors.newFixedThreadPool(THREADS)) {
-            var runs = Stream.of(3, 5)
-                    .flatMap(nodes -> Stream.of(Kind.values()).flatMap(kind -> Outage.all(nodes, kind).stream()))
-                    .filter(outage -> outage.toString().matches(ONLY))
-                    .map(outage -> CompletableFuture.supplyAsync(() -> run(outage, seconds(outage)), threads))
+            var runs = chosen().map(
+                            outage -> CompletableFuture.supplyAsync(() -> run(outage, seconds(outage)), threads))
                     .toList();
             assertFalse(runs.isEmpty(), "no outage matches " + ONLY);
+            var results = runs.stream().map(CompletableFuture::join).toList();
+            printLongest(results);
             assertEquals(
-                    List.of(), runs.stream().flatMap(run -> run.join().stream()).toList());
+                    List.of(),
+                    results.stream().flatMap(result -> result.misses().stream()).toList());
         }
+    }
+
+    private static Stream<Outage> chosen() {
+        var three = all(3);
+        var five = all(5);
+        if (ONLY.isPresent()) {
+            return Stream.concat(three.stream(), five.stream())
+                    .filter(outage -> outage.toString().matches(ONLY.get()));
+        }
+        return Stream.concat(three.stream(), five.stream().filter(each -> five.indexOf(each) % SHARES == DAY % SHARES));
+    }
+
+    private static List<Outage> all(int nodes) {
+        return Stream.of(Kind.values())
+                .flatMap(kind -> Outage.all(nodes, kind).stream())
+                .toList();
+    }
+
+    private static void printLongest(List<Result> results) {
+        for (var kind : Kind.values()) {
+            printLongest(
+                    kind.name(),
+                    results.stream()
+                            .filter(each -> each.outage().kind() == kind)
+                            .toList());
+        }
+        printLongest("all", results);
+    }
+
+    private static void printLongest(String name, List<Result> results) {
+        results.stream()
+                .max(Comparator.comparingLong(Result::waitMillis))
+                .ifPresent(worst -> System.out.printf(
+                        "longest wait of %s (%d outages): %d ms, in %s%n",
+                        name, results.size(), worst.waitMillis(), worst.outage()));
     }
 
     /// Five nodes have 70 outages, each twice as costly. Theirs still outlast every bound and the timeout of a call.
@@ -56,17 +101,22 @@ class OutageSimTest {
         return Long.getLong("weirlog.outages.seconds", outage.nodes() == 3 ? 60 : 12);
     }
 
-    /// Returns the missed bounds.
-    private static List<String> run(Outage outage, long seconds) {
+    private static Result run(Outage outage, long seconds) {
         var story = Optional.of(System.out).filter(_ -> Boolean.getBoolean("weirlog.outages.story"));
         var run = SimRun.outage(outage, SEED, seconds * 1000, story);
         if (run.failure().isPresent()) {
             run.failure().get().printStackTrace(System.out);
-            return List.of(outage + ": " + run.failure().get());
+            return new Result(outage, 0, List.of(outage + ": " + run.failure().get()));
         }
         var misses = misses(outage.kind(), run.counts());
         System.out.println(line(outage, run.counts()) + (misses.isEmpty() ? "" : ", MISSED: " + misses));
-        return misses.stream().map(miss -> outage + ": " + miss).toList();
+        long longestMillis = Stream.of(Phase.FAULT, Phase.RETURN)
+                .flatMap(phase -> Stream.of(Client.values()).map(client -> waitMillis(run.counts(), phase, client)))
+                .reduce(0L, Math::max);
+        return new Result(
+                outage,
+                longestMillis,
+                misses.stream().map(miss -> outage + ": " + miss).toList());
     }
 
     private static String line(Outage outage, Map<String, Long> results) {
