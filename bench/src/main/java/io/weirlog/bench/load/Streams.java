@@ -37,7 +37,10 @@ public final class Streams extends Benchmark {
     @Option(names = "--clients", description = "Each of Weirlog's readers is a client of the Java library.")
     private boolean clients;
 
-    @Option(names = "--nodes", defaultValue = "1", description = "Of which the first is measured; default 1.")
+    @Option(
+            names = "--nodes",
+            defaultValue = "1",
+            description = "The CPU is their mean, the memory that of the first; default 1.")
     private int nodes;
 
     @Option(names = "--seconds", defaultValue = "8", description = "Of each measurement; default ${DEFAULT-VALUE}.")
@@ -68,7 +71,7 @@ public final class Streams extends Benchmark {
                 }
             }
         }
-        System.out.printf("Node 1 of %d; medians of %d rounds (lowest–highest, ×: of Kafka's)%n%n", nodes, rounds);
+        System.out.printf("Nodes: %d; medians of %d rounds (lowest–highest, ×: of Kafka's)%n%n", nodes, rounds);
         figures.print(System.out);
     }
 
@@ -89,9 +92,10 @@ public final class Streams extends Benchmark {
     private double watch(String name, Contender contender, int readers, Figures figures) throws Exception {
         var row = "%,d waiting readers: ".formatted(readers);
         var node = contender.nodes().process(1);
-        var cpuBefore = node.cpu();
+        // Only one node is the active controller, and clients spread their watches at random.
+        var cpuBefore = contender.nodes().cpu();
         TimeUnit.SECONDS.sleep(seconds);
-        var cpu = node.cpu().minus(cpuBefore);
+        var cpu = contender.nodes().cpu().minus(cpuBefore).dividedBy(nodes);
         figures.add(row + "node's CPU, % of a core", name, 100.0 * cpu.toNanos() / 1e9 / seconds);
         var micros = latency(contender, "active-" + readers);
         figures.add(row + "end to end p50 ms", name, micros[0]);
