@@ -21,8 +21,8 @@ import org.apache.kafka.clients.admin.Admin;
 /// An Apache Kafka cluster of combined nodes (KRaft), with the settings that it has by default and the JVM flags of its
 /// own scripts.
 public final class KafkaNodes extends Nodes {
-    private static final long FORMAT_SECONDS_MAX = 60;
-    private static final long READY_SECONDS_MAX = 120;
+    private static final long FORMAT_SECONDS_MAX = 300;
+    private static final long READY_SECONDS_MAX = 300;
     private static final long LOOK_AGAIN_MILLIS = 100;
     private static final int CLIENT = 0;
     private static final int CONTROLLER = 1;
@@ -105,14 +105,17 @@ public final class KafkaNodes extends Nodes {
         Files.writeString(
                 logging,
                 "<configuration><appender name=\"C\" class=\"ch.qos.logback.core.ConsoleAppender\"><encoder><pattern>%d %p %c %m%n</pattern></encoder></appender><root level=\"WARN\"><appender-ref ref=\"C\"/></root></configuration>\n");
+        var formats = new ArrayList<NodeProcess>();
         for (int id = 1; id <= count(); id++) {
             var file = folder().resolve("node-" + id + ".properties");
             try (var writer = Files.newBufferedWriter(file)) {
                 properties(id).store(writer, null);
             }
             var format = java(logging, "kafka.tools.StorageTool", "format", "-t", CLUSTER_ID, "-c", file.toString());
-            NodeProcess.start(format, Map.of(), folder().resolve("format-" + id + ".out"))
-                    .awaitEnd(FORMAT_SECONDS_MAX);
+            formats.add(NodeProcess.start(format, Map.of(), folder().resolve("format-" + id + ".out")));
+        }
+        for (var format : formats) {
+            format.awaitEnd(FORMAT_SECONDS_MAX);
         }
     }
 

@@ -16,6 +16,9 @@ public final class Network {
     /// No interface has this address, so frames for it get lost.
     private static final String NOWHERE = "02:00:00:00:00:01";
 
+    /// A bridge without an address of its own borrows a port's, so unplugging one host could disturb all others.
+    private static final String SWITCH = "02:00:00:00:00:fe";
+
     private final Path output;
 
     public Network(Path folder, int hosts) throws IOException, InterruptedException {
@@ -24,7 +27,7 @@ public final class Network {
             throw new IOException("the benchmark needs an empty network namespace; its script makes one");
         }
         output = folder.resolve("network.out");
-        shell("mount -t tmpfs none /run; ip link add switch type bridge;"
+        shell("mount -t tmpfs none /run; ip link add switch address " + SWITCH + " type bridge;"
                 + " ip address add 10.0.0.254/24 dev switch; ip link set switch up");
         for (int id = 1; id <= hosts; id++) {
             shell(("ip netns add host%1$d; ip link add cable%1$d type veth peer name eth0 netns host%1$d;"

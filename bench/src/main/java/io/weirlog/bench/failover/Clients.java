@@ -55,7 +55,11 @@ abstract class Clients {
 
     private void write() {
         for (int turn = 0; isRunning(); turn++) {
-            send(KEYS.get(turn % KEYS.size()), now());
+            try {
+                send(KEYS.get(turn % KEYS.size()), now());
+            } catch (RuntimeException e) {
+                failed(e);
+            }
             rest(SEND_TICKS);
         }
     }

@@ -3,12 +3,15 @@ package io.weirlog.bench.failover;
 import io.weirlog.bench.Benchmark;
 import io.weirlog.bench.cluster.Network;
 import io.weirlog.bench.cluster.TemporaryDirectory;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Locale;
 import java.util.OptionalInt;
+import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -40,6 +43,9 @@ final class Failover extends Benchmark {
             description = "Instead kill a broker that leads so many partitions, two replicas each, such as 1000,10000.")
     private List<Integer> led = List.of();
 
+    /// @param run counts from 0
+    private record Turn(int run, Fault fault) {}
+
     public static void main(String[] arguments) {
         System.exit(new Failover().execute(arguments));
     }
@@ -63,17 +69,39 @@ final class Failover extends Benchmark {
     private void measureOutages(Path folder, int times) throws Exception {
         var network = new Network(folder, Stage.NODES);
         var table = new OutageTable();
+        // The hook prints the figures so far also after a failure or an interrupt.
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> table.print(System.out)));
+        var measured = faults.stream().map(Fault::measuredWith).distinct().toList();
         for (var product : products) {
-            try (var stage = new Stage(product, Files.createDirectory(folder.resolve(product.name())), network)) {
-                stage.start();
-                for (int run = 0; run < times; run++) {
-                    for (var fault : faults) {
-                        new FaultRun(stage, table, run, Duration.ofSeconds(fullSeconds)).measure(fault);
-                    }
+            var turns = new ArrayDeque<Turn>();
+            for (int run = 0; run < times; run++) {
+                for (var fault : measured) {
+                    turns.add(new Turn(run, fault));
+                }
+            }
+            while (!turns.isEmpty()) {
+                try (var stage = new Stage(product, Files.createTempDirectory(folder, product.name()), network)) {
+                    stage.start();
+                    measureUntilFailure(stage, turns, table);
                 }
             }
         }
-        table.print(System.out);
+        if (table.hasFailures()) {
+            throw new IOException("some runs have failed; the list follows the tables");
+        }
+    }
+
+    /// A failure may leave the nodes or the clients in any state, so the remaining turns need new ones.
+    private void measureUntilFailure(Stage stage, Queue<Turn> turns, OutageTable table) throws IOException {
+        for (var turn = turns.poll(); turn != null; turn = turns.poll()) {
+            try {
+                new FaultRun(stage, table, turn.run(), Duration.ofSeconds(fullSeconds)).measure(turn.fault());
+            } catch (Exception e) {
+                table.addFailure("%s at %s, run %d: %s".formatted(turn.fault(), stage.product, turn.run() + 1, e));
+                stage.printLogs(System.err);
+                return;
+            }
+        }
     }
 
     private static void report(String what, List<Double> millis) {

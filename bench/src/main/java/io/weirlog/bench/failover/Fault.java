@@ -36,11 +36,23 @@ enum Fault {
         return goal;
     }
 
-    /// Returns whether the goal applies to this kind of client. A change of members moves only its group's partitions.
+    /// Returns whether the goal applies to this kind of client. A change of members moves only its group's partitions,
+    /// and some goals are about leaders.
     boolean concerns(String kind) {
         return switch (this) {
             case MEMBER_JOINS, MEMBER_LEAVES, MEMBER_KILLED -> kind.equals("group") || kind.equals("classic");
+            case SLOW_NODE, SHORT_PAUSE, FULL_PROCESSORS -> false;
             default -> !kind.equals(Waits.ERRORS);
+        };
+    }
+
+    /// Returns the fault whose run measures this one too: a stop ends with a return, and a member joins before it
+    /// leaves.
+    Fault measuredWith() {
+        return switch (this) {
+            case RETURN -> STOP;
+            case MEMBER_JOINS -> MEMBER_LEAVES;
+            default -> this;
         };
     }
 

@@ -1,12 +1,13 @@
 package io.weirlog.bench.failover;
 
+import io.weirlog.bench.ProcessorUse;
 import io.weirlog.bench.cluster.NodeProcess;
 import io.weirlog.bench.cluster.Polling;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
@@ -25,10 +26,14 @@ final class FaultRun {
     private static final Duration SLOW_NODE_RUNS = Duration.ofMillis(100);
     private static final Duration SLOW_NODE_STANDS = Duration.ofMillis(900);
     private static final int SPINNERS_PER_PROCESSOR = 4;
-    private static final Polling FIRST_RECORDS = new Polling(120, 20);
+    private static final Polling FIRST_RECORDS = new Polling(120, 100);
 
     private interface Action {
         void run() throws Exception;
+    }
+
+    private interface Figure {
+        double measure() throws Exception;
     }
 
     private interface Link {
@@ -48,8 +53,29 @@ final class FaultRun {
         this.fullProcessors = fullProcessors;
     }
 
+    /// Leaves the cluster whole. The waits and errors that belong to no fault go to standard error.
     void measure(Fault fault) throws Exception {
+        long begun = System.currentTimeMillis();
+        var use = ProcessorUse.now();
+        strike(fault);
+        double busyPercent = ProcessorUse.now().busyPercentSince(use);
         stage.awaitWhole();
+        var longest = new TreeMap<String, Double>();
+        stage.takeWaits()
+                .values()
+                .forEach(byKind -> byKind.forEach((kind, figure) ->
+                        longest.merge(kind, figure, kind.equals(Waits.ERRORS) ? Double::sum : Math::max)));
+        System.err.printf(
+                "run %d of %s at %s took %d s, with processors %.0f %% busy; while healing:%s%n",
+                run + 1,
+                fault,
+                stage.product,
+                (System.currentTimeMillis() - begun) / 1000,
+                busyPercent,
+                longest.isEmpty() ? " no waits" : OutageTable.text(longest));
+    }
+
+    private void strike(Fault fault) throws Exception {
         int controller = stage.operator.activeController();
         var others = othersThan(controller);
         int other = others.get(run / 2 % others.size());
@@ -58,18 +84,18 @@ final class FaultRun {
         var network = stage.network;
         switch (fault) {
             case KILL -> last(fault, nodes.process(victim)::crash, () -> nodes.launch(victim));
-            case STOP -> last(fault, nodes.process(victim)::stopCleanly, () -> nodes.launch(victim));
-            case RETURN -> bringBack(victim);
+            case STOP, RETURN -> stopAndReturn(victim);
             case PAUSE -> last(fault, nodes.process(victim)::pause, nodes.process(victim)::resume);
             case UNPLUGGED -> last(fault, () -> network.unplug(victim), () -> network.plug(victim));
             case CUT_FROM_CONTROLLER -> cut(fault, other, List.of(controller));
             case CUT_BETWEEN_OTHERS -> cut(fault, others.getFirst(), List.of(others.getLast()));
             case CUT_FROM_ALL -> cut(fault, victim, othersThan(victim));
-            case SLOW_NODE -> table.add(fault, stage.product, slowDown(victim));
-            case MEMBER_JOINS, MEMBER_LEAVES, MEMBER_KILLED -> changeMembers(fault);
+            case SLOW_NODE -> watchLeaders(fault, () -> slowDown(victim));
+            case MEMBER_JOINS, MEMBER_LEAVES -> joinAndLeave();
+            case MEMBER_KILLED -> killMembers();
             case RESTART_OF_ALL -> last(fault, this::restartAll, () -> {});
-            case SHORT_PAUSE -> table.add(fault, stage.product, movesInShortPause(victim));
-            case FULL_PROCESSORS -> table.add(fault, stage.product, movesWithFullProcessors());
+            case SHORT_PAUSE -> watchLeaders(fault, () -> movesInShortPauses(victim, Duration.ZERO));
+            case FULL_PROCESSORS -> watchLeaders(fault, () -> movesWithFullProcessors(victim));
         }
     }
 
@@ -83,16 +109,26 @@ final class FaultRun {
     /// A wait that reaches [#FAULT_MAX] has lasted as long as the fault. A shorter one ended by itself.
     private void last(Fault fault, Action begin, Action end) throws Exception {
         stage.hurry();
-        stage.takeWaits();
         long begun = System.currentTimeMillis();
         long settled = begun + FAULT_MIN.toMillis();
         begin.run();
         while (!stage.hasPassed(settled) && System.currentTimeMillis() < begun + FAULT_MAX.toMillis()) {
             Thread.sleep(LOOK_AGAIN);
         }
+        long ended = System.currentTimeMillis();
         end.run();
-        stage.awaitPassed(settled);
-        table.add(fault, stage.product, stage.takeWaits());
+        addWaits(fault, ended);
+    }
+
+    /// Adds all waits that began before this time, also those that are still in progress.
+    private void addWaits(Fault fault, long millis) throws Exception {
+        stage.awaitPassed(millis);
+        table.add(fault, stage.product, stage.takeWaits(millis));
+    }
+
+    private void watchLeaders(Fault fault, Figure figure) throws Exception {
+        table.add(fault, stage.product, figure.measure());
+        addWaits(fault, System.currentTimeMillis());
     }
 
     /// The two directions fail together in the first, third and fifth run, and only one in the others.
@@ -111,12 +147,9 @@ final class FaultRun {
         }
     }
 
-    /// The waits include the return of the node's leaderships.
-    private void bringBack(int victim) throws Exception {
-        stage.nodes.process(victim).stopCleanly();
-        stage.awaitPassed(System.currentTimeMillis() + SHORT_PAUSE.toMillis());
-        stage.takeWaits();
-        stage.nodes.launch(victim);
+    /// The waits of the return include that of the node's leaderships.
+    private void stopAndReturn(int victim) throws Exception {
+        last(Fault.STOP, stage.nodes.process(victim)::stopCleanly, () -> stage.nodes.launch(victim));
         stage.awaitWhole();
         table.add(Fault.RETURN, stage.product, stage.takeWaits());
     }
@@ -147,7 +180,7 @@ final class FaultRun {
             long tookMillis;
             try {
                 while (System.currentTimeMillis() < begun + FAULT_MAX.toMillis()
-                        && stage.operator.leaders().containsValue(victim)) {
+                        && stage.operator.leaders(next(victim)).containsValue(victim)) {
                     Thread.sleep(LOOK_AGAIN);
                 }
                 tookMillis = System.currentTimeMillis() - begun;
@@ -165,64 +198,86 @@ final class FaultRun {
         process.resume();
     }
 
-    private double movesInShortPause(int victim) throws Exception {
-        var before = stage.operator.leaders();
-        pause(stage.nodes.process(victim), SHORT_PAUSE);
-        Thread.sleep(AFTER_SHORT_PAUSE);
-        return stage.operator.leaders().entrySet().stream()
-                .filter(now -> !now.getValue().equals(before.get(now.getKey())))
-                .count();
+    private static int next(int id) {
+        return id % Stage.NODES + 1;
     }
 
-    /// Pauses the nodes in turn, while other processes spin.
-    private double movesWithFullProcessors() throws Exception {
+    /// Pauses the victim, and then the nodes in turn until the time is over. Returns how many leaders have moved.
+    private double movesInShortPauses(int victim, Duration length) throws Exception {
+        long end = System.currentTimeMillis() + length.toMillis();
+        var leaders = stage.operator.leaders(victim);
+        double moves = 0;
+        int node = victim;
+        do {
+            pause(stage.nodes.process(node), SHORT_PAUSE);
+            Thread.sleep(AFTER_SHORT_PAUSE);
+            node = next(node);
+            var before = leaders;
+            leaders = stage.operator.leaders(node);
+            moves += leaders.entrySet().stream()
+                    .filter(now -> !now.getValue().equals(before.get(now.getKey())))
+                    .count();
+        } while (System.currentTimeMillis() < end);
+        return moves;
+    }
+
+    private double movesWithFullProcessors(int victim) throws Exception {
         var spinners = new ArrayList<Process>();
         try {
             for (int i = 0; i < SPINNERS_PER_PROCESSOR * Runtime.getRuntime().availableProcessors(); i++) {
                 // A spinner ends by itself if the benchmark is interrupted.
                 spinners.add(new ProcessBuilder("sh", "-c", "while kill -0 $PPID; do :; done").start());
             }
-            long end = System.currentTimeMillis() + fullProcessors.toMillis();
-            double moves = 0;
-            for (int turn = 0; System.currentTimeMillis() < end; turn++) {
-                moves += movesInShortPause(1 + turn % Stage.NODES);
-            }
-            return moves;
+            return movesInShortPauses(victim, fullProcessors);
         } finally {
             spinners.forEach(Process::destroyForcibly);
         }
     }
 
-    private void changeMembers(Fault fault) throws Exception {
+    private void joinAndLeave() throws Exception {
         var members = stage.launch("member");
-        stage.hurry();
-        long begun = System.currentTimeMillis();
-        for (var member : members) {
-            member.prompt();
-        }
-        var firstRecords = new EnumMap<Library, Map<String, Double>>(Library.class);
-        for (var member : members) {
-            int groups = member.library().isKafka() ? 2 : 1;
-            FIRST_RECORDS.until(
-                    "the new member of " + member.library() + " reads",
-                    () -> member.firstMillis().size() == groups);
-            var seconds = new TreeMap<String, Double>();
-            member.firstMillis().forEach((kind, millis) -> seconds.put(kind, (millis - begun) / 1e3));
-            firstRecords.put(member.library(), seconds);
-        }
-        stage.awaitPassed(System.currentTimeMillis() + SHORT_PAUSE.toMillis());
+        table.add(Fault.MEMBER_JOINS, stage.product, join(members));
         Action leave = () -> {
             for (var member : members) {
                 member.leave();
             }
         };
-        switch (fault) {
-            case MEMBER_KILLED -> last(fault, () -> members.forEach(Program::close), () -> {});
-            case MEMBER_LEAVES -> last(fault, leave, () -> {});
-            default -> {
-                table.add(fault, stage.product, firstRecords);
-                leave.run();
-            }
+        last(Fault.MEMBER_LEAVES, leave, () -> {});
+    }
+
+    private void killMembers() throws Exception {
+        var members = stage.launch("member");
+        join(members);
+        last(Fault.MEMBER_KILLED, () -> members.forEach(Program::close), () -> {});
+    }
+
+    /// Returns the waits, of which one is the time until a new member's first record.
+    private Map<Library, Map<String, Double>> join(List<Program> members) throws Exception {
+        // Loading the programs has kept the processors busy, which is no cost of a join.
+        stage.awaitPassed(System.currentTimeMillis());
+        stage.takeWaits();
+        stage.hurry();
+        long begun = System.currentTimeMillis();
+        for (var member : members) {
+            member.prompt();
         }
+        FIRST_RECORDS.until("all new members read", () -> {
+            var idle = members.stream()
+                    .filter(member ->
+                            member.firstMillis().size() < (member.library().isKafka() ? 2 : 1))
+                    .toList();
+            // Otherwise a member would wait up to 1.5 s for the next send to its partition.
+            for (var member : idle) {
+                stage.hurry(member.library());
+            }
+            return idle.isEmpty();
+        });
+        stage.awaitWhole();
+        var waits = stage.takeWaits();
+        for (var member : members) {
+            var byKind = Objects.requireNonNull(waits.get(member.library()));
+            member.firstMillis().forEach((kind, millis) -> byKind.merge(kind, (millis - begun) / 1e3, Math::max));
+        }
+        return waits;
     }
 }

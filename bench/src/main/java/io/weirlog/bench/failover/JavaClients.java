@@ -9,7 +9,6 @@ import io.weirlog.client.Producer;
 import io.weirlog.client.StartAt;
 import io.weirlog.client.TransactionalProducer;
 import io.weirlog.client.WeirlogClient;
-import io.weirlog.client.WeirlogException;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -51,15 +50,13 @@ final class JavaClients extends Clients {
 
     @Override
     void transact(String sent) {
-        if (transactions == null) {
-            transactions = client.transactions(topic);
-        }
+        var open = transactions == null ? client.transactions(topic) : transactions;
         try {
-            transactions.run(
-                    transaction -> KEYS.forEach(key -> transaction.send(topic + TRANSACTIONS_SUFFIX, key, sent)));
-        } catch (WeirlogException e) {
-            transactions.close();
+            open.run(transaction -> KEYS.forEach(key -> transaction.send(topic + TRANSACTIONS_SUFFIX, key, sent)));
+            transactions = open;
+        } catch (RuntimeException e) {
             transactions = null;
+            open.close();
             throw e;
         }
     }
@@ -71,12 +68,12 @@ final class JavaClients extends Clients {
                     var consumer = reader();
                     repeat(() -> consumer.poll(POLL).forEach(record -> received("reader", record)));
                 },
-                () -> client.worker(topic, job -> {
+                () -> repeat(() -> client.worker(topic, job -> {
                             received("worker", job.record());
                             return JobResult.done();
                         })
                         .ended()
-                        .join());
+                        .join()));
     }
 
     private Consumer reader() {

@@ -11,7 +11,6 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
@@ -80,7 +79,7 @@ final class KafkaClients extends Clients {
             }
             open.commitTransaction();
             transactions = open;
-        } catch (KafkaException e) {
+        } catch (RuntimeException e) {
             transactions = null;
             open.close(Duration.ZERO);
             throw e;

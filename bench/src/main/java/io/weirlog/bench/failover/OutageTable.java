@@ -10,7 +10,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
-/// Collects the figures of all runs, and prints their medians and maxima.
+/// Collects the figures of all runs, and prints their medians and maxima. Each figure also goes to standard error at
+/// once. Thread-safe.
 final class OutageTable {
     private static final List<String> KINDS =
             List.of(Waits.WRITER, "reader", "group", "classic", Waits.TRANSACTION, "worker", Waits.ERRORS);
@@ -22,15 +23,12 @@ final class OutageTable {
 
     private final Map<Cell, List<Double>> cells = new HashMap<>();
     private final Set<Fault> faults = EnumSet.noneOf(Fault.class);
+    private final List<String> failures = new ArrayList<>();
 
-    void add(Fault fault, Product product, Map<Library, Map<String, Double>> waits) {
+    synchronized void add(Fault fault, Product product, Map<Library, Map<String, Double>> waits) {
         waits.forEach((library, byKind) -> {
-            var line = new StringBuilder(fault + " at " + product + ", " + library + ":");
-            new TreeMap<>(byKind).forEach((kind, seconds) -> {
-                add(new Cell(fault, product, library, kind), seconds);
-                line.append(" ").append(kind).append(" ").append(text(seconds));
-            });
-            System.err.println(line);
+            byKind.forEach((kind, seconds) -> add(new Cell(fault, product, library, kind), seconds));
+            System.err.println(fault + " at " + product + ", " + library + ":" + text(byKind));
             byKind.entrySet().stream()
                     .filter(wait -> fault.concerns(wait.getKey()))
                     .mapToDouble(Map.Entry::getValue)
@@ -40,9 +38,18 @@ final class OutageTable {
     }
 
     /// Adds a figure of the cluster, which is the same for all libraries.
-    void add(Fault fault, Product product, double figure) {
+    synchronized void add(Fault fault, Product product, double figure) {
         System.err.println(fault + " at " + product + ": " + text(figure));
         product.libraries().forEach(library -> add(new Cell(fault, product, library, WORST), figure));
+    }
+
+    synchronized void addFailure(String failure) {
+        System.err.println("FAILED: " + failure);
+        failures.add(failure);
+    }
+
+    synchronized boolean hasFailures() {
+        return !failures.isEmpty();
     }
 
     private void add(Cell cell, double figure) {
@@ -50,7 +57,7 @@ final class OutageTable {
         cells.computeIfAbsent(cell, _ -> new ArrayList<>()).add(figure);
     }
 
-    void print(PrintStream out) {
+    synchronized void print(PrintStream out) {
         out.println("The longest wait of each kind of client in seconds, as median / maximum of the runs\n");
         header(out, "Fault", "At", "Library", String.join(" | ", KINDS));
         for (var fault : faults) {
@@ -71,6 +78,10 @@ final class OutageTable {
                 }
             }
             out.println("| " + String.join(" | ", row) + " |");
+        }
+        if (hasFailures()) {
+            out.println("\nThese runs have failed, so their longest waits may be missing above\n");
+            failures.forEach(failure -> out.println("- " + failure));
         }
     }
 
@@ -102,6 +113,14 @@ final class OutageTable {
         return cell.kind().equals(Waits.ERRORS)
                 ? Math.round(sorted.stream().mapToDouble(count -> count).sum()) + " in all"
                 : text(sorted.get(sorted.size() / 2)) + " / " + text(sorted.getLast());
+    }
+
+    static String text(Map<String, Double> byKind) {
+        var line = new StringBuilder();
+        new TreeMap<>(byKind)
+                .forEach((kind, figure) ->
+                        line.append(" ").append(kind).append(" ").append(text(figure)));
+        return line.toString();
     }
 
     private static String text(double figure) {

@@ -12,6 +12,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.regex.Pattern;
 
 /// A process with clients of one library. Its arguments are the addresses, the name of its topic, and a role.
 ///
@@ -20,10 +21,11 @@ import java.util.concurrent.TimeoutException;
 /// - With `member` it runs only a further member, from the first line of its input until the input ends.
 ///
 /// It prints `ready` once it is loaded, `KIND KEY SENT` for each success, and `error TEXT` for each failure. `SENT` is
-/// the
-/// record's value: the time of its send in milliseconds. A program ends with its input.
+/// the record's value: the time of its send in milliseconds. A program ends with its input.
 final class Program implements AutoCloseable {
     private static final long ANSWER_SECONDS_MAX = 120;
+
+    private static final Pattern SUCCESS = Pattern.compile("([a-z]+) (\\S+) ([0-9]+)");
 
     private final Library library;
     private final Process process;
@@ -39,24 +41,27 @@ final class Program implements AutoCloseable {
                 .directory(root.toFile())
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
+        // After an interrupt, a program would bury the tables under the errors of its clients.
+        Runtime.getRuntime().addShutdownHook(new Thread(process::destroyForcibly));
         Thread.ofPlatform().daemon().start(() -> listen(waits));
     }
 
     private void listen(Waits waits) {
         try (var output = process.inputReader()) {
             for (var line = output.readLine(); line != null; line = output.readLine()) {
-                var words = List.of(line.split(" ", 3));
-                switch (words.getFirst()) {
-                    case "ready" -> ready.complete(true);
-                    case "error" -> {
-                        System.err.println(library.topic() + ": " + line);
-                        waits.failed();
-                    }
-                    default -> {
-                        long nowMillis = System.currentTimeMillis();
-                        firstMillis.putIfAbsent(words.getFirst(), nowMillis);
-                        waits.succeeded(words.getFirst(), words.get(1), Long.parseLong(words.get(2)), nowMillis);
-                    }
+                var success = SUCCESS.matcher(line);
+                if (line.equals("ready")) {
+                    ready.complete(true);
+                } else if (line.startsWith("error ")) {
+                    System.err.println(library.topic() + ": " + line);
+                    waits.failed();
+                } else if (success.matches()) {
+                    long nowMillis = System.currentTimeMillis();
+                    firstMillis.putIfAbsent(success.group(1), nowMillis);
+                    waits.succeeded(success.group(1), success.group(2), Long.parseLong(success.group(3)), nowMillis);
+                } else {
+                    // A JVM prints its warnings here.
+                    System.err.println(library.topic() + ": " + line);
                 }
             }
         } catch (IOException e) {
@@ -67,6 +72,10 @@ final class Program implements AutoCloseable {
 
     Library library() {
         return library;
+    }
+
+    boolean isAlive() {
+        return process.isAlive();
     }
 
     void awaitReady() throws InterruptedException, ExecutionException, TimeoutException {

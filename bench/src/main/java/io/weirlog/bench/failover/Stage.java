@@ -3,11 +3,11 @@ package io.weirlog.bench.failover;
 import io.weirlog.bench.cluster.KafkaNodes;
 import io.weirlog.bench.cluster.Network;
 import io.weirlog.bench.cluster.Nodes;
-import io.weirlog.bench.cluster.Polling;
 import io.weirlog.bench.cluster.WeirlogNodes;
 import io.weirlog.client.QueueSettings;
 import io.weirlog.client.WeirlogClient;
 import java.io.IOException;
+import java.io.PrintStream;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -16,13 +16,20 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.Callable;
 
 /// Three nodes on their own hosts, with default timers, and the running clients of each library. Each node leads one
 /// partition of each topic.
 final class Stage implements AutoCloseable {
     static final int NODES = 3;
 
-    private static final Polling HEALING = new Polling(600, 200);
+    /// This time covers two sessions of a Kafka consumer, and Weirlog's longest demotion.
+    private static final Duration HEALING_MAX = Duration.ofMinutes(2);
+
+    private static final Duration LOOK_AGAIN = Duration.ofMillis(200);
+    private static final Duration SETTLING = Duration.ofSeconds(1);
+    private static final int LOG_LINES = 20;
     private static final Duration WARM_UP = Duration.ofSeconds(15);
 
     final Product product;
@@ -32,6 +39,7 @@ final class Stage implements AutoCloseable {
 
     private final String kafkaAddresses;
     private final Map<Library, Waits> waits = new EnumMap<>(Library.class);
+    /// The programs that run all kinds of clients come first.
     private final List<Program> programs = new ArrayList<>();
 
     Stage(Product product, Path folder, Network network) throws IOException {
@@ -66,6 +74,8 @@ final class Stage implements AutoCloseable {
         }
         launch("all");
         awaitPassed(System.currentTimeMillis() + WARM_UP.toMillis());
+        awaitWhole();
+        takeWaits();
     }
 
     private void createQueue(String name) {
@@ -85,7 +95,9 @@ final class Stage implements AutoCloseable {
             var addresses = library.isKafka() ? kafkaAddresses : nodes.addresses();
             launched.add(new Program(library, addresses, role, Objects.requireNonNull(waits.get(library))));
             programs.add(launched.getLast());
-            launched.getLast().awaitReady();
+        }
+        for (var program : launched) {
+            program.awaitReady();
         }
         return launched;
     }
@@ -93,31 +105,89 @@ final class Stage implements AutoCloseable {
     /// Makes the writers send often for a second, so that a wait is measured from the start of a fault. That rate
     /// would fill a small machine if it lasted.
     void hurry() throws IOException {
-        for (var program : programs.subList(0, waits.size())) {
-            program.prompt();
+        for (var library : product.libraries()) {
+            hurry(library);
         }
     }
 
-    /// Returns whether no client is still in a wait that began before this time.
-    boolean hasPassed(long millis) {
-        return waits.values().stream().allMatch(each -> each.hasPassed(millis));
+    void hurry(Library library) throws IOException {
+        programs.get(product.libraries().indexOf(library)).prompt();
     }
 
-    void awaitPassed(long millis) throws IOException, InterruptedException {
-        HEALING.until("all clients make progress", () -> hasPassed(millis));
+    /// Returns whether all clients have ended their waits from before this time, and succeeded with later records.
+    boolean hasPassed(long millis) {
+        return behind(millis).isEmpty();
+    }
+
+    private Optional<String> behind(long millis) {
+        var behind = new ArrayList<String>();
+        waits.forEach((library, each) -> each.behind(millis).forEach(kind -> behind.add(library + " " + kind)));
+        return behind.isEmpty() ? Optional.empty() : Optional.of("these clients still wait: " + behind);
+    }
+
+    void awaitPassed(long millis) throws Exception {
+        awaitEndOf(() -> behind(millis));
     }
 
     /// Waits until all replicas are in sync, the preferred ones lead, and all clients have followed them.
-    void awaitWhole() throws IOException, InterruptedException {
-        HEALING.until("the cluster is whole", operator::restoreLeaders);
-        awaitPassed(System.currentTimeMillis() + Duration.ofSeconds(2).toMillis());
+    void awaitWhole() throws Exception {
+        awaitEndOf(this::restoreLeaders);
+        awaitPassed(System.currentTimeMillis() + SETTLING.toMillis());
     }
 
-    /// Returns the longest waits since the last call.
+    private Optional<String> restoreLeaders() throws IOException, InterruptedException {
+        for (int id = 1; id <= NODES; id++) {
+            if (!nodes.process(id).isAlive()) {
+                throw new IOException("node " + id + " has ended");
+            }
+        }
+        var outOfSync = operator.outOfSync();
+        if (outOfSync.isPresent()) {
+            return outOfSync;
+        }
+        var ledByAnother = operator.ledByAnother();
+        if (ledByAnother.isPresent()) {
+            hurry();
+            operator.electPreferred();
+        }
+        return ledByAnother;
+    }
+
+    private void awaitEndOf(Callable<Optional<String>> obstacle) throws Exception {
+        long deadline = System.nanoTime() + HEALING_MAX.toNanos();
+        for (var found = obstacle.call(); found.isPresent(); found = obstacle.call()) {
+            for (var program : programs.subList(0, waits.size())) {
+                if (!program.isAlive()) {
+                    throw new IOException("the program of " + program.library() + " has ended");
+                }
+            }
+            if (System.nanoTime() - deadline > 0) {
+                throw new IOException("after " + HEALING_MAX.toSeconds() + " s, " + found.get());
+            }
+            Thread.sleep(LOOK_AGAIN);
+        }
+    }
+
+    /// Returns the longest of the waits that have ended since the last call.
     Map<Library, Map<String, Double>> takeWaits() {
+        return takeWaits(Long.MAX_VALUE);
+    }
+
+    /// Leaves the waits that began at this time or later to the next call.
+    Map<Library, Map<String, Double>> takeWaits(long millis) {
         var taken = new EnumMap<Library, Map<String, Double>>(Library.class);
-        waits.forEach((library, each) -> taken.put(library, each.take()));
+        waits.forEach((library, each) -> taken.put(library, each.take(millis)));
         return taken;
+    }
+
+    /// Prints the end of each node's log, because the folder is deleted later.
+    void printLogs(PrintStream out) throws IOException {
+        for (int id = 1; id <= NODES; id++) {
+            var lines = nodes.process(id).output().lines().toList();
+            for (var line : lines.subList(Math.max(0, lines.size() - LOG_LINES), lines.size())) {
+                out.println("node " + id + ": " + line);
+            }
+        }
     }
 
     @Override

@@ -1,11 +1,15 @@
 package io.weirlog.bench.failover;
 
+import static java.util.Objects.requireNonNull;
+
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /// The waits of one library's clients. A record is known by the time of its send, and a repeated one does not count.
 /// Times are milliseconds of the machine's clock. Thread-safe.
@@ -15,51 +19,69 @@ final class Waits {
     /// The number of failures that the library has passed to the program stands beside the waits, under this name.
     static final String ERRORS = "errors";
 
-    private final List<String> receivers;
-    private final Set<Long> acknowledged = new HashSet<>();
-    private final Map<String, Set<Long>> received = new HashMap<>();
-    /// The latest send that has succeeded, for each key and for the transactions.
-    private final Map<String, Long> latest = new HashMap<>();
+    private record Wait(String kind, long sentMillis, double seconds) {}
 
-    private final Map<String, Double> longest = new TreeMap<>();
+    /// The acknowledged records of each key.
+    private final Map<String, TreeSet<Long>> acknowledged = new HashMap<>();
+
+    private final Map<String, Set<Long>> received = new HashMap<>();
+    private final List<Wait> ended = new ArrayList<>();
+    private long lastTransactionMillis;
+    private int errors;
 
     Waits(List<String> receivers) {
-        this.receivers = receivers;
+        Clients.KEYS.forEach(key -> acknowledged.put(key, new TreeSet<>()));
         receivers.forEach(kind -> received.put(kind, new HashSet<>()));
     }
 
     synchronized void succeeded(String kind, String key, long sentMillis, long nowMillis) {
-        var records = received.get(kind);
-        if (records == null) {
-            latest.merge(kind.equals(WRITER) ? key : kind, sentMillis, Math::max);
-        } else if (!records.add(sentMillis)) {
+        if (kind.equals(TRANSACTION)) {
+            lastTransactionMillis = sentMillis;
+        } else if (!requireNonNull(kind.equals(WRITER) ? acknowledged.get(key) : received.get(kind), kind)
+                .add(sentMillis)) {
             return;
         }
-        if (kind.equals(WRITER)) {
-            acknowledged.add(sentMillis);
-        }
-        longest.merge(kind, (nowMillis - sentMillis) / 1e3, Math::max);
+        ended.add(new Wait(kind, sentMillis, (nowMillis - sentMillis) / 1e3));
     }
 
     synchronized void failed() {
-        longest.merge(ERRORS, 1.0, Double::sum);
+        errors++;
     }
 
-    /// Returns whether no wait that began before this time is still in progress.
-    synchronized boolean hasPassed(long millis) {
-        return latest.size() > Clients.KEYS.size()
-                && latest.values().stream().allMatch(sent -> sent >= millis)
-                && acknowledged.stream()
-                        .filter(sent -> sent < millis)
-                        .allMatch(sent -> receivers.stream()
-                                .allMatch(kind ->
-                                        received.getOrDefault(kind, Set.of()).contains(sent)));
+    /// Returns the kinds of clients that are still in a wait from before this time, or have not yet succeeded with a
+    /// later record of each key.
+    synchronized Set<String> behind(long millis) {
+        var kinds = new TreeSet<String>();
+        if (lastTransactionMillis < millis) {
+            kinds.add(TRANSACTION);
+        }
+        for (var sends : acknowledged.values()) {
+            var next = sends.ceiling(millis);
+            if (next == null) {
+                kinds.add(WRITER);
+            }
+            var due = next == null ? sends : sends.headSet(next, true);
+            received.forEach((kind, records) -> {
+                if (!records.containsAll(due)) {
+                    kinds.add(kind);
+                }
+            });
+        }
+        return kinds;
     }
 
-    /// Returns the longest wait of each kind of client since the last call, in seconds.
-    synchronized Map<String, Double> take() {
-        var taken = new TreeMap<>(longest);
-        longest.clear();
-        return taken;
+    /// Removes the errors, and the ended waits that began before this time. Returns the longest wait of each kind of
+    /// client in seconds.
+    synchronized Map<String, Double> take(long millis) {
+        var longest = new TreeMap<String, Double>();
+        ended.stream()
+                .filter(wait -> wait.sentMillis() < millis)
+                .forEach(wait -> longest.merge(wait.kind(), wait.seconds(), Math::max));
+        ended.removeIf(wait -> wait.sentMillis() < millis);
+        if (errors > 0) {
+            longest.put(ERRORS, (double) errors);
+        }
+        errors = 0;
+        return longest;
     }
 }
