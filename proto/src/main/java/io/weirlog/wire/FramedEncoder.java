@@ -1,6 +1,7 @@
 package io.weirlog.wire;
 
 import com.google.protobuf.CodedOutputStream;
+import com.google.protobuf.Message;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.WireFormat;
 import io.grpc.Drainable;
@@ -39,14 +40,29 @@ final class FramedEncoder extends InputStream implements Drainable, KnownLength,
             if (parts.size() != heads.length) {
                 throw new IllegalArgumentException(parts.size() + " parts, " + heads.length + " payloads");
             }
+            var partsBytes = 0;
             for (var i = 0; i < heads.length; i++) {
                 heads[i] = head(parts.get(i), layout.partField(), layout.payloadField(), payloads.get(i));
+                partsBytes += CodedOutputStream.computeMessageSize(layout.partField(), parts.get(i));
+            }
+            if (partsBytes < framed.message().getSerializedSize()) {
+                heads[0] = afterOtherFields((Message) framed.message(), layout.partField(), heads[0]);
             }
         }
         for (var i = 0; i < heads.length; i++) {
             remaining = Math.addExact(
                     remaining, Math.addExact(heads[i].length, payloads.get(i).length()));
         }
+    }
+
+    /// Puts the message's fields other than its parts before the first head.
+    private static byte[] afterOtherFields(Message message, int partField, byte[] head) {
+        var parts = message.getDescriptorForType().findFieldByNumber(partField);
+        var others = message.toBuilder().clearField(parts).build().toByteArray();
+        return ByteBuffer.allocate(others.length + head.length)
+                .put(others)
+                .put(head)
+                .array();
     }
 
     /// Encodes a part up to and including its payload's tag and length.

@@ -15,8 +15,7 @@ import java.util.function.Function;
 /// @param parser reads the message without its payloads
 /// @param partField the field number N; 0 for the flat layout
 /// @param payloadField the number of the payload field
-/// @param parts the parts in order, one for each payload; the message consists of nothing else when it has any. Not
-///     used by the flat layout.
+/// @param parts the parts in order, one for each payload. Not used by the flat layout.
 public record FramedLayout<M extends MessageLite>(
         Parser<M> parser, int partField, int payloadField, Function<M, List<? extends MessageLite>> parts) {
 

@@ -70,10 +70,11 @@ final class WorkLedger {
 
     /// Must get each response before its jobs can begin. An outdated token would give running jobs to other workers.
     void received(WorkResponse response) {
-        if (!response.getResumeToken().isEmpty()) {
+        var delivers = response.hasJobs() || response.getRangesCount() > 0;
+        if (delivers || !response.getResumeToken().isEmpty()) {
             resumeToken = response.getResumeToken();
         }
-        if (response.hasJobs() || response.getRangesCount() > 0 || response.hasHeartbeat()) {
+        if (delivers || response.hasHeartbeat()) {
             stalled = false;
         }
     }

@@ -105,6 +105,19 @@ class WorkRangesTest {
     }
 
     @Test
+    void aWorkerThatResumesKeepsTheRangesThatItHasReceived() throws InterruptedException {
+        var queue = queue("resumed", Compression.NONE);
+        try (var first = new TestWorker(queue, credit(70).setMaxRangeBytes(1 << 20))) {
+            var received = delivery(first);
+            assertTrue(received.getRangesCount() > 0);
+            assertEquals(16, received.getResumeToken().size());
+            try (var second = new TestWorker(queue, credit(1).setResumeToken(received.getResumeToken()))) {
+                assertEquals(70, second.jobs().getFirst().getRecord().getOffset());
+            }
+        }
+    }
+
+    @Test
     void jobsComeSinglyIfBatchesAreUnwantedTooLargeOrCompressed() throws InterruptedException {
         var plain = queue("plain", Compression.NONE);
         try (var released = new TestWorker(plain, credit(60));
