@@ -60,6 +60,13 @@ final class WorkSession implements AutoCloseable {
         this.updates = new WorkUpdates(stream, queue, held);
     }
 
+    /// Whether the id has the form of a stream's takes. Other tokens could reach the leases of clients that choose
+    /// their own request ids, such as counters or UUIDs that begin with the time.
+    static boolean isTake(UUID id) {
+        // The first half comes from the second half of a random UUID, which begins with the bits 10.
+        return id.getMostSignificantBits() >>> 62 == 0b10 && id.getLeastSignificantBits() >= 0;
+    }
+
     UUID lastTake() {
         return lastTake;
     }

@@ -131,6 +131,9 @@ final class WorkStream implements StreamObserver<WorkRequest>, OpenStreams.OpenS
         if (received.isEmpty() && !token.isEmpty()) {
             throw ProblemException.invalid("`resume_token` must have 16 bytes, not " + token.size());
         }
+        if (received.isPresent() && !WorkSession.isTake(received.get())) {
+            throw ProblemException.invalid("`resume_token` is not from a Work stream: " + received.get());
+        }
         origin.named(initial.getClientId());
         quota.opened();
         when(shared.queues().describe(queue), found -> {

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.google.protobuf.ByteString;
 import io.weirlog.server.ProtoTimes;
+import io.weirlog.server.Uuids;
 import io.weirlog.server.config.RequestKeys;
 import io.weirlog.server.fixture.NodeSetup;
 import io.weirlog.server.fixture.Shared;
@@ -23,6 +24,7 @@ import io.weirlog.v1.WorkResponse;
 import io.weirlog.v1.WorkUpdate;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.UUID;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -101,6 +103,18 @@ class WorkStreamTest {
                 assertEquals(List.of("missed"), texts(jobs));
                 assertEquals(1, jobs.getFirst().getAttempt());
                 assertEquals(List.of(), queue.done(received.getJobs().getJobs(0)));
+            }
+        }
+    }
+
+    @Test
+    void aTokenThatCouldNameTheTakesOfOtherClientsIsRefused() throws InterruptedException {
+        var queue = queue("foreign", "a");
+        for (var id : List.of(new UUID(0, 0), new UUID(Long.MIN_VALUE, Long.MIN_VALUE))) {
+            try (var worker = new TestWorker(queue, credit(0).setResumeToken(Uuids.bytes(id)))) {
+                assertEquals(
+                        "`resume_token` is not from a Work stream: " + id,
+                        worker.responses.failure().getMessage());
             }
         }
     }
