@@ -181,7 +181,8 @@ public final class GrpcListener implements ClientListener {
                 server.awaitTermination(5, TimeUnit.SECONDS);
             }
             // This listener closes last, so the wait also covers the calls of other protocols.
-            streams.awaitUnfinished(deadlineNanos - System.nanoTime());
+            // It gets only a part of the grace, because it is in vain if no coordinator is left.
+            streams.awaitUnfinished(Math.min(deadlineNanos - System.nanoTime(), grace.toNanos() / 3));
         } catch (InterruptedException e) {
             server.shutdownNow();
             Thread.currentThread().interrupt();
