@@ -298,9 +298,11 @@ public final class ClusterSim {
         firstLevel = metadata.latest().featureLevel();
         nodes.forEach(SimNode::start);
         controller.start();
+        long headStartMicros = (queues.isPresent() ? SimPlan.QUEUE_HEAD_START_MICROS : 0)
+                + (plan.has(Variation.BROKEN_LINKS) ? SimPlan.LINKS_HEAD_START_MICROS : 0);
         for (var activity : activities) {
-            if (queues.isPresent() && strikers.contains(activity)) {
-                world.after(SimPlan.QUEUE_HEAD_START_MICROS, activity::start);
+            if (headStartMicros > 0 && strikers.contains(activity)) {
+                world.after(headStartMicros, activity::start);
             } else {
                 activity.start();
             }

@@ -171,6 +171,10 @@ final class SimController {
                         })));
     }
 
+    boolean hasDemotion() {
+        return late.demotion().isPresent();
+    }
+
     /// A broken connection is noticed before a session ends.
     void gone(SimLife life) {
         step(new Event.StreamBroken(stream(life), nowMillis()));

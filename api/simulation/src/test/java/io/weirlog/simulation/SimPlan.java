@@ -44,6 +44,9 @@ record SimPlan(
     /// A queue needs six partitions at once. Most faults begin this much later in its runs, so that they meet a
     /// backlog.
     static final long QUEUE_HEAD_START_MICROS = 700_000;
+    /// A demotion needs both ends of a link in service for 2.5 s. Most faults begin this much later in runs with broken
+    /// links, so that they meet a demoted broker.
+    static final long LINKS_HEAD_START_MICROS = 3_000_000;
 
     /// The chances for each density of faults. They are computed once, because [BugSeeds] draws many plans.
     private static final List<List<Chance>> CHANCES = IntStream.range(8, 36)
@@ -107,7 +110,7 @@ record SimPlan(
                 all.contains(Variation.BUILT_IN_DEFAULTS) ? Durability.FSYNC : durability,
                 isLong,
                 faultEveryMicros,
-                calmMicros,
+                calmMicros + (all.contains(Variation.BROKEN_LINKS) ? LINKS_HEAD_START_MICROS : 0),
                 sessionMillis,
                 lagMillis,
                 syncMicros,

@@ -26,7 +26,7 @@ enum Variation implements Ingredient {
     /// See [SimMistakes].
     MISTAKES(10),
     /// See [SimBrokenLinks]. It is no [Fault], because a new one of those changes the plan of every seed.
-    BROKEN_LINKS(20);
+    BROKEN_LINKS(10);
 
     static final Set<Variation> DEFAULTS = EnumSet.range(BUILT_IN_DEFAULTS, SAFE_SWITCH);
     static final Set<Variation> RETENTION = EnumSet.range(TIME_RETENTION, WRONG_TIMES);
