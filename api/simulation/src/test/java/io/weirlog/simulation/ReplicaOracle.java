@@ -251,7 +251,8 @@ final class ReplicaOracle {
                 || !leaderKnowsEpoch(id, log.latestEpoch())
                 || assignments(copy, _ -> true).anyMatch(image -> mayLead(life.id(), image))
                 // Below level 4 the metadata do not tell a follower whether an election was clean.
-                || (cluster.plan.unclean() && cluster.plan.has(Operation.RISING_LEVEL))) {
+                || (cluster.plan.has(Operation.RISING_LEVEL)
+                        && (cluster.plan.unclean() || precedesRecordedElections(id, log.latestEpoch())))) {
             return;
         }
         var uncommitted = new ArrayList<Long>();
@@ -267,6 +268,16 @@ final class ReplicaOracle {
                 copy,
                 from,
                 log.logEndOffset());
+    }
+
+    /// Whether a log ends before the epoch since which the metadata vouch for the elections. An operator may have
+    /// forced
+    /// one in between, before the level was raised.
+    private boolean precedesRecordedElections(TopicPartition id, Optional<LeaderEpoch> epoch) {
+        return cluster.latestPartition(id)
+                .cleanSince()
+                .flatMap(since -> epoch.filter(since::isAfter))
+                .isPresent();
     }
 
     private boolean leaderKnowsEpoch(TopicPartition id, Optional<LeaderEpoch> epoch) {
