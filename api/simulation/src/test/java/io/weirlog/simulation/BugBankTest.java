@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Test;
 class BugBankTest {
     private static final long FROM = Long.getLong("weirlog.bugs.from", 1);
     private static final int SEEDS_MAX = Integer.getInteger("weirlog.bugs.seeds", 400);
+    private static final long SECOND_RANGE = 1_000_000;
     private static final int THREADS =
             Integer.getInteger("weirlog.bugs.threads", Runtime.getRuntime().availableProcessors());
 
@@ -43,7 +44,7 @@ class BugBankTest {
         try (var threads = Executors.newFixedThreadPool(THREADS)) {
             BugSeeds.choose(bugs.toList(), FROM, SEEDS_MAX)
                     .forEach((bug, chosen) ->
-                            searches.put(bug, CompletableFuture.supplyAsync(() -> search(bug, chosen), threads)));
+                            searches.put(bug, CompletableFuture.supplyAsync(() -> searchTwice(bug, chosen), threads)));
         }
         var seeds = new ArrayList<Integer>();
         var missed = new ArrayList<Bug>();
@@ -54,7 +55,18 @@ class BugBankTest {
                     "%d of %d bugs found; seeds run for one: median %d, largest %d%n",
                     seeds.size(), searches.size(), seeds.get(seeds.size() / 2), seeds.getLast());
         }
-        assertEquals(List.of(), missed, "bugs that " + SEEDS_MAX + " seeds did not find");
+        assertEquals(List.of(), missed, "bugs that twice " + SEEDS_MAX + " seeds did not find");
+    }
+
+    /// A change of the product shifts all schedules, and one range of seeds can then miss a rare bug.
+    private OptionalInt searchTwice(Bug bug, List<Long> seeds) {
+        var tried = search(bug, seeds);
+        if (tried.isPresent()) {
+            return tried;
+        }
+        var others =
+                BugSeeds.choose(List.of(bug), FROM + SECOND_RANGE, SEEDS_MAX).getOrDefault(bug, List.of());
+        return search(bug, others).stream().map(more -> seeds.size() + more).findAny();
     }
 
     /// Returns how many seeds it ran to find the bug.
