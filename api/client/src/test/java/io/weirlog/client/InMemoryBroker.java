@@ -472,7 +472,7 @@ final class InMemoryBroker implements AutoCloseable {
 
     /// Tells every consumer of trouble with its first partition, which then stands still until it is resumed.
     synchronized void troubleConsumers(Problem problem) {
-        List.copyOf(consumeStreams).forEach(stream -> stream.stick(0, problem));
+        consumeStreams().stream().filter(TestConsumeStream::isAssigned).forEach(stream -> stream.stick(0, problem));
     }
 
     synchronized TestConsumeStream.Sent sentTo(TestConsumeStream stream) {

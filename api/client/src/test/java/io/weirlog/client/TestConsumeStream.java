@@ -287,6 +287,11 @@ final class TestConsumeStream implements StreamObserver<ConsumeRequest> {
                 .build());
     }
 
+    /// Returns false for a stream that is open, but has not yet been told of any partition.
+    boolean isAssigned() {
+        return named && !readings.isEmpty();
+    }
+
     /// Tells of a problem with a partition, which then stands still until it is resumed.
     void stick(int assignment, Problem problem) {
         readings.get(assignment).stuck = true;
