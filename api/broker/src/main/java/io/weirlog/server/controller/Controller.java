@@ -3,7 +3,6 @@ package io.weirlog.server.controller;
 import io.grpc.stub.StreamObserver;
 import io.weirlog.common.BrokerEpoch;
 import io.weirlog.common.BrokerId;
-import io.weirlog.common.Futures;
 import io.weirlog.internal.v1.BrokerStanding;
 import io.weirlog.internal.v1.HeartbeatResponse;
 import io.weirlog.internal.v1.LifeOver;
@@ -15,7 +14,6 @@ import io.weirlog.metadata.Submission;
 import io.weirlog.metadata.Submitter;
 import io.weirlog.metadata.codec.CommandCodec;
 import io.weirlog.metadata.codec.MalformedRecordException;
-import io.weirlog.metadata.command.ElectionKind;
 import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.command.MetadataReply;
 import io.weirlog.metadata.command.RejectReason;
@@ -24,8 +22,6 @@ import io.weirlog.metadata.controller.BrokerLiveness.Effect;
 import io.weirlog.metadata.controller.BrokerLiveness.Event;
 import io.weirlog.metadata.controller.DiskDelay;
 import io.weirlog.metadata.controller.DiskShortage;
-import io.weirlog.metadata.controller.FullLeaders;
-import io.weirlog.metadata.controller.LateReplicas;
 import io.weirlog.metadata.controller.LeaderBalancer;
 import io.weirlog.metadata.controller.LinkReport;
 import io.weirlog.metadata.controller.TrashExpiry;
@@ -36,10 +32,7 @@ import io.weirlog.server.Uuids;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.Collection;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.UUID;
@@ -50,14 +43,12 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Carries out the decisions of [BrokerLiveness] while this node is the active controller. It uses one thread.
+/// Carries out the decisions of [BrokerLiveness] while this node is the active controller. Its one thread also runs
+/// [LeadershipMoves] and [LogElector].
 public final class Controller implements Submitter, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Controller.class);
     private static final long TICK_MILLIS = 50;
     private static final long ANSWER_MILLIS_MAX = 3_000;
-    /// The barred replicas may be thousands, and a broker that starts or stops sends fifty heartbeats a second.
-    static final long BARS_INTERVAL_MILLIS_MIN = 200;
-
     private static final Duration TRASH_INTERVAL = Duration.ofSeconds(1);
 
     private final Supplier<QuorumRole> role;
@@ -68,13 +59,11 @@ public final class Controller implements Submitter, AutoCloseable {
 
     private final Supplier<Optional<FormerLeader>> former;
     private final BrokerLiveness liveness;
-    private final LeaderBalancer balancer;
-    private final LateReplicas late;
-    private final FullLeaders full;
+    private final LeadershipMoves moves;
     private final LogElector elector;
     private final SelfServiceRate selfService = new SelfServiceRate();
     private final TrashExpiry expiry = new TrashExpiry();
-    private final Map<Long, StreamObserver<HeartbeatResponse>> streams = new HashMap<>();
+    private final HeartbeatStreams streams = new HeartbeatStreams();
     /// The term in which this node is the active controller; empty while it is not.
     private OptionalLong term = OptionalLong.empty();
     private long nextStream;
@@ -99,16 +88,21 @@ public final class Controller implements Submitter, AutoCloseable {
         this.elector = new LogElector(times.sessionMillis(), feed::image, logs, this::attempt, Controller::nowMillis);
         this.former = former;
         this.liveness = new BrokerLiveness(times);
-        this.balancer = new LeaderBalancer(balance);
-        this.late = new LateReplicas(times.sessionMillis());
-        this.full = new FullLeaders(late);
+        this.moves = new LeadershipMoves(
+                times.sessionMillis(),
+                balance,
+                feed::image,
+                streams,
+                this::attempt,
+                this::execute,
+                Controller::nowMillis);
         var _ = Scheduler.every(Duration.ofMillis(TICK_MILLIS), thread, "controller", this::tick);
         var _ = Scheduler.every(TRASH_INTERVAL, thread, "trash-expiry", this::sweepTrash);
     }
 
     /// Replaces the rules by which leadership returns to preferred leaders.
     public void reconfigure(LeaderBalancer.Rules balance) {
-        execute(() -> balancer.reconfigure(balance, nowMillis()));
+        execute(() -> moves.reconfigure(balance));
     }
 
     /// Sets the action that lets another controller take over when no broker reaches this one. It must not block.
@@ -133,8 +127,6 @@ public final class Controller implements Submitter, AutoCloseable {
     /// A broker's stream to this controller.
     final class Stream {
         private final long id;
-        /// When an answer may repeat the barred replicas. Only the controller's thread uses it.
-        private long barsDueMillis = Long.MIN_VALUE;
 
         private Stream(long id) {
             this.id = id;
@@ -151,8 +143,9 @@ public final class Controller implements Submitter, AutoCloseable {
                         beat.incarnation(),
                         beat.metadataIndex(),
                         beat.wish()));
-                judgeDisks(this, beat);
-                relieveFullLeader(id, beat);
+                if (streams.isOpen(id)) {
+                    moves.heard(id, beat);
+                }
             });
         }
 
@@ -176,10 +169,9 @@ public final class Controller implements Submitter, AutoCloseable {
         }
         execute(() -> {
             followRole();
-            if (term.isPresent()) {
-                streams.put(id, answers);
-            } else {
-                endNotActive(answers);
+            streams.add(id, answers);
+            if (term.isEmpty()) {
+                streams.end(id, notActive());
             }
         });
         return new Stream(id);
@@ -257,9 +249,8 @@ public final class Controller implements Submitter, AutoCloseable {
     private void tick() {
         followRole();
         step(new Event.Tick(nowMillis()));
-        balance();
         if (term.isPresent()) {
-            judgeLinks();
+            moves.tick();
             elector.tick();
         }
     }
@@ -282,27 +273,23 @@ public final class Controller implements Submitter, AutoCloseable {
         if (term.isPresent()) {
             LOG.info("this node is not the active controller of term {} any more", term.getAsLong());
             step(new Event.Deactivated());
-            balancer.deactivate();
-            late.deactivate();
-            full.deactivate();
-            streams.values().forEach(this::endNotActive);
-            streams.clear();
+            moves.deactivate();
+            streams.endAll(notActive());
         }
         term = now;
         if (term.isPresent()) {
             LOG.info("this node is the active controller of term {}", term.getAsLong());
             step(new Event.Activated(nowMillis(), former.get()));
-            balancer.activate(nowMillis());
+            moves.activate();
         }
     }
 
-    private void endNotActive(StreamObserver<HeartbeatResponse> answers) {
+    private HeartbeatResponse notActive() {
         var notActive = NotActive.newBuilder();
         if (role.get() instanceof QuorumRole.Following(var leader)) {
             notActive.setActiveNodeId(leader.value());
         }
-        send(answers, HeartbeatResponse.newBuilder().setNotActive(notActive).build());
-        end(answers);
+        return HeartbeatResponse.newBuilder().setNotActive(notActive).build();
     }
 
     private void step(Event event) {
@@ -324,104 +311,22 @@ public final class Controller implements Submitter, AutoCloseable {
     }
 
     private void tellToStop(long stream, String message) {
-        var answers = streams.remove(stream);
-        if (answers != null) {
+        if (streams.isOpen(stream)) {
             LOG.warn("a broker was told to stop: {}", message);
-            send(
-                    answers,
-                    HeartbeatResponse.newBuilder()
-                            .setLifeOver(LifeOver.newBuilder().setMessage(message))
-                            .build());
-            end(answers);
+            var over = LifeOver.newBuilder().setMessage(message);
+            streams.end(stream, HeartbeatResponse.newBuilder().setLifeOver(over).build());
         }
     }
 
     private void answer(Effect.Answer answer) {
-        var answers = streams.get(answer.stream());
-        if (answers != null) {
-            send(
-                    answers,
-                    HeartbeatResponse.newBuilder()
-                            .setStanding(BrokerStanding.newBuilder()
-                                    .setFenced(answer.fenced())
-                                    .setDraining(answer.draining())
-                                    .setMayStop(answer.mayStop())
-                                    .setNextHeartbeatMillis((int) answer.nextHeartbeatMillis()))
-                            .build());
-        }
-    }
-
-    private void judgeDisks(Stream stream, Beat beat) {
-        var answers = streams.get(stream.id);
-        if (answers == null) {
-            return;
-        }
-        beat.links()
-                .ifPresent(links ->
-                        late.heardLinks(feed.image(), nowMillis(), beat.broker(), beat.epoch(), beat.isLocal(), links));
-        var leaving = late.heard(feed.image(), nowMillis(), beat.broker(), beat.epoch(), beat.disks());
-        if (leaving.isEmpty() && nowMillis() < stream.barsDueMillis) {
-            return;
-        }
-        stream.barsDueMillis = nowMillis() + BARS_INTERVAL_MILLIS_MIN;
-        // Tell all leaders which replicas are barred before these leave the in-sync sets, or they would be re-added.
-        tellBarred(
-                leaving.isEmpty() ? List.of(answers) : streams.values(),
-                beat.links().flatMap(LinkReport::demotion).isPresent());
-        if (leaving.isEmpty()) {
-            return;
-        }
-        LOG.warn("a disk of broker {} is slow: {} replicas leave the in-sync sets", beat.broker(), leaving.size());
-        var command = new MetadataCommand.AlterIsr(Uuids.newRequestId(), beat.broker(), beat.epoch(), leaving);
-        // The result is ignored, because the next heartbeat shows any remaining work.
-        var _ = attempt(command).thenRun(() -> execute(() -> late.proposalEnded(beat.broker())));
-    }
-
-    private void judgeLinks() {
-        var before = late.demotion();
-        var relief = late.tick(feed.image(), nowMillis());
-        boolean changed = !late.demotion().equals(before);
-        if (changed) {
-            before.ifPresent(ended -> LOG.info("broker {} is not demoted any more", ended.broker()));
-            late.demotion()
-                    .ifPresent(begun -> LOG.warn(
-                            "broker {} is slow, or at one end of a broken link: it is demoted until its links have"
-                                    + " been good for {} ms. `weirlog explain cluster` names them",
-                            begun.broker(),
-                            begun.holdMillis()));
-        }
-        if (changed || relief.isPresent()) {
-            tellBarred(streams.values(), true);
-        }
-        relief.ifPresent(found -> {
-            var attempts = found.commands(Uuids::newRequestId).stream().map(this::attempt);
-            // The results are ignored, because the next review shows any remaining work.
-            var _ = Futures.all(attempts.toList()).whenComplete((_, _) -> execute(late::reliefEnded));
-        });
-    }
-
-    private void relieveFullLeader(long stream, Beat beat) {
-        if (!streams.containsKey(stream)) {
-            return;
-        }
-        full.heard(feed.image(), nowMillis(), beat.broker(), beat.shortages()).ifPresent(handover -> {
-            LOG.warn(
-                    "a disk of broker {} is full: {} partitions get other leaders",
-                    beat.broker(),
-                    handover.successors().size());
-            var _ = attempt(handover.command(Uuids.newRequestId()))
-                    .thenRun(() -> execute(() -> full.proposalEnded(beat.broker())));
-        });
-    }
-
-    /// @param evenIfEmpty ends a demotion at these brokers, which would otherwise wait for its expiry
-    private void tellBarred(Collection<StreamObserver<HeartbeatResponse>> brokers, boolean evenIfEmpty) {
-        var barred = DiskMessages.message(late.barred(nowMillis())).toBuilder();
-        late.demotion().map(LinkMessages::message).ifPresent(barred::setDemoted);
-        if (evenIfEmpty || barred.getBrokersCount() > 0 || barred.hasDemoted()) {
-            var message = HeartbeatResponse.newBuilder().setBarred(barred).build();
-            brokers.forEach(answers -> send(answers, message));
-        }
+        var standing = BrokerStanding.newBuilder()
+                .setFenced(answer.fenced())
+                .setDraining(answer.draining())
+                .setMayStop(answer.mayStop())
+                .setNextHeartbeatMillis((int) answer.nextHeartbeatMillis());
+        streams.send(
+                answer.stream(),
+                HeartbeatResponse.newBuilder().setStanding(standing).build());
     }
 
     private void propose(Effect.Propose effect) {
@@ -462,47 +367,6 @@ public final class Controller implements Submitter, AutoCloseable {
                         new Submission.Unknown("no answer within " + ANSWER_MILLIS_MAX + " ms"),
                         ANSWER_MILLIS_MAX,
                         TimeUnit.MILLISECONDS);
-    }
-
-    private void balance() {
-        var image = feed.image();
-        var due = balancer.tick(image, nowMillis());
-        if (due.isEmpty()) {
-            return;
-        }
-        var partitions = due.stream()
-                .filter(id -> !full.isPreferredShort(image, id) && late.mayPreferredLead(image, id))
-                .toList();
-        if (partitions.isEmpty()) {
-            balancer.ended(true);
-            return;
-        }
-        LOG.info("electing the preferred leaders of {} partitions", partitions.size());
-        var command = new MetadataCommand.ElectLeaders(Uuids.newRequestId(), ElectionKind.PREFERRED, partitions);
-        var begunIn = term;
-        var _ = attempt(command)
-                .thenAccept(submission -> execute(() -> {
-                    if (term.equals(begunIn)) {
-                        balancer.ended(submission instanceof Submission.Answered);
-                    }
-                }));
-    }
-
-    /// Only logs a failure, because the transport reports a broken stream itself.
-    private static void send(StreamObserver<HeartbeatResponse> answers, HeartbeatResponse answer) {
-        try {
-            answers.onNext(answer);
-        } catch (RuntimeException e) {
-            LOG.debug("a heartbeat could not be answered", e);
-        }
-    }
-
-    private static void end(StreamObserver<HeartbeatResponse> answers) {
-        try {
-            answers.onCompleted();
-        } catch (RuntimeException e) {
-            LOG.debug("a heartbeat stream had ended", e);
-        }
     }
 
     private void execute(Runnable task) {

@@ -118,7 +118,7 @@ class ControllerTest {
             long bars = answers.stream().filter(HeartbeatResponse::hasBarred).count();
             long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - beginNanos);
             assertTrue(answers.get(1).getBarred().hasDemoted(), answers.get(1)::toString);
-            assertTrue(bars <= 3 + millis / Controller.BARS_INTERVAL_MILLIS_MIN, bars + " in " + millis + " ms");
+            assertTrue(bars <= 3 + millis / HeartbeatStreams.BARS_INTERVAL_MILLIS_MIN, bars + " in " + millis + " ms");
         }
     }
 
