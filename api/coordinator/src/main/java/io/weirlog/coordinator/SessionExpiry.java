@@ -3,12 +3,14 @@ package io.weirlog.coordinator;
 /// Decides when a member's session has expired.
 ///
 /// After a pause of its process, a coordinator may still have unread heartbeats. So it checks a member some time before
-/// it may fence it. If that check or the fencing runs late, it waits the same time again.
+/// it may fence it. If that check or the fencing runs very late, it waits the same time again. A fencing that is only a
+/// little late waits for the next tick, which follows the heartbeats that have arrived.
 public final class SessionExpiry {
     /// The session timeout divided by this number is the delay between the early check and the fencing.
     private static final int LOOKS_PER_SESSION = 4;
 
     private long lookedAtMillis;
+    private long deferredAtMillis = Long.MIN_VALUE;
 
     public SessionExpiry(long nowMillis) {
         lookedAtMillis = nowMillis;
@@ -39,11 +41,16 @@ public final class SessionExpiry {
             }
             return false;
         }
+        if (nowMillis > fencedAt && deferredAtMillis < fencedAt) {
+            deferredAtMillis = nowMillis;
+            return false;
+        }
         return nowMillis >= fencedAt;
     }
 
     private long fencedAtMillis(long overdueAtMillis, int sessionMillis) {
-        return Math.max(overdueAtMillis, lookedAtMillis + patienceMillis(sessionMillis));
+        long earliest = Math.max(deferredAtMillis, lookedAtMillis + patienceMillis(sessionMillis));
+        return Math.max(overdueAtMillis, earliest);
     }
 
     private static long patienceMillis(int sessionMillis) {

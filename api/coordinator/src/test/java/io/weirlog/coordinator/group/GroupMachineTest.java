@@ -115,6 +115,19 @@ class GroupMachineTest {
     }
 
     @Test
+    void aShortPauseAcrossTheEndOfASessionFencesNobodyWhoseHeartbeatWaits() {
+        var a = bench.settle(bench.join("a"));
+        bench.pass(9_900);
+        bench.pause(200);
+        assertEquals(a.assigned(), bench.beat("a", a.epoch(), a.assigned()).assigned());
+
+        bench.pass(9_900);
+        bench.pause(200);
+        bench.pause(1);
+        bench.assertRefused(GroupError.UNKNOWN_MEMBER, heartbeat("a", a.epoch(), a.assigned(), 0));
+    }
+
+    @Test
     void whoNeverAcknowledgesIsFenced() {
         var a = bench.settle(bench.join("a"));
         var b = bench.join("b");
