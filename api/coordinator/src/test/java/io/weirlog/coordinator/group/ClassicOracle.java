@@ -8,8 +8,10 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 
 /// Knows what members of a simulated classic group are told, and what their leaders have assigned.
 final class ClassicOracle {
@@ -20,7 +22,7 @@ final class ClassicOracle {
     /// By generation.
     private final Map<Integer, String> protocols = new HashMap<>();
     /// By generation and the member's name.
-    private final Map<Integer, Map<String, OpaqueBytes>> assignments = new HashMap<>();
+    private Map<Integer, Map<String, OpaqueBytes>> assignments = new HashMap<>();
 
     ClassicOracle(GroupSim sim) {
         this.sim = sim;
@@ -37,7 +39,7 @@ final class ClassicOracle {
     void removed(GroupId group) {
         if (group.equals(GroupSim.GROUP)) {
             protocols.clear();
-            assignments.clear();
+            assignments = new HashMap<>();
         }
     }
 
@@ -74,17 +76,20 @@ final class ClassicOracle {
         return own;
     }
 
-    /// A member gets what the leader of its generation meant for it.
-    void synced(ClassicRequest.Ref member, OpaqueBytes assignment) {
-        sim.count("assignments told");
-        var meant = assignments.getOrDefault(member.generation(), Map.of());
-        require(
-                Optional.ofNullable(meant.get(name(member.member(), member.instance())))
-                        .equals(Optional.of(assignment)),
-                "%s is assigned %s of %s",
-                member,
-                assignment,
-                meant);
+    /// Returns the check that a member gets what the leader of its generation meant for it. A paused member may read
+    /// that after its group was removed.
+    Consumer<OpaqueBytes> syncing(ClassicRequest.Ref member) {
+        var ofThisGroup = assignments;
+        return assignment -> {
+            sim.count("assignments told");
+            var meant = ofThisGroup.getOrDefault(member.generation(), Map.of());
+            require(
+                    Objects.equals(assignment, meant.get(name(member.member(), member.instance()))),
+                    "%s is assigned %s of %s",
+                    member,
+                    assignment,
+                    meant);
+        };
     }
 
     /// Everybody is in one generation, and has its part of everything. Returns the generation; 0 if nobody is there.

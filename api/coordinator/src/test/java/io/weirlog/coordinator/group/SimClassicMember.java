@@ -240,17 +240,18 @@ final class SimClassicMember implements SimProcess {
                     Optional.of(joined.protocolType()),
                     Optional.of(joined.protocol()),
                     leads ? sim.classicOracle().assign(joined) : Map.of());
-            ask(sync, JOIN_MILLIS_MAX, this::synced, this::joinSoon);
+            var check = sim.classicOracle().syncing(ref());
+            ask(sync, JOIN_MILLIS_MAX, reply -> synced(reply, check), this::joinSoon);
         }
 
         private ClassicRequest.Ref ref() {
             return new ClassicRequest.Ref(id.orElseThrow(), generation, instance);
         }
 
-        private void synced(GroupReply reply) {
+        private void synced(GroupReply reply, Consumer<OpaqueBytes> check) {
             switch (reply) {
                 case GroupReply.Classic(ClassicReply.Synced synced) -> {
-                    sim.classicOracle().synced(ref(), synced.assignment());
+                    check.accept(synced.assignment());
                     assignment = Optional.of(synced.assignment());
                     stage = Stage.STABLE;
                     fetchOffsets();
