@@ -19,12 +19,15 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// A node can call the others, but they get no answers from its internal port.
 @Timeout(180)
@@ -93,22 +96,25 @@ class ClosedPortTest {
         }
     }
 
-    @Test
-    void anActiveControllerWithoutABrokerHandsOverToo(@TempDir Path folder) throws Exception {
-        var cluster = new TestCluster(folder, 4, 3);
-        List.of(1, 2, 3).forEach(id -> cluster.with(id, NodeKeys.ROLES, "controller"));
-        try (var links = new TestLinks(cluster, 4);
+    /// The successor among two controllers needs the vote of its predecessor, as among three of which one is down.
+    @ParameterizedTest
+    @ValueSource(ints = {2, 3})
+    void anActiveControllerWithoutABrokerHandsOverToo(int controllers, @TempDir Path folder) throws Exception {
+        int broker = controllers + 1;
+        var cluster = new TestCluster(folder, broker, controllers);
+        IntStream.range(1, broker).forEach(id -> cluster.with(id, NodeKeys.ROLES, "controller"));
+        try (var links = new TestLinks(cluster, broker);
                 cluster) {
-            var node = cluster.startAll().node(4);
-            node.createOn("led", 4);
+            var node = cluster.startAll().node(broker);
+            node.createOn("led", broker);
             var found = new AtomicInteger();
             await(() -> found.updateAndGet(_ -> quorumLeader(cluster.node(1))) != 0);
             int closed = found.get();
 
             links.closePort(closed);
 
-            await(() -> !List.of(0, closed).contains(quorumLeader(cluster.node(closed % 3 + 1))));
-            await(() -> roles(node, "led").equals("4 leads [4]"));
+            await(() -> !List.of(0, closed).contains(quorumLeader(cluster.node(closed % controllers + 1))));
+            await(() -> roles(node, "led").equals(broker + " leads [" + broker + "]"));
             await(() -> node.append("led", 0, "a").getFirst().hasAppended());
             links.heal();
         }

@@ -219,11 +219,20 @@ public final class MetadataQuorum implements AutoCloseable {
     ///
     /// @return whether another member leads now because of this call; never completes exceptionally
     public CompletableFuture<Boolean> handOver(Duration timeout) {
+        return handOverIf(VoterRules::isLeaderDispensable, timeout);
+    }
+
+    /// As [#handOver], for a member that goes on voting. The others need not be a majority without it.
+    public CompletableFuture<Boolean> handOverAndStay(Duration timeout) {
+        return handOverIf(_ -> true, timeout);
+    }
+
+    private CompletableFuture<Boolean> handOverIf(Predicate<QuorumDescription> isUseful, Duration timeout) {
         var image = feed.image();
         return Optional.of(role())
                 .filter(QuorumRole.Active.class::isInstance)
                 .map(_ -> describe())
-                .filter(VoterRules::isLeaderDispensable)
+                .filter(isUseful)
                 .flatMap(quorum -> VoterRules.heir(
                         quorum,
                         id -> image.broker(id).filter(BrokerImage::draining).isEmpty()))

@@ -394,7 +394,7 @@ final class NodeMetadata implements BrokerMetadata, AutoCloseable {
         quorum.filter(member -> member.role() instanceof QuorumRole.Active).ifPresent(member -> {
             LOG.warn("most brokers cannot reach internal.port of this node: asking another controller to take over");
             var _ = CompletableFuture.completedFuture(HAND_OVER_MAX)
-                    .thenComposeAsync(member::handOver, Thread::startVirtualThread);
+                    .thenComposeAsync(member::handOverAndStay, Thread::startVirtualThread);
         });
     }
 
