@@ -138,8 +138,16 @@ class RedirectedConsumerTest {
     void movesAndFailuresNeitherSkipNorRepeat() {
         write(home, 300);
         write(leader, 300);
-        var noLeader = Problems.problem(Status.Code.UNAVAILABLE, ErrorReason.ERROR_REASON_NO_LEADER, "none");
         var random = new Random(1);
+        // A leader that fails before it has served anything may be avoided for a whole pass.
+        Await.until("the partition has moved", () -> {
+            readAmidFailures(random);
+            return leader.consumeStreamsSeen() > 1;
+        });
+    }
+
+    private void readAmidFailures(Random random) {
+        var noLeader = Problems.problem(Status.Code.UNAVAILABLE, ErrorReason.ERROR_REASON_NO_LEADER, "none");
         var options =
                 ConsumerOptions.builder().partition("t", 0).maxPollRecords(1).bufferBytes(200);
         try (var moving = client.consumer(options.build())) {
@@ -160,7 +168,6 @@ class RedirectedConsumerTest {
                 moving.resume(List.of(FIRST));
             }
         }
-        assertTrue(leader.consumeStreamsSeen() > 1, "the partition moved");
     }
 
     private static void write(InMemoryBroker broker, int count) {
