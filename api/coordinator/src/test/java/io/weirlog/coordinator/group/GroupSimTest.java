@@ -22,7 +22,8 @@ class GroupSimTest {
     private static final int SEEDS = Integer.getInteger("weirlog.groups.seeds", 2_500);
     private static final int QUICK_SEEDS = 100;
     /// Seeds that once failed. 5121 (G4): a group with a static member that kept its member id did not become stable.
-    private static final long[] FAILED_SEEDS = {5121};
+    /// 20270102000147: a paused classic member read its assignment after its group was removed.
+    private static final long[] FAILED_SEEDS = {5121, 20270102000147L};
     /// In these seeds a classic member names an old generation, which is too rare for a few other seeds to show.
     private static final long[] STALE_GENERATION_SEEDS = {147, 156};
 
