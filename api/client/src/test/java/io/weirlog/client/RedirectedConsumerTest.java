@@ -141,8 +141,9 @@ class RedirectedConsumerTest {
         var random = new Random(1);
         // A leader that fails before it has served anything may be avoided for a whole pass.
         Await.until("the partition has moved", () -> {
+            int before = leader.consumeStreamsSeen();
             readAmidFailures(random);
-            return leader.consumeStreamsSeen() > 1;
+            return leader.consumeStreamsSeen() - before > 1;
         });
     }
 
