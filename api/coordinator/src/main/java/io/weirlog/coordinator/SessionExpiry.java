@@ -4,7 +4,7 @@ package io.weirlog.coordinator;
 ///
 /// After a pause of its process, a coordinator may still have unread heartbeats. So it checks a member some time before
 /// it may fence it. If that check or the fencing runs very late, it waits the same time again. A fencing that is only a
-/// little late waits for the next tick, which follows the heartbeats that have arrived.
+/// little late waits for the next tick, which follows the heartbeats that are queued at the coordinator.
 public final class SessionExpiry {
     /// The session timeout divided by this number is the delay between the early check and the fencing.
     private static final int LOOKS_PER_SESSION = 4;

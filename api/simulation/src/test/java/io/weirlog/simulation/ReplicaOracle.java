@@ -271,8 +271,7 @@ final class ReplicaOracle {
     }
 
     /// Whether a log ends before the epoch since which the metadata vouch for the elections. An operator may have
-    /// forced
-    /// one in between, before the level was raised.
+    /// forced one in between, before the level was raised.
     private boolean precedesRecordedElections(TopicPartition id, Optional<LeaderEpoch> epoch) {
         return cluster.latestPartition(id)
                 .cleanSince()

@@ -93,8 +93,7 @@ final class LeadershipMoves {
             }
             return;
         }
-        // All leaders learn which replicas are barred before these leave the in-sync sets, or they would add them
-        // again.
+        // All leaders learn of the bars before the replicas leave the in-sync sets, or they would add them again.
         barred(knowsDemotion).ifPresent(streams::sendAll);
         LOG.warn("a disk of broker {} is slow: {} replicas leave the in-sync sets", beat.broker(), leaving.size());
         var command = new MetadataCommand.AlterIsr(Uuids.newRequestId(), beat.broker(), beat.epoch(), leaving);
