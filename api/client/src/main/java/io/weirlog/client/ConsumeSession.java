@@ -35,14 +35,10 @@ final class ConsumeSession extends ReadingSession {
     /// The partitions that were added to the open stream and are not yet assigned.
     private final Set<PartitionRef> joining = new HashSet<>();
 
-    /// Whether the broker forwards the reads of partitions that others lead, instead of redirecting them.
-    private boolean relayed;
-
     ConsumeSession(ConsumerOptions options, Connections connections) {
         super(new ReadOptions(options), connections);
         this.options = options;
         this.clientId = connections.config().clientId();
-        this.relayed = connections.config().bootstrapOnly();
         this.added = new AddedPartitions(options.topics(), new UnaryCalls(connections));
         routes.renew(Long.MAX_VALUE); // No other consumer can take these partitions, so the lease never ends.
     }
@@ -79,12 +75,14 @@ final class ConsumeSession extends ReadingSession {
         troubles.forget(routes::isHome);
         var initial = Subscription.initial(options, readings.values(), credit.open(), clientId);
         readings.values().forEach(PartitionReading::requested);
-        return relayed ? initial.toBuilder().setRouting(Routing.ROUTING_ANY).build() : initial;
+        return connections.config().bootstrapOnly()
+                ? initial.toBuilder().setRouting(Routing.ROUTING_ANY).build()
+                : initial;
     }
 
     @Override
     public ConsumeInitial.Builder directInitial() {
-        return Subscription.leaderOnly(new ReadOptions(options), clientId);
+        return Subscription.common(new ReadOptions(options), clientId);
     }
 
     @Override
@@ -101,25 +99,17 @@ final class ConsumeSession extends ReadingSession {
                     .ifPresent(follower -> routes.redirectToFollower(reading, follower));
             return true;
         }
-        var problem = message.getProblem().getProblem();
-        var leader = problem.getReason() == ErrorReason.ERROR_REASON_NOT_LEADER
-                ? Address.tryParse(problem.getMetadataOrDefault("leader_address", ""))
-                : Optional.<Address>empty();
-        leader.ifPresent(address -> redirected(reading, address, problem));
+        var leader = PartitionRoutes.leaderOf(message);
+        leader.ifPresent(address -> redirected(reading, address));
         return leader.isPresent();
     }
 
-    private void redirected(PartitionReading reading, Address leader, Problem problem) {
+    private void redirected(PartitionReading reading, Address leader) {
         reading.ledElsewhere();
-        if (!routes.isHome(reading)) {
-            routes.failed(reading);
-        } else if (connections.mayUse(leader)) {
+        if (routes.isHome(reading)) {
             routes.redirectToLeader(reading, leader);
-        } else if (relayed) {
-            troubles.tryAgain(reading, problem);
         } else {
-            relayed = true;
-            home.leave();
+            routes.failed(reading);
         }
     }
 

@@ -7,6 +7,7 @@ import io.weirlog.v1.ConsumeResponse;
 import io.weirlog.v1.ExplicitPartition;
 import io.weirlog.v1.ExplicitPartitions;
 import io.weirlog.v1.Resume;
+import io.weirlog.v1.Routing;
 import io.weirlog.v1.Unassign;
 import io.weirlog.wire.Framed;
 import java.util.ArrayDeque;
@@ -18,13 +19,18 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Queue;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Reads some of a consumer's partitions from one broker. It retries nothing and never seeks. Only [#close] may be
 /// called from outside the consumer's thread.
 ///
 /// Each [#add] gets a new assignment number from the broker, which sets apart the messages about earlier positions.
 final class DirectStream implements ReconnectingStream.Owner {
+    private static final Logger LOG = LoggerFactory.getLogger(DirectStream.class);
+
     private final Address address;
+    private final boolean isRelay;
     private final Owner owner;
     private final java.util.function.Consumer<PartitionReading> onFailed;
     private final ReconnectingStream life;
@@ -41,7 +47,7 @@ final class DirectStream implements ReconnectingStream.Owner {
 
     /// The session for which the stream reads.
     interface Owner {
-        /// Returns the first request, without partitions and credit.
+        /// Returns the first request, without routing, partitions and credit.
         ConsumeInitial.Builder directInitial();
 
         /// Returns where a stream begins to read the partition.
@@ -63,20 +69,26 @@ final class DirectStream implements ReconnectingStream.Owner {
         }
     }
 
+    /// @param isRelay whether the stream leads to any broker, which forwards the reads of this and other sources
     /// @param onFailed called for each partition that cannot be read here; it must [#remove] the partition
     DirectStream(
-            Address address,
+            Address source,
+            boolean isRelay,
             Connections connections,
             Owner owner,
             java.util.function.Consumer<PartitionReading> onFailed) {
-        this.address = address;
+        this.address = isRelay ? connections.any() : source;
+        this.isRelay = isRelay;
         this.owner = owner;
         this.onFailed = onFailed;
         this.life = new ReconnectingStream(connections, () -> address, this);
+        if (isRelay) {
+            LOG.info("the leader at {} does not serve this client: reading through {}", source, address);
+        }
     }
 
-    boolean leadsTo(Address source) {
-        return !broken && address.equals(source);
+    boolean readsFrom(Address source, boolean relayed) {
+        return !broken && isRelay == relayed && (isRelay || address.equals(source));
     }
 
     CreditWindow credit() {
@@ -142,6 +154,7 @@ final class DirectStream implements ReconnectingStream.Owner {
     public ConsumeInitial initial() {
         opened = true;
         return owner.directInitial()
+                .setRouting(isRelay ? Routing.ROUTING_ANY : Routing.ROUTING_LEADER_ONLY)
                 .setPartitions(ExplicitPartitions.newBuilder().addAllPartitions(takeUnsent()))
                 .setCredit(credit.open())
                 .build();
@@ -149,7 +162,7 @@ final class DirectStream implements ReconnectingStream.Owner {
 
     @Override
     public boolean needsItsBroker() {
-        return true;
+        return !isRelay;
     }
 
     @Override

@@ -128,7 +128,7 @@ final class GroupSession extends ReadingSession {
 
     @Override
     public ConsumeInitial.Builder directInitial() {
-        return Subscription.leaderOnly(
+        return Subscription.common(
                         new ReadOptions(options), connections.config().clientId())
                 .setClusterId(clusterId);
     }

@@ -1,11 +1,12 @@
 package io.weirlog.client;
 
 import io.grpc.Status;
-import io.weirlog.common.Backoff;
+import io.weirlog.client.PartitionRoute.SourceKind;
 import io.weirlog.v1.ConsumeRequest;
 import io.weirlog.v1.ConsumeResponse;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.Pause;
+import io.weirlog.v1.Resume;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -27,13 +28,16 @@ import org.jspecify.annotations.Nullable;
 /// A group's broker *offers* sources (`Sources` in `consumer.proto`) and forwards the other reads, so a member that
 /// reaches one broker reads everything through it. A consumer without a group is *redirected*: to a leader, and from
 /// there to a follower in its rack (KIP-392). A redirect holds until it fails, and then the home stream is asked again.
+///
+/// If a leader serves nothing, a direct stream to any broker *relays* the partition. The home stream is asked for the
+/// leader meanwhile, because a broker that forwards reports neither a new leader nor a missing one.
 final class PartitionRoutes {
     private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final long CONNECTING_LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
     /// How long a new partition waits for the connection to its source.
     private static final long CONNECT_NANOS = TimeUnit.SECONDS.toNanos(1);
-    /// How long a partition stays home after its offered source has failed.
-    private static final Backoff RETRY = new Backoff(250, 60_000);
+    /// How often the home stream is asked for the leaders of relayed partitions.
+    private static final long ASK_NANOS = TimeUnit.SECONDS.toNanos(1);
     /// How long a partition stays with its leader after a follower failed to serve it.
     private static final long LEADER_NANOS = TimeUnit.SECONDS.toNanos(30);
 
@@ -41,7 +45,7 @@ final class PartitionRoutes {
     private final ReconnectingStream home;
     private final Owner owner;
     /// The partitions that ever had another source.
-    private final Map<PartitionReading, Route> routes = new LinkedHashMap<>();
+    private final Map<PartitionReading, PartitionRoute> routes = new LinkedHashMap<>();
 
     private final List<DirectStream> streams = new CopyOnWriteArrayList<>();
     private long sourceCount;
@@ -49,6 +53,7 @@ final class PartitionRoutes {
     /// The error that the next [#update] throws.
     private @Nullable WeirlogException unserved;
     private long lookNanos = System.nanoTime();
+    private long askNanos = System.nanoTime();
     private volatile long leaseEndNanos = System.nanoTime();
     private volatile boolean closed;
 
@@ -59,37 +64,6 @@ final class PartitionRoutes {
 
         /// Takes a partition that has returned to the home stream, where it waits to be resumed.
         void cameHome(PartitionReading reading);
-    }
-
-    private enum SourceKind {
-        OFFERED,
-        LEADER,
-        FOLLOWER
-    }
-
-    private static final class Route {
-        private final PartitionReading reading;
-        private final long createdNanos = System.nanoTime();
-        private Optional<Address> source = Optional.empty();
-        private SourceKind kind = SourceKind.OFFERED;
-        private boolean isHome = true;
-        private @Nullable DirectStream stream;
-        private int failures;
-        /// The time from which an offered source or a follower may be tried.
-        private long retryNanos = createdNanos;
-        /// The start of the current run of redirects that served nothing.
-        private OptionalLong unservedSinceNanos = OptionalLong.empty();
-
-        Route(PartitionReading reading) {
-            this.reading = reading;
-        }
-
-        void detach() {
-            if (stream != null) {
-                stream.remove(reading);
-                stream = null;
-            }
-        }
     }
 
     PartitionRoutes(Connections connections, ReconnectingStream home, Owner owner) {
@@ -114,8 +88,26 @@ final class PartitionRoutes {
         changed = true;
     }
 
+    /// Returns the leader to which the message redirects its partition.
+    static Optional<Address> leaderOf(ConsumeResponse message) {
+        var problem = message.getProblem().getProblem();
+        return problem.getReason() == ErrorReason.ERROR_REASON_NOT_LEADER
+                ? Address.tryParse(problem.getMetadataOrDefault("leader_address", ""))
+                : Optional.empty();
+    }
+
     void redirectToLeader(PartitionReading reading, Address leader) {
-        redirect(route(reading), SourceKind.LEADER, leader);
+        var route = route(reading);
+        redirect(route, isInReach(route, leader) ? SourceKind.LEADER : SourceKind.RELAYED, leader);
+    }
+
+    /// A leader that has failed must be connected first, because each attempt would stall the partition.
+    private boolean isInReach(PartitionRoute route, Address leader) {
+        return route.unreached.equals(Optional.of(leader))
+                ? System.nanoTime() - route.retryNanos >= 0
+                        && connections.isWorthTrying(leader)
+                        && connections.connect(leader)
+                : connections.mayUse(leader);
     }
 
     /// Does nothing if the partition is paused, has a follower already, or has recently lost one.
@@ -127,7 +119,7 @@ final class PartitionRoutes {
         }
     }
 
-    private void redirect(Route route, SourceKind kind, Address source) {
+    private void redirect(PartitionRoute route, SourceKind kind, Address source) {
         if (route.reading.isServed()) {
             route.unservedSinceNanos = OptionalLong.empty();
         }
@@ -138,8 +130,8 @@ final class PartitionRoutes {
         park(route.reading);
     }
 
-    private Route route(PartitionReading reading) {
-        return routes.computeIfAbsent(reading, Route::new);
+    private PartitionRoute route(PartitionReading reading) {
+        return routes.computeIfAbsent(reading, PartitionRoute::new);
     }
 
     /// Takes a partition that its direct stream cannot read.
@@ -148,7 +140,13 @@ final class PartitionRoutes {
         var route = route(reading);
         var nowNanos = System.nanoTime();
         if (route.kind == SourceKind.OFFERED) {
-            route.retryNanos = nowNanos + TimeUnit.MILLISECONDS.toNanos(RETRY.millis(route.failures++));
+            route.backOff(nowNanos);
+            return;
+        }
+        if (route.kind == SourceKind.LEADER && !reading.isServed()) {
+            route.backOff(nowNanos);
+            route.unreached = route.source;
+            route.kind = SourceKind.RELAYED;
             return;
         }
         if (route.kind == SourceKind.FOLLOWER) {
@@ -159,8 +157,8 @@ final class PartitionRoutes {
         reading.interrupted();
     }
 
-    /// Detects a partition that is never read, because its redirects name a broker that this client cannot reach.
-    private void checkServed(Route route, long nowNanos) {
+    /// Detects a partition that is never read, because its leader and the streams that relay it keep failing.
+    private void checkServed(PartitionRoute route, long nowNanos) {
         var sinceNanos = route.unservedSinceNanos.orElse(nowNanos);
         route.unservedSinceNanos = OptionalLong.empty();
         if (route.reading.isServed() || route.reading.isPaused()) {
@@ -191,11 +189,21 @@ final class PartitionRoutes {
     /// Returns false for a message of the home stream about a partition that has left it. A partition whose start is
     /// unknown returns instead if it is served there, because no seek could ask for that message again.
     boolean admitFromHome(PartitionReading reading, ConsumeResponse message) {
-        if (reading.isStartUnknown() && (message.hasBatch() || message.hasEndOfPartition()) && park(reading)) {
-            route(reading).source = Optional.empty();
-            goHome(route(reading));
+        var route = routes.get(reading);
+        if (route == null || route.isHome) {
+            return true;
         }
-        return isHome(reading);
+        if (reading.isStartUnknown() && (message.hasBatch() || message.hasEndOfPartition())) {
+            park(reading);
+            route.source = Optional.empty();
+            goHome(route);
+        } else if (route.isRelayed()
+                && leaderOf(message).map(leader -> isInReach(route, leader)).orElse(true)) {
+            pauseAtHome(reading);
+            park(reading);
+            route.source = Optional.empty();
+        }
+        return route.isHome;
     }
 
     /// Makes the next [#update] place the partition anew, at its position. Returns false if it is home.
@@ -271,7 +279,12 @@ final class PartitionRoutes {
             if (route.stream == null && isWanted && (!route.isHome || route.reading.isServed())) {
                 place(route, isLeased, nowNanos);
             }
+            if (route.kind == SourceKind.LEADER && route.reading.isServed()) {
+                route.unreached = Optional.empty();
+                route.failures = 0;
+            }
         }
+        askForLeaders(nowNanos);
         for (var stream : List.copyOf(streams)) {
             if (closed || !isLeased || (stream.isEmpty() && !isSource(stream))) {
                 stream.close();
@@ -289,12 +302,26 @@ final class PartitionRoutes {
         }
     }
 
-    /// A source keeps its stream while its partitions are paused, because some programs pause after each poll.
-    private boolean isSource(DirectStream stream) {
-        return routes.values().stream().flatMap(route -> route.source.stream()).anyMatch(stream::leadsTo);
+    /// Resumes the relayed partitions on the home stream, whose answers go to [#admitFromHome].
+    private void askForLeaders(long nowNanos) {
+        if (nowNanos - askNanos >= 0) {
+            askNanos = nowNanos + ASK_NANOS;
+            var relayed = Resume.newBuilder();
+            routes.values().stream()
+                    .filter(route -> route.isRelayed() && route.stream != null && route.reading.isNamed())
+                    .forEach(route -> relayed.addAssignments(route.reading.assignment()));
+            if (relayed.getAssignmentsCount() > 0) {
+                home.send(ConsumeRequest.newBuilder().setResume(relayed));
+            }
+        }
     }
 
-    private void place(Route route, boolean isLeased, long nowNanos) {
+    /// A source keeps its stream while its partitions are paused, because some programs pause after each poll.
+    private boolean isSource(DirectStream stream) {
+        return routes.values().stream().anyMatch(route -> route.belongsOn(stream));
+    }
+
+    private void place(PartitionRoute route, boolean isLeased, long nowNanos) {
         if (route.kind != SourceKind.OFFERED && route.source.isPresent()) {
             goDirect(route, route.source.get());
             return;
@@ -310,27 +337,29 @@ final class PartitionRoutes {
         }
     }
 
-    private void leaveHome(Route route) {
+    private void leaveHome(PartitionRoute route) {
         if (route.isHome) {
             route.isHome = false;
-            home.send(ConsumeRequest.newBuilder()
-                    .setPause(Pause.newBuilder().addAssignments(route.reading.assignment())));
+            pauseAtHome(route.reading);
         }
     }
 
-    private void goDirect(Route route, Address source) {
+    private void pauseAtHome(PartitionReading reading) {
+        home.send(ConsumeRequest.newBuilder().setPause(Pause.newBuilder().addAssignments(reading.assignment())));
+    }
+
+    private void goDirect(PartitionRoute route, Address source) {
         leaveHome(route);
-        var stream =
-                streams.stream().filter(open -> open.leadsTo(source)).findAny().orElse(null);
+        var stream = streams.stream().filter(route::belongsOn).findAny().orElse(null);
         if (stream == null) {
-            stream = new DirectStream(source, connections, owner, this::failed);
+            stream = new DirectStream(source, route.isRelayed(), connections, owner, this::failed);
             streams.add(stream);
         }
         stream.add(route.reading);
         route.stream = stream;
     }
 
-    private void goHome(Route route) {
+    private void goHome(PartitionRoute route) {
         var reading = route.reading;
         route.isHome = true;
         reading.rerouted();

@@ -14,23 +14,19 @@ final class Subscription {
 
     private Subscription() {}
 
-    /// The first message of a stream.
+    /// Returns the first request of a home stream, whose broker redirects the reads that it cannot serve itself.
     ///
     /// @param readings the positions reached on earlier streams
     static ConsumeInitial initial(
             ConsumerOptions options, Collection<PartitionReading> readings, Credit credit, String clientId) {
-        return leaderOnly(new ReadOptions(options), clientId)
+        return common(new ReadOptions(options), clientId)
                 .setPartitions(readings.isEmpty() ? asOptionsSay(options) : onwards(options, readings))
                 .setStart(ToProto.start(options.start()))
                 // At a damaged batch, have the broker validate the first read: the last stream may have lost the seek.
                 .setSeeksOnDamage(readings.stream().noneMatch(PartitionReading::isAtDamage))
+                .setRouting(Routing.ROUTING_LEADER_ONLY)
                 .setCredit(credit)
                 .build();
-    }
-
-    /// Begins the request of a stream whose broker redirects the reads that it cannot serve itself.
-    static ConsumeInitial.Builder leaderOnly(ReadOptions options, String clientId) {
-        return common(options, clientId).setRouting(Routing.ROUTING_LEADER_ONLY);
     }
 
     /// Begins the request of any stream. Without `seeks_on_damage`, its broker validates each assignment's first read.

@@ -171,7 +171,7 @@ class RedirectedConsumerTest {
         }
     }
 
-    private static void write(InMemoryBroker broker, int count) {
+    static void write(InMemoryBroker broker, int count) {
         try (var writer = WeirlogClient.connect(broker.address());
                 var producer = writer.producer()) {
             for (var i = 0; i < count; i++) {

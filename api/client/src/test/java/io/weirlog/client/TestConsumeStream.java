@@ -21,6 +21,7 @@ import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.ExplicitPartition;
 import io.weirlog.v1.PartitionProblem;
 import io.weirlog.v1.Problem;
+import io.weirlog.v1.Routing;
 import io.weirlog.v1.StartPosition;
 import io.weirlog.wire.Framed;
 import io.weirlog.wire.Payload;
@@ -209,7 +210,16 @@ final class TestConsumeStream implements StreamObserver<ConsumeRequest> {
         }
     }
 
+    boolean forwards() {
+        return initial.getRouting() == Routing.ROUTING_ANY;
+    }
+
     private boolean pump(Reading reading) {
+        var leader = broker.leaderElsewhere(reading.topic);
+        if (leader.isPresent() && !forwards()) {
+            stick(reading.assignment, InMemoryBroker.ledBy(leader.get()));
+            return false;
+        }
         var log = broker.log(reading.topic, reading.partition);
         if (reading.position < log.startOffset() || reading.position > log.endOffset()) {
             reading.stuck = true;
