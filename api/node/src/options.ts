@@ -61,12 +61,15 @@ export function noOthers(rest: object): void {
   demand(names.length === 0, `unknown option: ${names.join(', ')}`);
 }
 
+/** Returns each address as `host:port`. A string may list several, and the port defaults to 7171. */
 export function parseAddresses(addresses: string | readonly string[]): string[] {
-  return String(addresses).split(',').map((text) => {
-    const address = text.trim();
-    const port = /^(?:[\w.-]+|\[[\da-f:.]+\]):(\d+)$/i.exec(address)?.[1];
-    demand(port, `'${address}' is not an address such as localhost:7171`);
+  // A missing environment variable must not become the host `undefined`.
+  const entries = String(addresses ?? '').split(',').map((text) => text.trim()).filter(Boolean);
+  return (entries.length ? entries : ['']).map((address) => {
+    // A number alone is a port without its host.
+    const [, host, port = '7171'] = /^(?!\d+$)([\w.-]+|\[[\da-f:.]+\])(?::(\d+))?$/i.exec(address) ?? [];
+    demand(host, `'${address}' is not an address such as localhost:7171`);
     whole('a port', Number(port), 1, 65535);
-    return address;
+    return `${host}:${port}`;
   });
 }

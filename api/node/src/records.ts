@@ -13,7 +13,7 @@ export interface NewRecord {
   value: Data;
   /** An object, or pairs if a name repeats. */
   headers?: Record<string, Data> | Iterable<readonly [string, Data]>;
-  /** Milliseconds since 1970. Default: now. */
+  /** Milliseconds since 1970. JavaScript may pass a `Date`. Default: now. */
   timestamp?: number;
 }
 
@@ -62,6 +62,9 @@ function toBytes(data: Data | undefined): Buffer | undefined {
   return Buffer.from(data.buffer, data.byteOffset, data.byteLength);
 }
 
+/** `NewRecord` declares only numbers, because released programs read its `timestamp` as one. */
+const toMillis = (time?: number | Date) => (time instanceof Date ? time.getTime() : time);
+
 export function checkRecord(record: NewRecord): CheckedRecord {
   // A forgotten value must not delete a key.
   demand(record?.value !== undefined, "a record must be an object with a value, such as { value: 'text' }");
@@ -74,7 +77,7 @@ export function checkRecord(record: NewRecord): CheckedRecord {
       demand(typeof pair === 'object' && typeof pair?.[0] === 'string', 'a header must be a pair of name and value');
       return { key: pair[0], value: toBytes(pair[1]) };
     }),
-    timestamp: long('timestamp', record.timestamp),
+    timestamp: long('timestamp', toMillis(record.timestamp)),
   };
 }
 

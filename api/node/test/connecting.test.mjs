@@ -44,7 +44,7 @@ test('invalid arguments are refused before anything is sent', async (t) => {
   const client = connect(t, (await listen(t, () => assert.fail('connected'))).address);
   const records = ['text', {}, { value: {} }, { value: '', partition: -1 }, { value: '', headers: ['ab'] }];
   for (const call of [
-    () => new Client('localhost'),
+    () => new Client('localhost:x'),
     () => client.producer({ compression: 'zip' }),
     () => client.producer({ lingerMs: NaN }),
     () => client.consumer('t', { groupId: 'g' }),

@@ -1,12 +1,15 @@
 // These tests need no broker.
 import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { test } from 'node:test';
 import * as imported from 'weirlog';
 import { failure } from '../dist/errors.js';
 import { crc32c, keyHash } from '../dist/hashes.js';
 import { Counters } from '../dist/metrics.js';
+import { parseAddresses } from '../dist/options.js';
 import { Producer } from '../dist/producer.js';
+import { checkRecord } from '../dist/records.js';
 import { scram } from '../dist/scram.js';
 import { WorkLedger } from '../dist/work-ledger.js';
 import { numbers } from './support.mjs';
@@ -14,6 +17,21 @@ import { numbers } from './support.mjs';
 test('import and require give the same classes', () => {
   const required = createRequire(import.meta.url)('weirlog');
   for (const name of ['Client', ...Object.keys(required)]) assert.ok(imported[name] && imported[name] === required[name]);
+});
+
+test('addresses are those that all libraries take', () => {
+  const { accepted, refused } = JSON.parse(readFileSync(new URL('../../conformance/addresses.json', import.meta.url)));
+  for (const [text, addresses] of Object.entries(accepted)) {
+    assert.deepEqual(parseAddresses(text), addresses);
+    assert.deepEqual(parseAddresses([text, 'z:9']), [...addresses, 'z:9']);
+  }
+  for (const text of [[], null, ...refused]) assert.throws(() => parseAddresses(text), { reason: 'INVALID_REQUEST' }, String(text));
+});
+
+test('a timestamp is a Date or milliseconds', () => {
+  const millis = (timestamp) => checkRecord({ value: 'v', timestamp }).timestamp;
+  for (const time of [new Date('2023-11-14T22:13:20.123Z'), 1_700_000_000_123]) assert.equal(millis(time), 1_700_000_000_123);
+  for (const time of [1_700_000_000.5, '2023-11-14', -1, new Date(NaN)]) assert.throws(() => millis(time), { reason: 'INVALID_REQUEST' });
 });
 
 test('hashes match the check value of CRC32C and the Java client', () => {

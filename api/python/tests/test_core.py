@@ -2,12 +2,16 @@
 
 import asyncio
 import itertools
+import json
 import pickle
 import random
 import time
 import unittest
+from datetime import UTC, datetime
+from pathlib import Path
 
 import weirlog
+from weirlog._base import parse_addresses
 from weirlog._failure import Failure, of_problem
 from weirlog._lane import Lane
 from weirlog._login import Scram
@@ -45,9 +49,23 @@ class ValuesTest(unittest.TestCase):
         self.assertIsInstance(error, weirlog.UnavailableError)
         self.assertEqual(("REASON_9999", "new", {"a": "b"}), (error.reason, error.message, error.metadata))
 
-    def test_bad_options_are_refused_before_any_connection(self):
-        for address in ("", [], "host", "http://host:1", "host:0", "host:70000"):
+    def test_addresses_are_those_that_all_libraries_take(self):
+        table = json.loads((Path(__file__).parents[2] / "conformance/addresses.json").read_text())
+        for text, addresses in table["accepted"].items():
+            self.assertEqual(addresses, parse_addresses(text))
+            self.assertEqual([*addresses, "z:9"], parse_addresses([text, "z:9"]))
+        for address in ([], *table["refused"]):
             self.assertRaisesRegex(ValueError, "host:port", weirlog.Client, address)
+
+    def test_a_timestamp_is_a_datetime_or_milliseconds(self):
+        for timestamp in (datetime(2023, 11, 14, 22, 13, 20, 123_000, UTC), 1_700_000_000_123):
+            self.assertEqual(1_700_000_000_123, encode("v", time=timestamp).timestamp.ToMilliseconds())
+        for timestamp in (1_700_000_000.5, "2023-11-14", True):
+            self.assertRaisesRegex(TypeError, "milliseconds", encode, "v", time=timestamp)
+        for timestamp in (-1, 1_700_000_000_123_000_000):
+            self.assertRaisesRegex(ValueError, str(timestamp), encode, "v", time=timestamp)
+
+    def test_bad_options_are_refused_before_any_connection(self):
         self.assertRaisesRegex(ValueError, "password", weirlog.Client, user="ann")
         self.assertRaisesRegex(weirlog.TlsError, "PEM", weirlog.Client, tls=weirlog.Tls(__file__))
         self.assertRaisesRegex(ValueError, "compression", weirlog.Client().producer, compression="zip")

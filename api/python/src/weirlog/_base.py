@@ -1,6 +1,7 @@
 """Base classes and options shared by the blocking and asyncio interfaces."""
 
 import contextlib
+import re
 import signal
 from collections.abc import Callable, Sequence
 from typing import TypedDict
@@ -24,6 +25,19 @@ class ProducerOptions(TypedDict, total=False):
     delivery_timeout: float
 
 
+def parse_addresses(addresses: str | Sequence[str]) -> list[str]:
+    """Returns each address as host:port. A string may list several, and the port defaults to 7171."""
+    entries = (addresses if isinstance(addresses, str) else ",".join(addresses)).split(",")
+    parsed = []
+    for address in [entry.strip() for entry in entries if entry.strip()] or [""]:
+        # A number alone is a port without its host.
+        parts = re.fullmatch(r"(?!\d+$)([\w.-]+|\[[\w:.%]+\])(?::(\d{1,5}))?", address)
+        if not parts or not 0 < int(port := parts[2] or "7171") < 65536:
+            raise ValueError(f"an address must be host:port, such as 127.0.0.1:7171, not {address!r}")
+        parsed.append(f"{parts[1]}:{port}")
+    return parsed
+
+
 class BaseClient:
     """The part of the blocking and the asyncio client that never waits."""
 
@@ -45,8 +59,7 @@ class BaseClient:
         """Connects at the first use. One address is enough. `timeout` limits a call with its retries, in seconds."""
         check_fork()
         check_positive(timeout=timeout)
-        if isinstance(addresses, str):
-            addresses = [address.strip() for address in addresses.split(",")]
+        addresses = parse_addresses(addresses)
         login, transport = Login(token, user, password), Transport(tls, proxy, client_id)
         cluster = Cluster(
             addresses, transport, login, timeout, bootstrap_only=bootstrap_only, same_cluster=same_cluster

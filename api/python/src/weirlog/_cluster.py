@@ -6,7 +6,6 @@ a tunnel. Each connection is therefore verified before its first call, and each 
 
 import asyncio
 import random
-import re
 from collections.abc import Awaitable, Callable, Sequence
 from math import inf
 from time import monotonic
@@ -58,10 +57,6 @@ class Cluster:
         bootstrap_only: bool,
         same_cluster: bool,
     ) -> None:
-        for address in addresses or [""]:
-            parts = re.fullmatch(r"(?:[\w.-]+|\[[\w:.%]+\]):(\d{1,5})", address)
-            if not parts or not 0 < int(parts[1]) < 65536:
-                raise ValueError(f"an address must be host:port, such as 127.0.0.1:7171, not {address!r}")
         self.client_id = transport.client_id
         self.transport = transport
         self.bootstrap_only = bootstrap_only

@@ -13,9 +13,12 @@ from ._proto import common_pb2, consumer_pb2
 Data = bytes | bytearray | memoryview | str | None
 Headers = Mapping[str, Data] | Iterable[tuple[str, Data]]
 Position = Literal["earliest", "latest"] | int | datetime
+# A number counts milliseconds since 1970.
+Timestamp = datetime | int | None
 Compression = Literal["gzip", "snappy", "lz4", "zstd"]
 
 _EPOCH = datetime.fromtimestamp(0, UTC)
+_MILLIS_MAX = 253_402_300_799_999
 
 
 @dataclass(frozen=True, slots=True)
@@ -26,7 +29,7 @@ class NewRecord:
     _: KW_ONLY
     key: Data = None
     headers: Headers = ()
-    timestamp: datetime | None = None
+    timestamp: Timestamp = None
 
 
 class Record(NamedTuple):
@@ -75,12 +78,19 @@ def to_bytes(data: Data) -> bytes | None:
     raise TypeError(f"keys and values must be bytes, str or None, not {type(data).__name__}: serialize it first")
 
 
-def _millis(time: datetime) -> int:
+def _millis(time: datetime | int) -> int:
     """A naive time is local, as everywhere in the standard library."""
-    return (time.astimezone(UTC) - _EPOCH) // timedelta(milliseconds=1)
+    if hasattr(time, "astimezone"):
+        return (time.astimezone(UTC) - _EPOCH) // timedelta(milliseconds=1)
+    # A float is most likely the seconds of time.time().
+    if isinstance(time, bool) or not isinstance(time, int):
+        raise TypeError(f"a timestamp is a datetime or whole milliseconds since 1970, not {time!r}")
+    if not 0 <= time <= _MILLIS_MAX:
+        raise ValueError(f"a timestamp counts milliseconds from 1970 to the year 9999, not {time}")
+    return time
 
 
-def encode(value: Data, key: Data = None, headers: Headers = (), time: datetime | None = None) -> common_pb2.Record:
+def encode(value: Data, key: Data = None, headers: Headers = (), time: Timestamp = None) -> common_pb2.Record:
     record = common_pb2.Record(key=to_bytes(key), value=to_bytes(value))
     if headers:
         for name, data in headers.items() if isinstance(headers, Mapping) else headers:

@@ -4,10 +4,9 @@ A message object for each record would be copied into the request, and measured 
 """
 
 import functools
-from datetime import datetime
 
 from ._proto import common_pb2, producer_pb2
-from ._records import Data, Headers, encode, to_bytes
+from ._records import Data, Headers, Timestamp, encode, to_bytes
 
 _ENTRY = common_pb2.RecordList.RECORDS_FIELD_NUMBER
 _KEY = common_pb2.Record.KEY_FIELD_NUMBER
@@ -37,7 +36,7 @@ def entry_of(record: common_pb2.Record) -> bytes:
     return _prefix(_ENTRY, len(body)) + body
 
 
-def entry(value: Data, key: bytes | None = None, headers: Headers = (), time: datetime | None = None) -> bytes:
+def entry(value: Data, key: bytes | None = None, headers: Headers = (), time: Timestamp = None) -> bytes:
     """Returns one entry of a RecordList."""
     data = value if type(value) is bytes else to_bytes(value)
     if headers or time is not None or data is None:

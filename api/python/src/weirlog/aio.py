@@ -4,7 +4,6 @@ import asyncio
 import functools
 import inspect
 from collections.abc import Awaitable, Callable, Sequence
-from datetime import datetime
 from time import monotonic
 from typing import Concatenate, ParamSpec, Self, Unpack
 
@@ -18,7 +17,7 @@ from ._consumer import ConsumerCore
 from ._delivery import Delivery, TracedSend
 from ._producer import ProducerCore
 from ._queues import Job
-from ._records import Data, Headers, encode, to_bytes
+from ._records import Data, Headers, Timestamp, encode, to_bytes
 from ._runtime import T, Work, waking_for_signals
 from ._serialize import entry
 from ._session import Session
@@ -57,7 +56,7 @@ class Producer:
         key: Data = None,
         headers: Headers = (),
         partition: int | None = None,
-        timestamp: datetime | None = None,
+        timestamp: Timestamp = None,
     ) -> Delivery:
         """Buffers a record; await the Delivery for its result. A cancelled `send` has buffered nothing."""
         if key is not None:

@@ -4,18 +4,22 @@ import io.grpc.netty.NettyChannelBuilder;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
+import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
 /// A broker's address, written `host:port` or `[ipv6]:port`. The port defaults to 7171.
 record Address(String host, int port) {
     private static final int DEFAULT_PORT = 7171;
+    /// A port alone would be taken for a host in the network 0.0.0.0/8.
+    private static final Pattern PORT_ALONE = Pattern.compile("[1-9]\\d{0,4}");
     private static final Pattern FORM =
             Pattern.compile("(\\[(?<ipv6>[0-9a-fA-F:.]+(%\\w+)?)]|(?<host>[^:\\[\\]/\\s]+))(:(?<port>\\d{1,5}))?");
 
     static Optional<Address> tryParse(String text) {
         var matcher = FORM.matcher(text);
-        if (!matcher.matches()) {
+        if (!matcher.matches() || PORT_ALONE.matcher(text).matches()) {
             return Optional.empty();
         }
         var host = Optional.ofNullable(matcher.group("ipv6")).or(() -> Optional.ofNullable(matcher.group("host")));
@@ -30,6 +34,18 @@ record Address(String host, int port) {
         return tryParse(text)
                 .orElseThrow(() -> new IllegalArgumentException(
                         "\"" + text + "\" is no broker address: write host:port, such as 127.0.0.1:7171"));
+    }
+
+    /// Parses addresses that are separated by commas, and skips empty entries.
+    ///
+    /// @throws IllegalArgumentException if an address is malformed, or if there is none
+    static List<Address> parseList(String text) {
+        var entries = Arrays.stream(text.split(",", -1))
+                .map(String::strip)
+                .filter(entry -> !entry.isEmpty())
+                .toList();
+        return (entries.isEmpty() ? List.of("") : entries)
+                .stream().map(Address::parse).toList();
     }
 
     /// Returns a channel builder for this address. gRPC rejects nonstandard host names, such as Docker's with an

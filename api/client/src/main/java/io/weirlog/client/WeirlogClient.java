@@ -46,8 +46,8 @@ public final class WeirlogClient implements AutoCloseable {
         queues = new Queues(calls, admin);
     }
 
-    /// Creates a client with default settings. Each bootstrap address is `host:port`, and one reachable broker is
-    /// enough.
+    /// Creates a client with default settings. It takes addresses as [Builder#bootstrap(String...)] does, and one
+    /// reachable broker is enough.
     public static WeirlogClient connect(String... addresses) {
         return builder().bootstrap(addresses).build();
     }
@@ -256,18 +256,20 @@ public final class WeirlogClient implements AutoCloseable {
 
         private Builder() {}
 
-        /// Adds bootstrap brokers, each as `host:port`.
+        /// Adds bootstrap brokers, each as `host:port`, or as `host` for port 7171. A string may list several,
+        /// separated
+        /// by commas.
         ///
         /// @throws IllegalArgumentException if an address is malformed
         public Builder bootstrap(String... addresses) {
             return bootstrap(Arrays.asList(addresses));
         }
 
-        /// Adds bootstrap brokers, each as `host:port`.
+        /// Works like [#bootstrap(String...)].
         ///
         /// @throws IllegalArgumentException if an address is malformed
         public Builder bootstrap(Collection<String> addresses) {
-            addresses.forEach(address -> bootstrap.add(Address.parse(address)));
+            addresses.forEach(list -> bootstrap.addAll(Address.parseList(list)));
             return this;
         }
 

@@ -4,37 +4,36 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.gson.JsonElement;
+import com.google.gson.JsonParser;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
-import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 class OptionsTest {
-    @ParameterizedTest
-    @CsvSource({
-        "127.0.0.1:7171, 127.0.0.1, 7171",
-        "broker-1.example:80, broker-1.example, 80",
-        "localhost, localhost, 7171",
-        "[::1]:9000, ::1, 9000",
-        "[fe80::1%eth0], fe80::1%eth0, 7171"
-    })
-    void readsAddresses(String text, String host, int port) {
-        assertEquals(new Address(host, port), Address.parse(text));
-        assertEquals(Optional.of(new Address(host, port)), Address.tryParse(new Address(host, port).toString()));
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"", ":7171", "host:", "host:0", "host:65536", "host:port", "::1", "http://host:1", "a b:1"})
-    void refusesOtherAddresses(String text) {
-        var problem = assertThrows(IllegalArgumentException.class, () -> WeirlogClient.connect(text));
-        assertTrue(String.valueOf(problem.getMessage()).contains("\"" + text + "\""), problem::getMessage);
+    @Test
+    void takesTheAddressesThatAllLibrariesTake() throws IOException {
+        var table = JsonParser.parseString(Files.readString(Path.of("../conformance/addresses.json")))
+                .getAsJsonObject();
+        table.getAsJsonObject("accepted").asMap().forEach((text, addresses) -> {
+            assertEquals(
+                    addresses.getAsJsonArray().asList().stream()
+                            .map(JsonElement::getAsString)
+                            .toList(),
+                    Address.parseList(text).stream().map(Address::toString).toList());
+            WeirlogClient.connect(text).close();
+        });
+        table.getAsJsonArray("refused")
+                .forEach(text -> refused("host:port", () -> WeirlogClient.connect(text.getAsString())));
+        refused("\"b:x\"", () -> WeirlogClient.connect("a:1,b:x"));
+        assertEquals(new Address("fe80::1%eth0", 7171), Address.parse("[fe80::1%eth0]"));
     }
 
     private static void refused(String word, Executable what) {

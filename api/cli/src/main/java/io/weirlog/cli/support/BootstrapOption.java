@@ -4,8 +4,6 @@ import io.weirlog.client.TlsOptions;
 import io.weirlog.client.WeirlogClient;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Arrays;
-import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 import picocli.CommandLine.Mixin;
@@ -82,7 +80,7 @@ public final class BootstrapOption {
     private WeirlogClient.Builder builder() {
         var builder = WeirlogClient.builder().clientId("weirlog-cli").bootstrapOnly(bootstrapOnly);
         try {
-            builder.bootstrap(split(addresses));
+            builder.bootstrap(addresses);
         } catch (IllegalArgumentException malformed) {
             throw wrong("--bootstrap-server: " + malformed.getMessage(), malformed);
         }
@@ -110,12 +108,5 @@ public final class BootstrapOption {
 
     private ParameterException wrong(String message, IllegalArgumentException cause) {
         return new ParameterException(command.commandLine(), message, cause);
-    }
-
-    private static List<String> split(String addresses) {
-        return Arrays.stream(addresses.split(",", -1))
-                .map(String::strip)
-                .filter(address -> !address.isEmpty())
-                .toList();
     }
 }
