@@ -52,6 +52,7 @@ record Address(String host, int port) {
     /// underscore, so those are resolved here for each new channel. An unresolvable name gives an unreachable
     /// channel.
     NettyChannelBuilder channel() {
+        GrpcProviders.registerMissing();
         try {
             return NettyChannelBuilder.forAddress(host, port);
         } catch (IllegalArgumentException odd) {
