@@ -13,11 +13,17 @@ spec:
       {{- include "weirlog.selector" . | nindent 6 }}
   policyTypes: [Ingress]
   ingress:
-    # Nodes among themselves.
+    # Nodes among themselves. Commands in their pods use the ports for clients.
     - ports:
         - {port: internal, protocol: TCP}
         - {port: raft, protocol: TCP}
         - {port: {{ .Values.listeners.client.port }}, protocol: TCP}
+        {{- if $kafka.enabled }}
+        - {port: {{ $kafka.port }}, protocol: TCP}
+        {{- end }}
+        {{- if $schemas.enabled }}
+        - {port: {{ $schemas.port }}, protocol: TCP}
+        {{- end }}
       from:
         - podSelector:
             matchLabels:

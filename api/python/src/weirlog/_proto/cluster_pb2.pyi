@@ -93,18 +93,20 @@ class ArchiveRange(_message.Message):
     def __init__(self, start_offset: _Optional[int] = ..., end_offset: _Optional[int] = ...) -> None: ...
 
 class Broker(_message.Message):
-    __slots__ = ["address", "broker_epoch", "broker_id", "console_url", "cordoned", "draining", "feature_level_max", "feature_level_min", "fenced", "internal_address", "led_partitions", "rack", "replicas", "version"]
+    __slots__ = ["address", "broker_epoch", "broker_id", "console_url", "cordoned", "draining", "error", "feature_level_max", "feature_level_min", "fenced", "internal_address", "led_partitions", "listeners", "rack", "replicas", "version"]
     ADDRESS_FIELD_NUMBER: _ClassVar[int]
     BROKER_EPOCH_FIELD_NUMBER: _ClassVar[int]
     BROKER_ID_FIELD_NUMBER: _ClassVar[int]
     CONSOLE_URL_FIELD_NUMBER: _ClassVar[int]
     CORDONED_FIELD_NUMBER: _ClassVar[int]
     DRAINING_FIELD_NUMBER: _ClassVar[int]
+    ERROR_FIELD_NUMBER: _ClassVar[int]
     FEATURE_LEVEL_MAX_FIELD_NUMBER: _ClassVar[int]
     FEATURE_LEVEL_MIN_FIELD_NUMBER: _ClassVar[int]
     FENCED_FIELD_NUMBER: _ClassVar[int]
     INTERNAL_ADDRESS_FIELD_NUMBER: _ClassVar[int]
     LED_PARTITIONS_FIELD_NUMBER: _ClassVar[int]
+    LISTENERS_FIELD_NUMBER: _ClassVar[int]
     RACK_FIELD_NUMBER: _ClassVar[int]
     REPLICAS_FIELD_NUMBER: _ClassVar[int]
     VERSION_FIELD_NUMBER: _ClassVar[int]
@@ -114,15 +116,17 @@ class Broker(_message.Message):
     console_url: str
     cordoned: bool
     draining: bool
+    error: str
     feature_level_max: int
     feature_level_min: int
     fenced: bool
     internal_address: str
     led_partitions: int
+    listeners: _containers.RepeatedCompositeFieldContainer[BrokerListener]
     rack: str
     replicas: int
     version: str
-    def __init__(self, broker_id: _Optional[int] = ..., address: _Optional[str] = ..., rack: _Optional[str] = ..., console_url: _Optional[str] = ..., fenced: bool = ..., draining: bool = ..., broker_epoch: _Optional[int] = ..., internal_address: _Optional[str] = ..., led_partitions: _Optional[int] = ..., replicas: _Optional[int] = ..., feature_level_min: _Optional[int] = ..., feature_level_max: _Optional[int] = ..., version: _Optional[str] = ..., cordoned: bool = ...) -> None: ...
+    def __init__(self, broker_id: _Optional[int] = ..., address: _Optional[str] = ..., rack: _Optional[str] = ..., console_url: _Optional[str] = ..., fenced: bool = ..., draining: bool = ..., broker_epoch: _Optional[int] = ..., internal_address: _Optional[str] = ..., led_partitions: _Optional[int] = ..., replicas: _Optional[int] = ..., feature_level_min: _Optional[int] = ..., feature_level_max: _Optional[int] = ..., version: _Optional[str] = ..., cordoned: bool = ..., listeners: _Optional[_Iterable[_Union[BrokerListener, _Mapping]]] = ..., error: _Optional[str] = ...) -> None: ...
 
 class BrokerArchiveStatus(_message.Message):
     __slots__ = ["at_risk_delayed_jobs", "at_risk_records", "broker_id", "cache_bytes", "checkpoint_age", "checkpoint_overdue", "download_problem", "download_records", "folder_taken", "led_delay_partitions", "led_partitions", "longer_keep", "problem", "problem_time", "url"]
@@ -157,6 +161,18 @@ class BrokerArchiveStatus(_message.Message):
     problem_time: _timestamp_pb2.Timestamp
     url: str
     def __init__(self, broker_id: _Optional[int] = ..., url: _Optional[str] = ..., problem: _Optional[str] = ..., problem_time: _Optional[_Union[_timestamp_pb2.Timestamp, _Mapping]] = ..., folder_taken: bool = ..., longer_keep: _Optional[_Union[_duration_pb2.Duration, _Mapping]] = ..., checkpoint_age: _Optional[_Union[_duration_pb2.Duration, _Mapping]] = ..., checkpoint_overdue: bool = ..., cache_bytes: _Optional[int] = ..., led_partitions: _Optional[int] = ..., at_risk_records: _Optional[int] = ..., download_records: _Optional[int] = ..., download_problem: _Optional[str] = ..., led_delay_partitions: _Optional[int] = ..., at_risk_delayed_jobs: _Optional[int] = ...) -> None: ...
+
+class BrokerListener(_message.Message):
+    __slots__ = ["address", "name", "own_tls", "tls"]
+    ADDRESS_FIELD_NUMBER: _ClassVar[int]
+    NAME_FIELD_NUMBER: _ClassVar[int]
+    OWN_TLS_FIELD_NUMBER: _ClassVar[int]
+    TLS_FIELD_NUMBER: _ClassVar[int]
+    address: str
+    name: str
+    own_tls: bool
+    tls: bool
+    def __init__(self, name: _Optional[str] = ..., address: _Optional[str] = ..., tls: bool = ..., own_tls: bool = ...) -> None: ...
 
 class BrokerScrub(_message.Message):
     __slots__ = ["broker_id", "damage", "damage_total", "read_bytes", "replicas_left", "unread_partitions"]

@@ -14,6 +14,8 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLSession;
+import javax.net.ssl.SSLSocket;
 import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
 
@@ -151,7 +153,11 @@ final class PeerTrust extends X509ExtendedTrustManager {
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String authType, @Nullable Socket socket)
             throws CertificateException {
-        check(chain, null, by -> by.checkServerTrusted(chain, authType, socket));
+        SSLSession session = socket instanceof SSLSocket secure ? secure.getHandshakeSession() : null;
+        check(
+                chain,
+                session == null ? null : session.getPeerHost(),
+                by -> by.checkServerTrusted(chain, authType, socket));
     }
 
     @Override

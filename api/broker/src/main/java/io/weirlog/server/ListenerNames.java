@@ -8,6 +8,8 @@ public final class ListenerNames {
     public static final String KAFKA = "kafka";
     /// The second Kafka port, if the broker has one.
     public static final String KAFKA_EXTERNAL = "kafka-external";
+    /// The schema registry's REST port. Brokers report it, but do not register it.
+    public static final String SCHEMAS = "schemas";
     /// The port for other nodes.
     public static final String INTERNAL = "internal";
 

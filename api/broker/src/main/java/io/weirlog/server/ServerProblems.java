@@ -180,12 +180,14 @@ public final class ServerProblems {
     }
 
     /// Returns the error for an unclean election that is refused until all unfenced replicas report their log ends.
-    public static Problem silentReplicas(List<BrokerId> silent) {
+    ///
+    /// @param contacts ends the message with the brokers' addresses and last errors
+    public static Problem silentReplicas(List<BrokerId> silent, String contacts) {
         return unavailable(
                 ErrorReason.ERROR_REASON_NO_LEADER,
                 "no leader was elected: of the unfenced brokers, " + silent
                         + " did not report their log end offsets, and may have the most complete one: try again,"
-                        + " or stop them");
+                        + " or stop them" + contacts);
     }
 
     /// @param message must not contain file names or operating system errors, which belong in the broker's log

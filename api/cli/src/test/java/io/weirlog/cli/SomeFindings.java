@@ -30,6 +30,7 @@ import io.weirlog.server.explain.ThrottleFinding;
 import io.weirlog.server.explain.TransactionFinding;
 import io.weirlog.server.metrics.SlowestAppends;
 import io.weirlog.server.partition.RefusedAppends;
+import io.weirlog.server.peer.Contact;
 import io.weirlog.server.status.Vitals;
 import io.weirlog.v1.ArchiveLoss;
 import io.weirlog.v1.ArchiveRange;
@@ -47,6 +48,7 @@ import java.util.stream.Stream;
 /// All that can be found, once at least.
 final class SomeFindings {
     private static final BrokerId BROKER = new BrokerId(3);
+    private static final List<Contact> CONTACTS = List.of(new Contact(BROKER, "node-1:7172", "Connection refused"));
     private static final Duration TIME = Duration.ofSeconds(90);
 
     private SomeFindings() {}
@@ -72,11 +74,11 @@ final class SomeFindings {
     private static Stream<Finding> cluster(String topic, PartitionName partition) {
         var room = new Vitals.Room("/data", 1, 100, 2, Map.of(topic, 9L), 0);
         return Stream.of(
-                new ClusterFinding.NoActiveController(),
+                new ClusterFinding.NoActiveController(CONTACTS),
                 new RecoveryFinding(Optional.empty(), List.of(BROKER), 1, Optional.empty()),
-                new ClusterFinding.SilentControllers(List.of(1), 3),
-                new ClusterFinding.OutOfService(BROKER, Optional.empty(), 5),
-                new ClusterFinding.Silent(BROKER),
+                new ClusterFinding.SilentControllers(List.of(1), 3, CONTACTS),
+                new ClusterFinding.OutOfService(BROKER, Optional.empty(), 5, CONTACTS),
+                new ClusterFinding.Silent(BROKER, CONTACTS),
                 new ClusterFinding.LinkLate(new BrokerId(7), BROKER, "node-1:7172", true, 9_000, "Connection refused"),
                 new ClusterFinding.Demoted(BROKER),
                 new ArchiveFinding.StoreFails(BROKER, "the bucket does not exist", Optional.empty()),
@@ -108,7 +110,7 @@ final class SomeFindings {
                 new ClusterFinding.PlaintextAccepted(Map.of(TlsMode.ALLOW, List.of(BROKER)), Map.of("kafka", 2)),
                 new ClusterFinding.VersionsDiffer(Map.of("1", List.of(BROKER), "2", List.of(BROKER))),
                 new ClusterFinding.Needed(BROKER, List.of(partition), List.of()),
-                new ClusterFinding.VoteNeeded(BROKER, List.of(1)));
+                new ClusterFinding.VoteNeeded(BROKER, List.of(1), CONTACTS));
     }
 
     private static Stream<Finding> partitions(PartitionName partition, String name) {
@@ -122,7 +124,8 @@ final class SomeFindings {
                         new ReplicaDamage(
                                 List.of(OffsetRange.of(2, 9)), List.of(OffsetRange.of(4, 6)), List.of(BROKER))),
                 new PartitionFinding.TooFewInSync(partition, Optional.empty(), 1, 2),
-                new PartitionFinding.OutOfSync(partition, BROKER, false, Optional.empty(), new ReplicaTrouble.Silent()),
+                new PartitionFinding.OutOfSync(
+                        partition, BROKER, false, Optional.empty(), new ReplicaTrouble.Silent(CONTACTS)),
                 new PartitionFinding.ReadersHeldBack(partition, Optional.empty(), 5, Optional.of(name), 99, since),
                 new PartitionFinding.ReadersHeldBack(partition, Optional.empty(), 5, Optional.empty(), 99, since),
                 new PartitionFinding.AppendsRefused(

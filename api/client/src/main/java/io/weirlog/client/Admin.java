@@ -6,6 +6,7 @@ import io.weirlog.common.TopicId;
 import io.weirlog.v1.AdminServiceGrpc;
 import io.weirlog.v1.AlterTopicRequest;
 import io.weirlog.v1.AlterTopicResponse;
+import io.weirlog.v1.Broker;
 import io.weirlog.v1.CheckHealthRequest;
 import io.weirlog.v1.CheckStopRequest;
 import io.weirlog.v1.ClusterServiceGrpc;
@@ -265,6 +266,14 @@ public final class Admin {
         var request = DescribeClusterRequest.newBuilder().setWithVersions(true).build();
         var answer = calls.call(ClusterServiceGrpc.getDescribeClusterMethod(), request, timeout);
         return Nodes.of(answer, this::versionAt);
+    }
+
+    /// Returns the brokers with all their addresses for clients, and the last error of each that does not respond.
+    /// Takes two seconds if a node does not respond.
+    public List<Broker> describeBrokers() {
+        var request = DescribeClusterRequest.newBuilder().setWithVersions(true).build();
+        return calls.call(ClusterServiceGrpc.getDescribeClusterMethod(), request, timeout)
+                .getBrokersList();
     }
 
     private Optional<String> versionAt(Address broker) {

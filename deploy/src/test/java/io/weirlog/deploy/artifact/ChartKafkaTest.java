@@ -118,6 +118,13 @@ class ChartKafkaTest {
         var ports = new TreeSet<String>();
         Documents.objects(forClients, "ports").forEach(port -> ports.add(Documents.string(port, "port")));
         assertEquals(Set.of("7171", "9092", "9094"), ports);
+        // The production checklist connects from a broker's pod to the others.
+        var forNodes = Documents.objects(policy, "spec.ingress").getFirst();
+        assertEquals(
+                List.of("internal", "raft", "7171", "9092"),
+                Documents.objects(forNodes, "ports").stream()
+                        .map(port -> Documents.string(port, "port"))
+                        .toList());
     }
 
     @Test

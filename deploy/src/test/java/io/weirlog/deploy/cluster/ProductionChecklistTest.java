@@ -35,7 +35,7 @@ class ProductionChecklistTest {
     private Path folder;
 
     @Test
-    void aSmallNodeWithTheDefaultsFailsEveryCheck() throws Exception {
+    void aSmallNodeWithTheDefaultsFailsTheChecksOfItsDefaults() throws Exception {
         var fewFiles = List.of("sh", "-c", "ulimit -n 4000 && exec \"$@\"", "sh");
         try (var servers = new ServerProcesses(folder, 1, this::host, _ -> fewFiles, List.of())) {
             servers.startAll();
@@ -83,13 +83,13 @@ class ProductionChecklistTest {
             run("user add ann --password-file " + password).success();
             run("acl add ann --operation describe:cluster").success();
             connection = anonymous + " --login ann --login-password-file " + password;
-            awaitUnmet(Map.of("unknown", "racks replicas min.insync.replicas logins tls backup"));
+            awaitUnmet(Map.of("unknown", "racks replicas min.insync.replicas logins tls backup settings secrets"));
             assertFalse(run(CHECK).output().contains("orders"));
 
             connection = admin;
             run("topic alter orders -c min.insync.replicas=2").success();
             servers.run(3).killWithChildren();
-            awaitUnmet(Map.of("unknown", "voters logins tls heap open-files backup"));
+            awaitUnmet(Map.of("unknown", "voters logins tls heap open-files backup settings secrets addresses"));
         }
     }
 

@@ -11,6 +11,7 @@ import io.weirlog.server.ListenerNames;
 import io.weirlog.server.LogRateLimiter;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -110,6 +111,14 @@ public final class BrokerFanOut {
             }
             return new Answers<>(given, silent);
         });
+    }
+
+    /// Returns the addresses and last errors of these brokers, for a message about their silence.
+    public List<Contact> contacts(MetadataImage image, Collection<BrokerId> brokers) {
+        return brokers.stream()
+                .flatMap(id -> image.broker(id).map(broker -> broker.endpoints().get(ListenerNames.INTERNAL)).stream()
+                        .map(address -> connections.contact(id, address)))
+                .toList();
     }
 
     private sealed interface Answer<T> {

@@ -24,7 +24,9 @@ import io.weirlog.metadata.image.Endpoint;
 import io.weirlog.scheduler.Scheduler;
 import io.weirlog.server.ListenerNames;
 import io.weirlog.server.request.ServiceBuilder;
+import io.weirlog.tls.TlsFailure;
 import java.net.ConnectException;
+import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -199,7 +201,8 @@ public final class BrokerLinks implements MetadataListener, AutoCloseable {
         }
     }
 
-    static String describe(Throwable failure) {
+    /// Says in a few words why a connection or a call has failed.
+    public static String describe(Throwable failure) {
         if (Status.fromThrowable(failure).getCode() == Status.Code.DEADLINE_EXCEEDED) {
             return "no answer within " + PROBE_MAX.toSeconds() + " s";
         }
@@ -208,7 +211,13 @@ public final class BrokerLinks implements MetadataListener, AutoCloseable {
             // The system's own message is in the language of the locale.
             return REFUSED;
         }
-        return Ascii.truncate(Objects.toString(cause.getMessage(), cause.toString()), ERROR_CHARS_MAX, "...");
+        if (cause instanceof UnknownHostException) {
+            return "no host of that name is known";
+        }
+        var message = TlsFailure.of(failure)
+                .map(TlsFailure::message)
+                .orElseGet(() -> Objects.toString(cause.getMessage(), cause.toString()));
+        return Ascii.truncate(message, ERROR_CHARS_MAX, "...");
     }
 
     /// Returns the part of a heartbeat that is about links; empty while they are not measured.

@@ -43,6 +43,7 @@ public final class NodeConnections implements AutoCloseable {
     private final NodeTls tls;
     private final Executor executor;
     private final Map<Endpoint, ManagedChannel> channels = new ConcurrentHashMap<>();
+    private final Map<Endpoint, CallErrors> errors = new ConcurrentHashMap<>();
     private final PendingCalls pending = new PendingCalls();
     private volatile Supplier<MetadataImage> metadata = () -> MetadataImage.EMPTY;
     private volatile Set<BrokerId> givenUp = Set.of();
@@ -149,6 +150,8 @@ public final class NodeConnections implements AutoCloseable {
     }
 
     private ManagedChannel open(Endpoint node) {
+        var calls = new CallErrors(node, () -> connectAnew(node));
+        errors.put(node, calls);
         return tls.channel(node)
                 .userAgent("weirlog-node")
                 .executor(executor)
@@ -158,8 +161,14 @@ public final class NodeConnections implements AutoCloseable {
                 .keepAliveTimeout(KEEP_ALIVE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                 // Whether a call may be repeated is decided by its caller.
                 .disableRetry()
-                .intercept(new IdleRaceRetry(), new MisdirectedCalls(() -> connectAnew(node)))
+                .intercept(new IdleRaceRetry(), calls)
                 .build();
+    }
+
+    /// Returns the node's address with the last error of the calls to it.
+    public Contact contact(BrokerId node, Endpoint address) {
+        var error = Optional.ofNullable(errors.get(address)).flatMap(CallErrors::last);
+        return new Contact(node, address.toString(), error.orElse("no call has failed"));
     }
 
     /// Drops a connection that leads to the wrong node, so that the next call resolves the name again.

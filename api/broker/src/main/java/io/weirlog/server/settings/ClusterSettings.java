@@ -11,8 +11,10 @@ import io.weirlog.internal.v1.NodeSettingsServiceGrpc;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.image.BrokerImage;
 import io.weirlog.metadata.image.ControllerImage;
+import io.weirlog.metadata.image.Endpoint;
 import io.weirlog.server.ListenerNames;
 import io.weirlog.server.ServerProblems;
+import io.weirlog.server.peer.Contact;
 import io.weirlog.server.peer.NodeConnections;
 import io.weirlog.server.peer.NodeIdentity;
 import io.weirlog.server.request.ProblemException;
@@ -55,7 +57,7 @@ public final class ClusterSettings {
         } catch (StatusRuntimeException e) {
             var why = e.getStatus().getCode() == Status.Code.UNIMPLEMENTED
                     ? " runs a version that does not report its settings"
-                    : " does not answer";
+                    : " does not answer" + Contact.suffix(List.of(connections.contact(node, address(image, node))));
             throw new ProblemException(ServerProblems.unknownBroker(node.value()).toBuilder()
                     .setMessage("node " + node + why)
                     .build());
@@ -101,13 +103,17 @@ public final class ClusterSettings {
     }
 
     private NodeSettingsServiceGrpc.NodeSettingsServiceBlockingStub service(MetadataImage image, BrokerId node) {
-        var address = image.broker(node)
+        var address = address(image, node);
+        connections.retryNow(address);
+        return NodeSettingsServiceGrpc.newBlockingStub(connections.toBroker(node, address))
+                .withDeadlineAfter(ANSWER_MILLIS_MAX, TimeUnit.MILLISECONDS);
+    }
+
+    private static Endpoint address(MetadataImage image, BrokerId node) {
+        return image.broker(node)
                 .map(BrokerImage::endpoints)
                 .or(() -> image.controller(node).map(ControllerImage::endpoints))
                 .map(endpoints -> endpoints.get(ListenerNames.INTERNAL))
                 .orElseThrow(() -> new ProblemException(ServerProblems.unknownBroker(node.value())));
-        connections.retryNow(address);
-        return NodeSettingsServiceGrpc.newBlockingStub(connections.toBroker(node, address))
-                .withDeadlineAfter(ANSWER_MILLIS_MAX, TimeUnit.MILLISECONDS);
     }
 }

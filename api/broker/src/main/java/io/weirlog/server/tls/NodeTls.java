@@ -26,6 +26,7 @@ import io.weirlog.server.network.InboundRequestLimiter;
 import io.weirlog.tls.TlsContext;
 import io.weirlog.tls.TlsFileException;
 import io.weirlog.tls.TlsKeys;
+import java.security.cert.X509Certificate;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
@@ -241,6 +242,11 @@ public final class NodeTls implements AutoCloseable {
     /// Returns whether a listener switches off the node's TLS.
     public boolean hasPlaintextListener() {
         return plaintextListener;
+    }
+
+    /// Returns the authorities that the node trusts now; none if TLS is off.
+    public List<X509Certificate> authorities() {
+        return active.map(tls -> tls.keys().current().authorities()).orElse(List.of());
     }
 
     public TlsMode mode() {

@@ -6,6 +6,7 @@ import io.grpc.Status;
 import io.netty.channel.ConnectTimeoutException;
 import java.net.ConnectException;
 import java.net.NoRouteToHostException;
+import java.net.UnknownHostException;
 import org.junit.jupiter.api.Test;
 
 class BrokerLinksTest {
@@ -18,5 +19,10 @@ class BrokerLinksTest {
         assertEquals("Connection refused", describe(new ConnectException("Verbindungsaufbau abgelehnt")));
         assertEquals("connection timed out", describe(new ConnectTimeoutException("connection timed out")));
         assertEquals("No route to host", describe(new NoRouteToHostException("No route to host")));
+    }
+
+    @Test
+    void anUnknownHostIsSaidInWords() {
+        assertEquals("no host of that name is known", describe(new UnknownHostException("node-3")));
     }
 }

@@ -80,6 +80,31 @@ class NodeConnectionsTest {
         }
     }
 
+    @Test
+    void theLastErrorIsKeptUntilACallSucceeds() throws Exception {
+        int port = FreePorts.next();
+        var address = new Endpoint("127.0.0.1", port);
+        var question = DescribeBrokerRequest.getDefaultInstance();
+        try (var connections = new NodeConnections(NodeTls.off(new SimpleMeterRegistry()), Runnable::run)) {
+            var stub = BrokerServiceGrpc.newBlockingStub(connections.channel(address));
+            var refused = assertThrows(StatusRuntimeException.class, () -> stub.describeBroker(question));
+            assertEquals("UNAVAILABLE: " + address + ": Connection refused", refused.getMessage());
+            var waiting = connections.brokerService(BROKER, address, Duration.ofMillis(10));
+            assertThrows(StatusRuntimeException.class, () -> waiting.describeBroker(question));
+            assertEquals(
+                    "Connection refused", connections.contact(BROKER, address).outcome());
+            var server = serve(new Answering(), port);
+            try {
+                var _ = connections.brokerService(BROKER, address, WAIT).describeBroker(question);
+                assertEquals(
+                        "no call has failed",
+                        connections.contact(BROKER, address).outcome());
+            } finally {
+                server.shutdownNow().awaitTermination();
+            }
+        }
+    }
+
     /// A call that need not wait for it either. gRPC alone lets the first one fail like the last.
     @Test
     void aNodeThatIsBackAnswersTheFirstCall() throws Exception {

@@ -20,7 +20,10 @@ import picocli.CommandLine.Option;
         description = "List the cluster's problems. Exits with 1 if there are any.",
         exitCodeList = {"0:healthy", "1:problems found, or no broker reachable", "2:invalid usage"})
 final class ClusterHealthCommand extends ClientCommand {
-    @Option(names = "--production", description = "Also run the production checklist; every check must pass.")
+    @Option(
+            names = "--production",
+            description =
+                    "Also run the production checklist, which connects to each advertised address; every check must pass.")
     private boolean production;
 
     @Override
@@ -32,7 +35,9 @@ final class ClusterHealthCommand extends ClientCommand {
                 health.notices().forEach(notice -> streams().err().println("notice: " + notice));
             }
             if (production) {
-                return printChecklist(health, client.admin().checkProduction());
+                var checks = new ArrayList<>(client.admin().checkProduction());
+                checks.add(AddressCheck.run(bootstrap, client.admin()));
+                return printChecklist(health, checks);
             }
             print(() -> text(problems), () -> json(health));
             return problems.isEmpty() ? ExitCode.OK : ExitCode.SOFTWARE;

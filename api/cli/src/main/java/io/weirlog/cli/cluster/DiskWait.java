@@ -1,6 +1,7 @@
 package io.weirlog.cli.cluster;
 
 import io.weirlog.cli.support.CommandFailed;
+import io.weirlog.cli.support.SilentBrokers;
 import io.weirlog.cli.support.Streams;
 import io.weirlog.client.DiskDescription;
 import io.weirlog.client.WeirlogClient;
@@ -52,13 +53,18 @@ final class DiskWait {
                 return true;
             }
             if (timeout.minusNanos(System.nanoTime() - beginNanos).isNegative()) {
-                throw new CommandFailed("not finished in time, and the broker continues: " + left.get());
+                throw new CommandFailed("not finished in time, and the broker continues: " + left.get()
+                        + contact(client, broker, disks));
             }
             if (System.nanoTime() - reportedNanos >= REPORT_NANOS) {
                 reportedNanos = System.nanoTime();
-                streams.report(left.get());
+                streams.report(left.get() + contact(client, broker, disks));
             }
         }
         return false;
+    }
+
+    private static String contact(WeirlogClient client, BrokerId broker, List<DiskDescription> disks) {
+        return disks.isEmpty() ? SilentBrokers.contacts(client, List.of(broker.value())) : "";
     }
 }

@@ -2,6 +2,7 @@ package io.weirlog.cli.support;
 
 import io.weirlog.client.TlsOptions;
 import io.weirlog.client.WeirlogClient;
+import io.weirlog.tls.TlsFiles;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
@@ -54,7 +55,7 @@ public final class BootstrapOption {
     @Mixin
     private final LoginOption login = new LoginOption(System.getenv());
 
-    /// The builder is cached because a password may come from a pipe, which can be read only once.
+    /// The builder is cached, so that later clients keep its timeout.
     private Optional<WeirlogClient.Builder> configured = Optional.empty();
 
     /// Returns a client for the cluster, without connecting yet.
@@ -67,9 +68,28 @@ public final class BootstrapOption {
         return client(builder -> builder.requestTimeout(requestTimeout));
     }
 
+    /// Returns a client that uses only this address. Thread-safe.
+    public synchronized WeirlogClient clientOnlyAt(String address, Duration requestTimeout) {
+        return builder(address)
+                .bootstrapOnly(true)
+                .requestTimeout(requestTimeout)
+                .build();
+    }
+
+    public boolean isBootstrapOnly() {
+        return bootstrapOnly;
+    }
+
+    /// Returns the TLS files of the clients; empty if they use plain text.
+    public Optional<TlsFiles> tlsFiles() {
+        return tlsAuthorities.map(authorities -> new TlsFiles(
+                tlsCertificate.flatMap(certificate -> tlsKey.map(key -> new TlsFiles.Own(certificate, key))),
+                authorities));
+    }
+
     private WeirlogClient client(UnaryOperator<WeirlogClient.Builder> adjusted) {
         try {
-            var builder = configured.orElseGet(this::builder);
+            var builder = configured.orElseGet(() -> builder(addresses));
             configured = Optional.of(builder);
             return adjusted.apply(builder).build();
         } catch (IllegalArgumentException unusable) {
@@ -77,10 +97,10 @@ public final class BootstrapOption {
         }
     }
 
-    private WeirlogClient.Builder builder() {
+    private WeirlogClient.Builder builder(String brokers) {
         var builder = WeirlogClient.builder().clientId("weirlog-cli").bootstrapOnly(bootstrapOnly);
         try {
-            builder.bootstrap(addresses);
+            builder.bootstrap(brokers);
         } catch (IllegalArgumentException malformed) {
             throw wrong("--bootstrap-server: " + malformed.getMessage(), malformed);
         }

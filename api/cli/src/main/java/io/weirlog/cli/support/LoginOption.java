@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import picocli.CommandLine.Option;
 
 /// The options that authenticate the caller. A password cannot be an argument, because other users of the machine can
@@ -41,6 +42,9 @@ public final class LoginOption {
             description = "The token itself, which other users may see in the process list; default WEIRLOG_TOKEN.")
     private Optional<String> token = Optional.empty();
 
+    /// The credentials are cached because a password may come from a prompt or a pipe, which can be read only once.
+    private Optional<Consumer<WeirlogClient.Builder>> credentials = Optional.empty();
+
     /// @param environment the variables that apply when an option is not given
     public LoginOption(Map<String, String> environment) {
         this.environment = environment;
@@ -50,28 +54,41 @@ public final class LoginOption {
     ///
     /// @throws IllegalArgumentException if the credentials cannot be used
     public void addTo(WeirlogClient.Builder client) {
-        if (tokenFile.isPresent()) {
-            addTokenFile(client, tokenFile.get());
-        } else if (token.isPresent()) {
-            client.token(token.get());
-        } else if (user.isPresent()) {
-            client.login(user.get(), password(user.get()));
-        } else if (variable("WEIRLOG_USER").isPresent()) {
-            var name = variable("WEIRLOG_USER").get();
-            client.login(name, password(name));
-        } else if (variable("WEIRLOG_TOKEN").isPresent()) {
-            // A secret that was made from a file ends with a line break.
-            client.token(variable("WEIRLOG_TOKEN").get().strip());
-        } else {
-            variable("WEIRLOG_TOKEN_FILE").ifPresent(file -> addTokenFile(client, Path.of(file)));
-        }
+        var login = credentials.orElseGet(this::credentials);
+        credentials = Optional.of(login);
+        login.accept(client);
     }
 
-    private static void addTokenFile(WeirlogClient.Builder client, Path file) {
-        client.token(read(file));
-        if (Files.isRegularFile(file)) { // A pipe can be read only once.
-            client.token(() -> read(file)); // Read the file again, since the token may be renewed.
+    private Consumer<WeirlogClient.Builder> credentials() {
+        if (tokenFile.isPresent()) {
+            return byTokenFile(tokenFile.get());
         }
+        if (token.isPresent()) {
+            return client -> client.token(token.orElseThrow());
+        }
+        var name = user.or(() -> variable("WEIRLOG_USER"));
+        if (name.isPresent()) {
+            var password = password(name.get());
+            return client -> client.login(name.get(), password.clone());
+        }
+        var text = variable("WEIRLOG_TOKEN");
+        if (text.isPresent()) {
+            // A secret that was made from a file ends with a line break.
+            return client -> client.token(text.get().strip());
+        }
+        return variable("WEIRLOG_TOKEN_FILE")
+                .map(file -> byTokenFile(Path.of(file)))
+                .orElse(_ -> {});
+    }
+
+    private static Consumer<WeirlogClient.Builder> byTokenFile(Path file) {
+        var first = read(file);
+        return client -> {
+            client.token(first);
+            if (Files.isRegularFile(file)) { // A pipe can be read only once.
+                client.token(() -> read(file)); // Read the file again, since the token may be renewed.
+            }
+        };
     }
 
     private Optional<String> variable(String name) {

@@ -6,8 +6,11 @@ import io.weirlog.cli.support.ClientCommand;
 import io.weirlog.cli.support.CommandFailed;
 import io.weirlog.cli.support.Json;
 import io.weirlog.cli.support.Quantities;
+import io.weirlog.cli.support.SilentBrokers;
 import io.weirlog.client.ScrubProgress;
 import io.weirlog.client.TopicScrub;
+import io.weirlog.client.WeirlogClient;
+import io.weirlog.common.BrokerId;
 import io.weirlog.server.config.Units;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,7 +45,7 @@ final class TopicScrubCommand extends ClientCommand {
     public Integer call() throws CommandFailed {
         try (var client = bootstrap.client()) {
             var result = awaitEnd(client.admin().scrub(name, partitions));
-            print(() -> text(result), () -> json(result));
+            print(() -> text(client, result), () -> json(result));
             return isSound(result) ? ExitCode.OK : ExitCode.SOFTWARE;
         }
     }
@@ -82,11 +85,15 @@ final class TopicScrubCommand extends ClientCommand {
                         .sum()) + " on " + Quantities.count(progress.brokers().size(), "broker");
     }
 
-    private static String text(ScrubProgress result) {
+    private static String text(WeirlogClient client, ScrubProgress result) {
         var lines = new ArrayList<String>();
         result.brokers().forEach(one -> lines.addAll(problems(one)));
         result.silentBrokers()
                 .forEach(broker -> lines.add("broker " + broker + ": no answer, so its replicas were not read"));
+        SilentBrokers.of(
+                        client,
+                        result.silentBrokers().stream().map(BrokerId::value).toList())
+                .forEach(contact -> lines.add("  " + contact));
         lines.add(read(result) + (lines.isEmpty() ? ": no damage" : ""));
         return String.join("\n", lines);
     }

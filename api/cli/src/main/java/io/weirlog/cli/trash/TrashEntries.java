@@ -7,6 +7,7 @@ import io.weirlog.cli.support.Columns;
 import io.weirlog.cli.support.CommandFailed;
 import io.weirlog.cli.support.Json;
 import io.weirlog.cli.support.Quantities;
+import io.weirlog.cli.support.SilentBrokers;
 import io.weirlog.client.WeirlogClient;
 import io.weirlog.client.WeirlogException;
 import io.weirlog.server.ProtoTimes;
@@ -67,10 +68,11 @@ final class TrashEntries {
     }
 
     /// Returns a warning if the list may lack records.
-    static Optional<String> absence(ListTrashResponse list) {
+    static Optional<String> absence(WeirlogClient client, ListTrashResponse list) {
         return list.getAbsentBrokersCount() == 0
                 ? Optional.empty()
-                : Optional.of(brokers(list.getAbsentBrokersList()) + " did not answer, and may hold more");
+                : Optional.of(brokers(list.getAbsentBrokersList()) + " did not answer, and may hold more"
+                        + SilentBrokers.contacts(client, list.getAbsentBrokersList()));
     }
 
     /// Returns text such as `broker 1` or `brokers 1, 2`.

@@ -26,7 +26,7 @@ final class TrashListCommand extends ClientCommand {
                             : TrashEntries.COLUMNS.table(list.getEntriesList()),
                     () -> json(list));
             streams().out().flush();
-            TrashEntries.absence(list).ifPresent(streams()::report);
+            TrashEntries.absence(client, list).ifPresent(streams()::report);
         }
         return ExitCode.OK;
     }

@@ -9,6 +9,7 @@ import io.weirlog.cli.support.Json;
 import io.weirlog.client.RestoreReport;
 import io.weirlog.client.Trash;
 import io.weirlog.client.TrashRestore;
+import io.weirlog.client.WeirlogClient;
 import io.weirlog.v1.ListTrashResponse;
 import io.weirlog.v1.RestoreProgress;
 import io.weirlog.v1.TrashEntry;
@@ -63,7 +64,7 @@ final class TrashRestoreCommand extends RestoreCommand {
             throw usageError("TOPIC cannot be empty");
         }
         try (var client = bootstrap.client()) {
-            var entry = choose(TrashEntries.list(client, topic));
+            var entry = choose(client, TrashEntries.list(client, topic));
             // The id keeps a later deletion under the same name from changing what was confirmed.
             var restore = new TrashRestore(
                     entry.getId(),
@@ -76,11 +77,13 @@ final class TrashRestoreCommand extends RestoreCommand {
         }
     }
 
-    private TrashEntry choose(ListTrashResponse list) throws CommandFailed {
+    private TrashEntry choose(WeirlogClient client, ListTrashResponse list) throws CommandFailed {
         var entries = list.getEntriesList();
         if (entries.isEmpty()) {
             throw new CommandFailed(TrashEntries.none(list, topic)
-                    + TrashEntries.absence(list).map(text -> "; " + text).orElse(""));
+                    + TrashEntries.absence(client, list)
+                            .map(text -> "; " + text)
+                            .orElse(""));
         }
         var chosen = entries.stream()
                 .filter(entry -> !entry.getRestoringAs().isEmpty())

@@ -27,7 +27,8 @@ public final class ClusterCauses {
     public static List<ClusterFinding> of(Snapshot snapshot, Instant now) {
         var findings = new ArrayList<ClusterFinding>();
         if (!snapshot.hasActiveController()) {
-            findings.add(new ClusterFinding.NoActiveController());
+            findings.add(
+                    new ClusterFinding.NoActiveController(List.copyOf(new TreeMap<>(snapshot.contacts()).values())));
         }
         var reports = snapshot.answers().reports();
         reports.forEach(report -> findings.addAll(failed(report)));
@@ -39,18 +40,21 @@ public final class ClusterCauses {
         findings.addAll(VitalCauses.restarts(snapshot.times()));
         snapshot.silentInService().stream()
                 .filter(broker -> !LinkCauses.explainsSilenceOf(snapshot, broker))
-                .forEach(broker -> findings.add(new ClusterFinding.Silent(broker)));
+                .forEach(broker -> findings.add(new ClusterFinding.Silent(broker, snapshot.contactsOf(broker))));
         snapshot.flapping().forEach((broker, count) -> findings.add(new ClusterFinding.ReplicasFlap(broker, count)));
         var lacking = lacking(snapshot.image());
         snapshot.image().brokers().stream()
                 .filter(BrokerImage::fenced)
                 .map(broker -> new ClusterFinding.OutOfService(
-                        broker.id(), snapshot.times().outOfService(broker.id()), lacking.getOrDefault(broker.id(), 0)))
+                        broker.id(),
+                        snapshot.times().outOfService(broker.id()),
+                        lacking.getOrDefault(broker.id(), 0),
+                        snapshot.contactsOf(broker.id())))
                 .forEach(findings::add);
         snapshot.voters()
                 .filter(voters -> !voters.silent().isEmpty())
                 .map(voters -> new ClusterFinding.SilentControllers(
-                        voters.silent(), voters.all().size()))
+                        voters.silent(), voters.all().size(), snapshot.contactsOfVoters(voters.silent())))
                 .ifPresent(findings::add);
         VitalCauses.versions(snapshot.nodes()).ifPresent(findings::add);
         TlsCauses.of(snapshot).ifPresent(findings::add);
@@ -81,7 +85,8 @@ public final class ClusterCauses {
         var silent = snapshot.voters().map(voters -> voters.againstStopOf(broker.value()));
         // If the active controller did not answer, assume that this stop could cost the quorum its majority.
         if (snapshot.hasActiveController() && !silent.equals(Optional.of(List.of()))) {
-            findings.add(new ClusterFinding.VoteNeeded(broker, silent.orElse(List.of())));
+            var absent = silent.orElse(List.of());
+            findings.add(new ClusterFinding.VoteNeeded(broker, absent, snapshot.contactsOfVoters(absent)));
         }
         return findings;
     }
@@ -93,9 +98,9 @@ public final class ClusterCauses {
         for (var broker : snapshot.image().brokers()) {
             if (broker.fenced()) {
                 away.add(new ClusterFinding.OutOfService(
-                        broker.id(), snapshot.times().outOfService(broker.id()), 0));
+                        broker.id(), snapshot.times().outOfService(broker.id()), 0, snapshot.contactsOf(broker.id())));
             } else if (snapshot.isSilent(broker.id()) && !LinkCauses.explainsSilenceOf(snapshot, broker.id())) {
-                away.add(new ClusterFinding.Silent(broker.id()));
+                away.add(new ClusterFinding.Silent(broker.id(), snapshot.contactsOf(broker.id())));
             }
         }
         var causes = new RootCauses(snapshot.image(), away);
@@ -119,7 +124,7 @@ public final class ClusterCauses {
             case ClusterFinding.PeersRefused one -> Optional.of(one.broker());
             case ClusterFinding.Restarts one -> Optional.of(one.broker());
             case ClusterFinding.OutOfService one -> Optional.of(one.broker());
-            case ClusterFinding.Silent(var broker) -> Optional.of(broker);
+            case ClusterFinding.Silent(var broker, var _) -> Optional.of(broker);
             case ClusterFinding.LinkLate one -> Optional.of(one.to());
             case ClusterFinding.Demoted(var broker) -> Optional.of(broker);
             case ClusterFinding.DirectoryFailed one -> Optional.of(one.broker());
@@ -128,7 +133,7 @@ public final class ClusterCauses {
             case ClusterFinding.GroupsLoading one -> Optional.of(one.broker());
             case ClusterFinding.ReplicasFlap(var broker, var _) -> Optional.of(broker);
             case ClusterFinding.Needed one -> Optional.of(one.broker());
-            case ClusterFinding.VoteNeeded(var broker, var _) -> Optional.of(broker);
+            case ClusterFinding.VoteNeeded(var broker, var _, var _) -> Optional.of(broker);
         };
     }
 

@@ -3,6 +3,7 @@ package io.weirlog.server.explain;
 import io.weirlog.common.BrokerId;
 import io.weirlog.replication.directory.DirectoryAdvice;
 import io.weirlog.server.config.TlsMode;
+import io.weirlog.server.peer.Contact;
 import io.weirlog.server.status.Vitals;
 import java.util.List;
 import java.util.Map;
@@ -15,16 +16,18 @@ public sealed interface ClusterFinding extends Finding {
         return Optional.empty();
     }
 
-    record NoActiveController() implements ClusterFinding {}
+    /// @param contacts how the calls to the controllers have ended
+    record NoActiveController(List<Contact> contacts) implements ClusterFinding {}
 
     /// @param all the number of voters
-    record SilentControllers(List<Integer> silent, int all) implements ClusterFinding {}
+    record SilentControllers(List<Integer> silent, int all, List<Contact> contacts) implements ClusterFinding {}
 
     /// @param lacking how many partitions have a replica there that is not in sync
-    record OutOfService(BrokerId broker, Optional<Since> since, int lacking) implements ClusterFinding {}
+    record OutOfService(BrokerId broker, Optional<Since> since, int lacking, List<Contact> contacts)
+            implements ClusterFinding {}
 
     /// The broker is not fenced, but did not answer.
-    record Silent(BrokerId broker) implements ClusterFinding {}
+    record Silent(BrokerId broker, List<Contact> contacts) implements ClusterFinding {}
 
     /// One broker's calls to another are slow, or get no answer.
     ///
@@ -99,5 +102,5 @@ public sealed interface ClusterFinding extends Finding {
     /// Stopping this node may leave the controllers without a majority.
     ///
     /// @param silent the controllers that are unreachable or far behind; empty if the active one did not answer
-    record VoteNeeded(BrokerId broker, List<Integer> silent) implements ClusterFinding {}
+    record VoteNeeded(BrokerId broker, List<Integer> silent, List<Contact> contacts) implements ClusterFinding {}
 }

@@ -4,6 +4,7 @@ import io.weirlog.common.BrokerId;
 import io.weirlog.replication.directory.DirectoryAdvice;
 import io.weirlog.server.InternalTopics;
 import io.weirlog.server.config.Units;
+import io.weirlog.server.peer.Contact;
 import io.weirlog.server.status.Vitals;
 import io.weirlog.v1.FindingKind;
 import java.time.Duration;
@@ -20,33 +21,35 @@ final class ClusterTexts {
 
     static FindingText of(ClusterFinding finding) {
         return switch (finding) {
-            case ClusterFinding.NoActiveController() ->
+            case ClusterFinding.NoActiveController(var contacts) ->
                 new FindingText(
                         FindingKind.FINDING_KIND_NO_ACTIVE_CONTROLLER,
                         "No controller is active. Topics cannot be changed, and no leaders are elected.",
-                        "The controllers cannot form a majority.",
+                        "The controllers cannot form a majority" + Contact.suffix(contacts) + ".",
                         "Start the controllers that are down, and check that they reach each other on raft.port.",
                         List.of(Commands.weirlog("controller list")),
                         Map.of());
-            case ClusterFinding.SilentControllers(var silent, var all) ->
+            case ClusterFinding.SilentControllers(var silent, var all, var contacts) ->
                 new FindingText(
                         FindingKind.FINDING_KIND_SILENT_CONTROLLERS,
                         silent.size() + " of " + all + " controllers are unreachable or far behind: "
                                 + FindingTexts.names(silent) + ".",
-                        "They are stopped or cut off from the active controller, or their disks are slow.",
+                        "They are stopped or cut off from the active controller, or their disks are slow"
+                                + Contact.suffix(contacts) + ".",
                         "Start them again, or replace them. If one runs with an empty disk or an older copy, its"
                                 + " log says what it needs. Without a majority"
                                 + " the metadata cannot be changed.",
                         List.of(Commands.weirlog("controller list")),
                         Map.of());
             case ClusterFinding.OutOfService one -> outOfService(one);
-            case ClusterFinding.Silent(var broker) ->
+            case ClusterFinding.Silent(var broker, var contacts) ->
                 new FindingText(
                         FindingKind.FINDING_KIND_BROKER_SILENT,
                         "Broker " + broker + " is not fenced, but does not answer other brokers.",
-                        "It hangs or is overloaded, or the network between the brokers is down.",
-                        "Check its log and its CPU load. If it hangs, save the output of"
-                                + " `jcmd PID Thread.print`, and restart it.",
+                        "It hangs or is overloaded, or the network between the brokers is down"
+                                + Contact.suffix(contacts) + ".",
+                        "Check that the other brokers can connect to its internal.port, then its log and its CPU load. If it hangs,"
+                                + " save the output of `jcmd PID Thread.print`, and restart it.",
                         List.of(Commands.weirlog("broker describe", broker)),
                         about(broker));
             case ClusterFinding.DirectoryFailed one
@@ -158,14 +161,14 @@ final class ClusterTexts {
                         Map.of());
             case ClusterFinding.PlaintextAccepted one -> plaintext(one);
             case ClusterFinding.Needed needed -> needed(needed);
-            case ClusterFinding.VoteNeeded(var broker, var silent) ->
+            case ClusterFinding.VoteNeeded(var broker, var silent, var contacts) ->
                 new FindingText(
                         FindingKind.FINDING_KIND_CONTROLLER_NEEDED,
                         "Stopping node " + broker + " may leave the controllers without a majority.",
                         silent.isEmpty()
                                 ? "The active controller did not report the state of the others."
                                 : "These controllers are unreachable or far behind: " + FindingTexts.names(silent)
-                                        + ".",
+                                        + Contact.suffix(contacts) + ".",
                         "Bring them back before you stop the node.",
                         List.of(Commands.weirlog("controller list")),
                         about(broker));
@@ -260,7 +263,8 @@ final class ClusterTexts {
                                         : " " + FindingTexts.count(one.lacking(), "partition")
                                                 + (one.lacking() == 1 ? " is" : " are") + " under-replicated."),
                         "It is fenced because the active controller receives no heartbeats from it. It is stopped,"
-                                + " unreachable, hanging, or still opening its partitions.",
+                                + " unreachable, hanging, or still opening its partitions"
+                                + Contact.suffix(one.contacts()) + ".",
                         "Start it, or look at the last lines of its log. While it starts, /readyz on its http.port shows the"
                                 + " progress. If it is permanently gone, move its partitions to other brokers and unregister"
                                 + " it.",

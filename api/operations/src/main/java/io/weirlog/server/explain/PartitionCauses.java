@@ -143,13 +143,13 @@ public final class PartitionCauses {
     private static ReplicaTrouble trouble(
             Snapshot snapshot, TopicPartition id, PartitionImage partition, BrokerId replica, Optional<Outage> outage) {
         if (!snapshot.isInService(replica)) {
-            return new ReplicaTrouble.OutOfService();
+            return new ReplicaTrouble.OutOfService(snapshot.contactsOf(replica));
         }
         if (outage.isEmpty() && LinkCauses.demoted(snapshot).equals(Optional.of(replica))) {
             return new ReplicaTrouble.Demoted();
         }
         if (snapshot.isSilent(replica)) {
-            return new ReplicaTrouble.Silent();
+            return new ReplicaTrouble.Silent(snapshot.contactsOf(replica));
         }
         return outage.map(PartitionCauses::byItself)
                 .or(() -> fullDirectory(snapshot, id, replica)

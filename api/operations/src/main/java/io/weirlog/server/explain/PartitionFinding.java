@@ -6,6 +6,7 @@ import io.weirlog.replication.core.ReplicaLag;
 import io.weirlog.replication.partition.ReplicaDamage;
 import io.weirlog.server.metrics.SlowestAppends;
 import io.weirlog.server.partition.RefusedAppends;
+import io.weirlog.server.peer.Contact;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -57,9 +58,9 @@ public sealed interface PartitionFinding extends Finding {
 
     /// The reason why a replica is out of sync.
     sealed interface ReplicaTrouble {
-        record OutOfService() implements ReplicaTrouble {}
+        record OutOfService(List<Contact> contacts) implements ReplicaTrouble {}
 
-        record Silent() implements ReplicaTrouble {}
+        record Silent(List<Contact> contacts) implements ReplicaTrouble {}
 
         record Demoted() implements ReplicaTrouble {}
 

@@ -4,6 +4,7 @@ import io.weirlog.common.BrokerId;
 import io.weirlog.metadata.controller.LogEnd;
 import io.weirlog.server.explain.PartitionFinding.ReplicaTrouble;
 import io.weirlog.server.metrics.SlowestAppends.Slowest;
+import io.weirlog.server.peer.Contact;
 import io.weirlog.v1.FindingKind;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -154,8 +155,8 @@ public final class PartitionTexts {
 
     private static String cause(ReplicaTrouble trouble) {
         return switch (trouble) {
-            case ReplicaTrouble.OutOfService() -> "The broker is down.";
-            case ReplicaTrouble.Silent() -> "The broker does not answer.";
+            case ReplicaTrouble.OutOfService(var contacts) -> "The broker is down" + Contact.suffix(contacts) + ".";
+            case ReplicaTrouble.Silent(var contacts) -> "The broker does not answer" + Contact.suffix(contacts) + ".";
             case ReplicaTrouble.Demoted() -> "The broker is demoted: it is slow, or at one end of a broken link.";
             case ReplicaTrouble.Opening() -> "Its log is being opened.";
             case ReplicaTrouble.Failed(var message) -> "The replica is offline: " + message;
@@ -169,7 +170,7 @@ public final class PartitionTexts {
 
     private static String remedy(ReplicaTrouble trouble) {
         return switch (trouble) {
-            case ReplicaTrouble.OutOfService(), ReplicaTrouble.Silent() ->
+            case ReplicaTrouble.OutOfService _, ReplicaTrouble.Silent _ ->
                 "Bring the broker back, or move its partitions to others.";
             case ReplicaTrouble.Demoted() -> "Repair the broker's links. The replica then rejoins automatically.";
             case ReplicaTrouble.Opening() ->

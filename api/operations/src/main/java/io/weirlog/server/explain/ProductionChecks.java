@@ -62,7 +62,17 @@ public final class ProductionChecks {
     /// @param hosted the number of replicas on a broker
     public List<ProductionCheck> run(ToIntFunction<BrokerId> hosted) {
         return List.of(
-                voters(), racks(), replicas(), minInSync(), logins(), tls(), heap(), openFiles(hosted), backup());
+                voters(),
+                racks(),
+                replicas(),
+                minInSync(),
+                logins(),
+                tls(),
+                heap(),
+                openFiles(hosted),
+                backup(),
+                ofSetup("settings", SetupChecks.differences(snapshot), "The nodes agree in all shared settings."),
+                ofSetup("secrets", SetupChecks.secrets(snapshot), "No node's secret is readable by every local user."));
     }
 
     private ProductionCheck voters() {
@@ -173,10 +183,15 @@ public final class ProductionChecks {
                 .orPass("Each broker has auth.mode=on.");
     }
 
-    private ProductionCheck tls() {
+    private Collection<BrokerId> allNodes() {
         var nodes = new TreeSet<>(brokers);
         nodes.addAll(snapshot.nodes().keySet());
         snapshot.voters().ifPresent(voters -> voters.all().forEach(id -> nodes.add(new BrokerId(id))));
+        return nodes;
+    }
+
+    private ProductionCheck tls() {
+        var nodes = allNodes();
         return withQuorum(ofSettings("tls", nodes))
                 .failFor(
                         nodesWith(
@@ -251,6 +266,17 @@ public final class ProductionChecks {
         return result.orPass("The archive was verified " + FindingTexts.time(Duration.ofMillis(ageMillis))
                 + " ago. A restore would lack at most " + FindingTexts.count(atRisk + givenUp, "record")
                 + (others.isEmpty() ? "." : ", and all of these topics: " + FindingTexts.names(others) + "."));
+    }
+
+    /// A node of 0.4.0 does not prevent a pass, so a script that runs the checklist can finish a rolling upgrade.
+    private ProductionCheck ofSetup(String name, List<SetupChecks.Mistake> mistakes, String passed) {
+        var result = ofSettings(name, allNodes());
+        mistakes.forEach(one -> result.failIf(seesSettings, one.what(), one.remedy()));
+        var older = nodesWith(allNodes(), node -> node.setup().isEmpty());
+        return result.orPass(
+                older.isEmpty()
+                        ? passed
+                        : passed + " This leaves out versions before 0.5.0, on " + SetupChecks.nodes(older) + ".");
     }
 
     private CheckResult ofTopics(String name) {

@@ -61,7 +61,7 @@ final class RootCauses {
                         .or(() -> Optional.ofNullable(leaderless.get(one.partition()))
                                 .filter(_ -> one.trouble() instanceof ReplicaTrouble.Unknown)
                                 .flatMap(this::of));
-            case ClusterFinding.SilentControllers(var silent, var _)
+            case ClusterFinding.SilentControllers(var silent, var _, var _)
             when silent.stream().map(BrokerId::new).allMatch(away::containsKey) ->
                 silent.stream().findFirst().map(BrokerId::new).flatMap(this::away);
             case ClusterFinding.Demoted(var broker) -> first(links, link -> link.touches(broker));

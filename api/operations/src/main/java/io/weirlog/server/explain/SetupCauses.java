@@ -34,7 +34,7 @@ final class SetupCauses {
                 .toList();
     }
 
-    private static Stream<SetupFinding> missingListeners(MetadataImage image) {
+    static Stream<SetupFinding> missingListeners(MetadataImage image) {
         return image.brokers().stream()
                 .flatMap(broker -> broker.endpoints().keySet().stream())
                 .filter(name -> name.startsWith(ListenerNames.KAFKA))

@@ -9,6 +9,7 @@ import io.weirlog.metadata.balance.Obstacle;
 import io.weirlog.metadata.balance.ReplicaId;
 import io.weirlog.metadata.image.BrokerImage;
 import io.weirlog.server.partition.StorageQuotas;
+import io.weirlog.server.peer.Contact;
 import io.weirlog.server.status.BrokerReports;
 import io.weirlog.server.status.NodeReport;
 import java.time.Instant;
@@ -27,6 +28,7 @@ import java.util.stream.Stream;
 /// @param nodes the reports of all nodes, as far as they were asked
 /// @param fullQuotas the exhausted storage quotas, as this broker knows them
 /// @param unhealed the offline replicas that `balance.auto` cannot replace
+/// @param contacts how a call to each missing node has ended
 public record Snapshot(
         MetadataImage image,
         boolean hasActiveController,
@@ -37,7 +39,8 @@ public record Snapshot(
         Map<Long, Transaction> transactions,
         Map<BrokerId, NodeReport> nodes,
         List<StorageQuotas.Full> fullQuotas,
-        Map<ReplicaId, Obstacle> unhealed) {
+        Map<ReplicaId, Obstacle> unhealed,
+        Map<BrokerId, Contact> contacts) {
     /// A transaction as its coordinator describes it.
     ///
     /// @param id the transactional id; empty if the caller may not see it
@@ -45,7 +48,17 @@ public record Snapshot(
 
     public Snapshot withTransactions(Map<Long, Transaction> open) {
         return new Snapshot(
-                image, hasActiveController, voters, answers, flapping, times, open, nodes, fullQuotas, unhealed);
+                image,
+                hasActiveController,
+                voters,
+                answers,
+                flapping,
+                times,
+                open,
+                nodes,
+                fullQuotas,
+                unhealed,
+                contacts);
     }
 
     public Snapshot withNodes(Map<BrokerId, NodeReport> known) {
@@ -59,7 +72,37 @@ public record Snapshot(
                 transactions,
                 known,
                 fullQuotas,
-                unhealed);
+                unhealed,
+                contacts);
+    }
+
+    public Snapshot withContacts(Map<BrokerId, Contact> called) {
+        return new Snapshot(
+                image,
+                hasActiveController,
+                voters,
+                answers,
+                flapping,
+                times,
+                transactions,
+                nodes,
+                fullQuotas,
+                unhealed,
+                called);
+    }
+
+    /// Returns how the call to a missing node has ended; nothing if it was not called.
+    public List<Contact> contactsOf(BrokerId node) {
+        return Optional.ofNullable(contacts.get(node)).stream().toList();
+    }
+
+    /// Returns the contacts of silent voters: at their ports for Raft, and at their ports for other calls.
+    public List<Contact> contactsOfVoters(List<Integer> silent) {
+        return voters.stream()
+                .flatMap(all -> all.contacts().stream())
+                .filter(raft -> silent.contains(raft.node().value()))
+                .flatMap(raft -> Stream.concat(Stream.of(raft), contactsOf(raft.node()).stream()))
+                .toList();
     }
 
     /// Returns whether the node is fenced or silent, as a broker or as a voter. The health check reports these nodes.

@@ -1,21 +1,28 @@
 package io.weirlog.server.explain;
 
+import io.weirlog.common.BrokerId;
+import io.weirlog.server.ProtoTimes;
+import io.weirlog.server.peer.Contact;
 import io.weirlog.v1.Controller;
 import io.weirlog.v1.DescribeQuorumResponse;
-import io.weirlog.v1.HealthProblem;
-import io.weirlog.v1.HealthProblemKind;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Collectors;
 
 /// The voters of the metadata quorum, as the active controller sees them.
 ///
 /// @param all the ids of the controllers that vote
 /// @param silent those of them that do not answer, or are far behind
-public record Voters(List<Integer> all, List<Integer> silent) {
+/// @param contacts the Raft addresses of the silent ones, and what the active controller knows of each
+public record Voters(List<Integer> all, List<Integer> silent, List<Contact> contacts) {
     public Voters {
         all = List.copyOf(all);
         silent = List.copyOf(silent);
+        contacts = List.copyOf(contacts);
+    }
+
+    public Voters(List<Integer> all, List<Integer> silent) {
+        this(all, silent, List.of());
     }
 
     /// Returns empty unless the response comes from the active controller.
@@ -26,13 +33,26 @@ public record Voters(List<Integer> all, List<Integer> silent) {
         var voters = quorum.getControllersList().stream()
                 .filter(controller -> !controller.getJoining())
                 .toList();
+        // A controller of an older version does not report this field.
+        var silent = voters.stream()
+                .filter(controller -> controller.hasInSync() && !controller.getInSync())
+                .toList();
         return Optional.of(new Voters(
                 voters.stream().map(Controller::getNodeId).toList(),
-                // A controller of an older version does not report this field.
-                voters.stream()
-                        .filter(controller -> controller.hasInSync() && !controller.getInSync())
-                        .map(Controller::getNodeId)
-                        .toList()));
+                silent.stream().map(Controller::getNodeId).toList(),
+                silent.stream().map(Voters::contact).toList()));
+    }
+
+    private static Contact contact(Controller voter) {
+        var progress = voter.getProgress();
+        var silence = Duration.ofMillis(ProtoTimes.millis(progress.getSinceLastContact()));
+        return new Contact(
+                new BrokerId(voter.getNodeId()),
+                voter.getAddress(),
+                voter.hasProgress()
+                        ? "raft.port has not answered for " + FindingTexts.time(silence) + ", with a lag of "
+                                + progress.getLagEntries()
+                        : "raft.port has not answered");
     }
 
     /// Returns the silent voters if stopping `node` as well would leave no majority, otherwise an empty list.
@@ -43,17 +63,5 @@ public record Voters(List<Integer> all, List<Integer> silent) {
         }
         int left = all.size() - silent.size() - 1;
         return left > all.size() / 2 ? List.of() : silent;
-    }
-
-    public Optional<HealthProblem> problem() {
-        return silent.isEmpty()
-                ? Optional.empty()
-                : Optional.of(HealthProblem.newBuilder()
-                        .setKind(HealthProblemKind.HEALTH_PROBLEM_KIND_SILENT_CONTROLLERS)
-                        .setCount(silent.size())
-                        .setMessage(silent.size() + " of " + all.size()
-                                + " controllers are unreachable or far behind: "
-                                + silent.stream().map(id -> "node " + id).collect(Collectors.joining(", ")))
-                        .build());
     }
 }

@@ -1,6 +1,7 @@
 package io.weirlog.server.health;
 
 import io.weirlog.metadata.MetadataImage;
+import io.weirlog.metadata.image.BrokerImage;
 import io.weirlog.metadata.image.PartitionImage;
 import io.weirlog.server.InternalTopicRules;
 import io.weirlog.server.explain.ClusterCauses;
@@ -14,19 +15,25 @@ import io.weirlog.server.explain.RecoveryFinding;
 import io.weirlog.server.explain.RecoveryTexts;
 import io.weirlog.server.explain.Since;
 import io.weirlog.server.explain.Snapshot;
+import io.weirlog.server.explain.Voters;
+import io.weirlog.server.peer.Contact;
 import io.weirlog.v1.HealthProblem;
 import io.weirlog.v1.HealthProblemKind;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// Summarizes the findings of [ClusterCauses] and [PartitionCauses] as health problems with counts.
 public final class ClusterHealth {
     private static final int NAMED_MAX = 10;
-    /// The maximum number of leaderless partitions, and of damaged replicas, that are explained individually.
+    /// The maximum number of leaderless partitions, of damaged replicas and of addresses that are explained
+    /// individually.
     public static final int EXPLAINED_MAX = 10;
 
     private final Snapshot snapshot;
@@ -48,7 +55,11 @@ public final class ClusterHealth {
             health.add(
                     HealthProblemKind.HEALTH_PROBLEM_KIND_NO_ACTIVE_CONTROLLER,
                     1,
-                    "no active controller: the metadata cannot be changed");
+                    "no active controller: the metadata cannot be changed"
+                            + lines(
+                                    contacts(
+                                            List.copyOf(new TreeMap<>(snapshot.contacts()).values()),
+                                            "Start a majority of the controllers, and let them reach each other at raft.port.")));
         }
         RecoveryFinding.of(snapshot)
                 .ifPresent(open -> health.add(
@@ -58,6 +69,7 @@ public final class ClusterHealth {
         health.addReported();
         health.addLinks();
         health.addReplicas();
+        snapshot.voters().ifPresent(health::addVoters);
         return health.problems;
     }
 
@@ -121,7 +133,13 @@ public final class ClusterHealth {
                 "brokers are not fenced, but did not report their status",
                 snapshot.silentInService().stream()
                         .map(broker -> "broker " + broker)
-                        .toList());
+                        .toList(),
+                contacts(
+                        snapshot.silentInService().stream()
+                                .flatMap(broker -> snapshot.contactsOf(broker).stream())
+                                .toList(),
+                        "Let the other nodes reach that address: check firewalls and internal.advertised.host. If it"
+                                + " can be reached, read the broker's log."));
     }
 
     private void addLinks() {
@@ -182,7 +200,40 @@ public final class ClusterHealth {
                 HealthProblemKind.HEALTH_PROBLEM_KIND_FENCED_BROKERS,
                 "broker is down",
                 "brokers are down",
-                found(ClusterFinding.OutOfService.class, one -> "broker " + one.broker()));
+                found(ClusterFinding.OutOfService.class, one -> "broker " + one.broker()),
+                contacts(
+                        snapshot.image().brokers().stream()
+                                .filter(BrokerImage::fenced)
+                                .flatMap(broker -> snapshot.contactsOf(broker.id()).stream())
+                                .toList(),
+                        "Start the node. If it runs, read the last lines of its log."));
+    }
+
+    private void addVoters(Voters voters) {
+        var silent = voters.silent();
+        if (!silent.isEmpty()) {
+            var details = contacts(
+                    snapshot.contactsOfVoters(silent),
+                    "Start the node, and let the other controllers reach its raft.port.");
+            add(
+                    HealthProblemKind.HEALTH_PROBLEM_KIND_SILENT_CONTROLLERS,
+                    silent.size(),
+                    silent.size() + " of " + voters.all().size() + " controllers are unreachable or far behind: "
+                            + silent.stream().map(id -> "node " + id).collect(Collectors.joining(", "))
+                            + lines(details));
+        }
+    }
+
+    /// Returns the details of a problem with missing nodes: a line for each address, and then the remedy.
+    private static List<String> contacts(List<Contact> contacts, String remedy) {
+        return contacts.isEmpty()
+                ? List.of()
+                : Stream.concat(contacts.stream().limit(EXPLAINED_MAX).map(Contact::toString), Stream.of(remedy))
+                        .toList();
+    }
+
+    private static String lines(List<String> details) {
+        return details.stream().map(line -> "\n  " + line).collect(Collectors.joining());
     }
 
     private static List<String> partitions(MetadataImage image, Predicate<PartitionImage> condition) {
@@ -204,8 +255,7 @@ public final class ClusterHealth {
             var what = named.size() == 1 ? singular : plural;
             var message = new StringBuilder(named.size() + " " + what + ": " + first);
             message.append(named.size() > NAMED_MAX ? ", ..." : "");
-            details.forEach(line -> message.append("\n  ").append(line));
-            add(kind, named.size(), message.toString());
+            add(kind, named.size(), message + lines(details));
         }
     }
 

@@ -1,5 +1,6 @@
 package io.weirlog.server.health;
 
+import io.weirlog.common.BrokerId;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.server.balance.HealObstacles;
 import io.weirlog.server.controller.Controllers;
@@ -13,6 +14,7 @@ import io.weirlog.server.status.NodeReports;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
@@ -52,7 +54,18 @@ public record ClusterStateCollector(
                                 Map.of(),
                                 Map.of(),
                                 quotas.full(),
-                                unhealed.join()));
+                                unhealed.join(),
+                                Map.of()))
+                .thenCompose(this::withContacts);
+    }
+
+    /// Without an active controller the voters' state is unknown, so all of them are called.
+    private CompletableFuture<Snapshot> withContacts(Snapshot snapshot) {
+        var unknown = snapshot.hasActiveController()
+                ? Set.<BrokerId>of()
+                : controllers.addresses().keySet();
+        return nodes.contacts(snapshot.image(), node -> snapshot.isMissing(node) || unknown.contains(node))
+                .thenApply(snapshot::withContacts);
     }
 
     /// Takes a snapshot with the reports of all nodes, including controllers.

@@ -23,6 +23,7 @@ import io.weirlog.server.ServerProblems;
 import io.weirlog.server.Uuids;
 import io.weirlog.server.delay.DelayedCensus;
 import io.weirlog.server.partition.TopicLookup;
+import io.weirlog.server.peer.Contact;
 import io.weirlog.server.peer.TopicOpenings;
 import io.weirlog.server.request.ProblemException;
 import io.weirlog.server.request.RequestOrigin;
@@ -166,11 +167,14 @@ public final class TrashApi {
         });
     }
 
-    private static ProblemException notFound(MetadataImage image, String topic, Holdings holdings) {
+    private ProblemException notFound(MetadataImage image, String topic, Holdings holdings) {
         var name = ServerProblems.shortened(topic);
         var why = !image.trash().isOn()
                 ? ": it is switched off (trash.keep.ms)"
-                : holdings.absent().isEmpty() ? "" : ", but brokers " + holdings.absent() + " did not answer";
+                : holdings.absent().isEmpty()
+                        ? ""
+                        : ", but brokers " + holdings.absent() + " did not answer"
+                                + Contact.suffix(parts.holders().fanOut().contacts(image, holdings.absent()));
         return new ProblemException(Problems.problem(
                 Status.Code.NOT_FOUND,
                 ErrorReason.ERROR_REASON_UNKNOWN_TOPIC,

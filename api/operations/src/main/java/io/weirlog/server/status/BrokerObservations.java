@@ -20,6 +20,7 @@ import io.weirlog.server.Uuids;
 import io.weirlog.server.delay.DelayedCensus;
 import io.weirlog.server.delay.DelayedTopic;
 import io.weirlog.server.peer.BrokerFanOut;
+import io.weirlog.server.peer.Contact;
 import io.weirlog.server.peer.NodeIdentity;
 import io.weirlog.v1.BrokerScrub;
 import io.weirlog.v1.RepairArchiveRequest;
@@ -57,6 +58,11 @@ public final class BrokerObservations {
         this.identity = identity;
         this.own = own;
         this.fanOut = fanOut;
+    }
+
+    /// Returns the brokers' addresses and last errors, to end a message about their silence.
+    public String contacts(MetadataImage image, Collection<BrokerId> brokers) {
+        return Contact.suffix(fanOut.contacts(image, brokers));
     }
 
     /// Queries the selected brokers and completes within five seconds.

@@ -10,6 +10,7 @@ import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.controller.LogEnd;
 import io.weirlog.replication.directory.DirectoryAdvice;
 import io.weirlog.server.peer.BrokerFanOut;
+import io.weirlog.server.peer.Contact;
 import io.weirlog.server.peer.NodeIdentity;
 import io.weirlog.server.replication.RepairMessages;
 import io.weirlog.v1.BrokerArchiveStatus;
@@ -99,6 +100,11 @@ public final class BrokerReports {
                         () -> own.of(asked),
                         (service, broker) -> describe(identity, service, broker, asked))
                 .thenApply(answers -> new Answers(List.copyOf(answers.given().values()), answers.silent()));
+    }
+
+    /// Returns the brokers' addresses and last errors, to end a message about their silence.
+    public String contacts(MetadataImage image, Collection<BrokerId> brokers) {
+        return Contact.suffix(fanOut.contacts(image, brokers));
     }
 
     static BrokerReport describe(

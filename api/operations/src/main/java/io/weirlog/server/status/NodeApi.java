@@ -5,6 +5,7 @@ import io.weirlog.internal.v1.DescribeNodeRequest;
 import io.weirlog.internal.v1.DescribeNodeResponse;
 import io.weirlog.internal.v1.ListenerUser;
 import io.weirlog.internal.v1.NodeServiceGrpc;
+import io.weirlog.internal.v1.SetupReport;
 import io.weirlog.server.BuildInfo;
 import io.weirlog.server.config.ListenerConfig;
 import io.weirlog.server.config.NodeConfig;
@@ -14,6 +15,7 @@ import io.weirlog.server.security.OpenListener;
 import io.weirlog.server.tls.NodeTls;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Supplier;
 
 /// Implements `weirlog.internal.v1.NodeService`, through which every node describes itself.
 public final class NodeApi {
@@ -23,9 +25,12 @@ public final class NodeApi {
     private final List<ListenerUser> listenerUsers;
     private final List<String> unrestrictedListeners;
     private final String consoleUrl;
+    private final Supplier<SetupReport> setup;
 
     /// @param consoleUrl empty without a console
-    public NodeApi(NodeIdentity identity, NodeTls tls, NodeConfig config, String consoleUrl) {
+    public NodeApi(
+            NodeIdentity identity, NodeTls tls, NodeConfig config, String consoleUrl, Supplier<SetupReport> setup) {
+        this.setup = setup;
         this.consoleUrl = consoleUrl;
         this.tls = tls;
         this.network = config.network();
@@ -48,11 +53,11 @@ public final class NodeApi {
 
     private DescribeNodeResponse describeNode(DescribeNodeRequest request) {
         identity.require(request.getCaller());
-        return describe();
+        return describe(request.getWithSetup());
     }
 
-    DescribeNodeResponse describe() {
-        return DescribeNodeResponse.newBuilder()
+    DescribeNodeResponse describe(boolean withSetup) {
+        var response = DescribeNodeResponse.newBuilder()
                 .setVersion(BuildInfo.VERSION)
                 .setWallMillis(System.currentTimeMillis())
                 .setConsoleUrl(consoleUrl)
@@ -63,7 +68,7 @@ public final class NodeApi {
                 .setPlaintextListener(tls.hasPlaintextListener())
                 .addAllListenerUsers(listenerUsers)
                 .addAllUnrestrictedListeners(unrestrictedListeners)
-                .putAllPlaintextConnections(tls.plaintextConnections())
-                .build();
+                .putAllPlaintextConnections(tls.plaintextConnections());
+        return (withSetup ? response.setSetup(setup.get()) : response).build();
     }
 }

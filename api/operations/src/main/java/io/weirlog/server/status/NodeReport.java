@@ -1,7 +1,10 @@
 package io.weirlog.server.status;
 
+import io.weirlog.internal.v1.SetupReport;
+import io.weirlog.metadata.image.BrokerImage;
 import io.weirlog.server.config.TlsMode;
 import io.weirlog.server.security.OpenListener;
+import io.weirlog.v1.BrokerListener;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -18,6 +21,7 @@ import java.util.OptionalLong;
 /// @param unrestrictedListeners the Kafka listeners with their own authority for logins, but no rules for its names
 /// @param clockOffsetMillis the node's wall time minus the asking node's monotonic time; empty for versions before
 ///     0.5.0, and if the answer took too long
+/// @param setup empty for versions before 0.5.0
 public record NodeReport(
         String version,
         Optional<TlsMode> tlsMode,
@@ -28,16 +32,40 @@ public record NodeReport(
         boolean plaintextListener,
         List<OpenListener> openListeners,
         List<String> unrestrictedListeners,
-        OptionalLong clockOffsetMillis) {
+        OptionalLong clockOffsetMillis,
+        Optional<SetupReport> setup) {
     public NodeReport {
         plaintextConnections = Map.copyOf(plaintextConnections);
         openListeners = List.copyOf(openListeners);
         unrestrictedListeners = List.copyOf(unrestrictedListeners);
     }
 
+    /// Returns the broker's ports for clients besides gRPC, with the addresses that it has registered for them.
+    public List<BrokerListener> listeners(BrokerImage broker) {
+        return setup.stream()
+                .flatMap(known -> known.getListenersList().stream())
+                .map(listener -> Optional.ofNullable(broker.endpoints().get(listener.getName()))
+                        .map(address -> listener.toBuilder()
+                                .setAddress(address.toString())
+                                .build())
+                        .orElse(listener))
+                .filter(listener -> !listener.getAddress().isEmpty())
+                .toList();
+    }
+
     /// Returns the report of a node that names only its version.
     public static NodeReport ofVersion(String version) {
         return new NodeReport(
-                version, Optional.empty(), Map.of(), "", "", false, false, List.of(), List.of(), OptionalLong.empty());
+                version,
+                Optional.empty(),
+                Map.of(),
+                "",
+                "",
+                false,
+                false,
+                List.of(),
+                List.of(),
+                OptionalLong.empty(),
+                Optional.empty());
     }
 }

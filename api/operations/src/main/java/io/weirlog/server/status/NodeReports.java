@@ -1,5 +1,6 @@
 package io.weirlog.server.status;
 
+import com.google.common.collect.Maps;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.weirlog.common.BrokerId;
@@ -12,6 +13,7 @@ import io.weirlog.metadata.image.Endpoint;
 import io.weirlog.server.ListenerNames;
 import io.weirlog.server.config.TlsMode;
 import io.weirlog.server.controller.Controllers;
+import io.weirlog.server.peer.Contact;
 import io.weirlog.server.peer.NodeConnections;
 import io.weirlog.server.peer.NodeIdentity;
 import io.weirlog.server.security.OpenListener;
@@ -26,19 +28,24 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Asks all nodes for their version, their `tls.mode` and their time. The metadata lack the first two: that would take
-/// a newer feature level, and both matter while the nodes still differ.
+/// Asks all nodes for their version, their setup and their time. The metadata lack the first two: that would take a
+/// newer feature level, and both matter while the nodes still differ.
 public final class NodeReports {
     private static final Logger LOG = LoggerFactory.getLogger(NodeReports.class);
     /// The only version that does not implement the call.
     private static final String FIRST = "0.1.0";
 
     private static final Duration ANSWER_MAX = Duration.ofSeconds(2);
+    /// A node that is known to be missing gets less time. A refusal or a TLS error usually arrives sooner.
+    private static final Duration CONTACT_MAX = Duration.ofMillis(500);
+    /// This node's own report needs a limit too, because the disk of its secrets may hang.
+    private static final Duration OWN_SETUP_MAX = Duration.ofSeconds(10);
 
     private final NodeIdentity identity;
     private final NodeApi own;
@@ -70,7 +77,28 @@ public final class NodeReports {
         var nodes = addresses(image);
         nodes.keySet().removeIf(skipped);
         nodes.values().forEach(connections::retryNow);
-        return ask(nodes);
+        return collect(
+                nodes,
+                (node, address) -> ask(node, address, true, ANSWER_MAX)
+                        .completeOnTimeout(Optional.empty(), OWN_SETUP_MAX.toMillis(), TimeUnit.MILLISECONDS));
+    }
+
+    /// Calls the selected nodes once more, and returns how each call has ended. The future never fails.
+    public CompletableFuture<Map<BrokerId, Contact>> contacts(MetadataImage image, Predicate<BrokerId> whom) {
+        var nodes = addresses(image);
+        nodes.keySet().removeIf(whom.negate());
+        nodes.values().forEach(connections::retryNow);
+        return collect(nodes, (node, address) -> ask(node, address, false, CONTACT_MAX))
+                .thenApply(reports -> Map.copyOf(Maps.transformEntries(
+                        nodes,
+                        (node, address) -> reports.containsKey(node)
+                                ? new Contact(node, address.toString(), "it answers at this port")
+                                : contact(node, address))));
+    }
+
+    /// Returns the node's address with the last error of the calls to it.
+    public Contact contact(BrokerId node, Endpoint address) {
+        return connections.contact(node, address);
     }
 
     /// Returns the [NodeReport#clockOffsetMillis] of the other nodes with the lowest ids, except for fenced brokers.
@@ -87,7 +115,7 @@ public final class NodeReports {
         while (nodes.size() > nodesMax) {
             nodes.pollLastEntry();
         }
-        return ask(nodes)
+        return collect(nodes, (node, address) -> ask(node, address, false, ANSWER_MAX))
                 .thenApply(reports -> reports.values().stream()
                         .flatMapToLong(report -> report.clockOffsetMillis().stream())
                         .boxed()
@@ -105,15 +133,11 @@ public final class NodeReports {
         return nodes;
     }
 
-    private CompletableFuture<Map<BrokerId, NodeReport>> ask(Map<BrokerId, Endpoint> nodes) {
+    private static CompletableFuture<Map<BrokerId, NodeReport>> collect(
+            Map<BrokerId, Endpoint> nodes,
+            BiFunction<BrokerId, Endpoint, CompletableFuture<Optional<NodeReport>>> question) {
         var answers = new HashMap<BrokerId, CompletableFuture<Optional<NodeReport>>>();
-        nodes.forEach((node, address) -> answers.put(
-                node,
-                CompletableFuture.supplyAsync(() -> ask(node, address), executor)
-                        .exceptionally(failure -> {
-                            LOG.warn("node {} could not be asked for its version", node, failure);
-                            return Optional.empty();
-                        })));
+        nodes.forEach((node, address) -> answers.put(node, question.apply(node, address)));
         return CompletableFuture.allOf(answers.values().toArray(CompletableFuture[]::new))
                 .thenApply(_ -> {
                     var reports = new TreeMap<BrokerId, NodeReport>();
@@ -122,18 +146,28 @@ public final class NodeReports {
                 });
     }
 
-    private Optional<NodeReport> ask(BrokerId node, Endpoint address) {
+    private CompletableFuture<Optional<NodeReport>> ask(
+            BrokerId node, Endpoint address, boolean withSetup, Duration waitMax) {
+        return CompletableFuture.supplyAsync(() -> call(node, address, withSetup, waitMax), executor)
+                .exceptionally(failure -> {
+                    LOG.warn("node {} could not be asked for its version", node, failure);
+                    return Optional.empty();
+                });
+    }
+
+    private Optional<NodeReport> call(BrokerId node, Endpoint address, boolean withSetup, Duration waitMax) {
         long askedNanos = System.nanoTime();
         if (node.equals(identity.nodeId())) {
-            return Optional.of(report(own.describe(), askedNanos));
+            return Optional.of(report(own.describe(withSetup), askedNanos));
         }
         var request = DescribeNodeRequest.newBuilder()
                 .setCaller(identity.callerTo(node))
+                .setWithSetup(withSetup)
                 .build();
         try {
             return Optional.of(report(
                     NodeServiceGrpc.newBlockingStub(connections.toBroker(node, address))
-                            .withDeadlineAfter(ANSWER_MAX.toMillis(), TimeUnit.MILLISECONDS)
+                            .withDeadlineAfter(waitMax.toMillis(), TimeUnit.MILLISECONDS)
                             .describeNode(request),
                     askedNanos));
         } catch (StatusRuntimeException e) {
@@ -164,7 +198,8 @@ public final class NodeReports {
                         .map(one -> new OpenListener(one.getListener(), one.getUser(), one.getSuperUser()))
                         .toList(),
                 answer.getUnrestrictedListenersList(),
-                clockOffsetMillis(answer, askedNanos));
+                clockOffsetMillis(answer, askedNanos),
+                answer.hasSetup() ? Optional.of(answer.getSetup()) : Optional.empty());
     }
 
     /// The node has read its clock at some moment of the call. A pause of either node makes that too vague.

@@ -21,7 +21,18 @@ class ClockNoticesTest {
             var offset = OptionalLong.of(offsets[i]);
             nodes.put(
                     new BrokerId(i + 1),
-                    new NodeReport("", Optional.empty(), Map.of(), "", "", false, false, List.of(), List.of(), offset));
+                    new NodeReport(
+                            "",
+                            Optional.empty(),
+                            Map.of(),
+                            "",
+                            "",
+                            false,
+                            false,
+                            List.of(),
+                            List.of(),
+                            offset,
+                            Optional.empty()));
         }
         return LayoutNotices.ofClocks(nodes);
     }

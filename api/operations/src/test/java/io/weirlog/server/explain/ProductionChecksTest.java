@@ -10,6 +10,7 @@ import io.weirlog.common.TopicId;
 import io.weirlog.internal.v1.ArchiveVitals;
 import io.weirlog.internal.v1.ClientTroubles;
 import io.weirlog.internal.v1.LinkVitals;
+import io.weirlog.internal.v1.SetupReport;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.command.MetadataEvent;
 import io.weirlog.metadata.core.MetadataState;
@@ -17,6 +18,7 @@ import io.weirlog.metadata.image.BrokerImage;
 import io.weirlog.metadata.image.FeatureRange;
 import io.weirlog.metadata.image.PartitionImage;
 import io.weirlog.metadata.image.TopicImage;
+import io.weirlog.server.config.SharedSettings;
 import io.weirlog.server.config.TlsMode;
 import io.weirlog.server.security.OpenListener;
 import io.weirlog.server.status.BrokerReport;
@@ -28,6 +30,7 @@ import io.weirlog.v1.ProductionStatus;
 import io.weirlog.v1.TopicArchiveStatus;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -56,10 +59,13 @@ class ProductionChecksTest {
             false,
             List.of(),
             List.of(),
-            OptionalLong.empty());
+            OptionalLong.empty(),
+            Optional.empty());
     private List<String> racks = List.of("a", "b", "c");
     private List<Integer> voters = List.of(1, 2, 3);
     private List<Integer> offsetsReplicas = List.of(1, 2, 3);
+    private final Map<Integer, SetupReport.Builder> setups = new HashMap<>();
+    private boolean seesSettings = true;
     private long used;
     private long limit = GIB;
 
@@ -80,8 +86,9 @@ class ProductionChecksTest {
                 false,
                 List.of(),
                 List.of(),
-                OptionalLong.empty());
-        assertEquals(Map.of(UNKNOWN, "logins tls heap open-files backup"), unmet());
+                OptionalLong.empty(),
+                Optional.empty());
+        assertEquals(Map.of(UNKNOWN, "logins tls heap open-files backup settings secrets"), unmet());
     }
 
     @Test
@@ -96,7 +103,8 @@ class ProductionChecksTest {
                 false,
                 List.of(),
                 List.of(),
-                OptionalLong.empty());
+                OptionalLong.empty(),
+                Optional.empty());
         assertEquals(Map.of(FAIL, "logins tls"), unmet());
     }
 
@@ -112,7 +120,8 @@ class ProductionChecksTest {
                 true,
                 List.of(),
                 List.of(),
-                OptionalLong.empty());
+                OptionalLong.empty(),
+                Optional.empty());
         assertEquals(Map.of(FAIL, "tls"), unmet());
     }
 
@@ -130,7 +139,8 @@ class ProductionChecksTest {
                     false,
                     open,
                     List.of(),
-                    OptionalLong.empty());
+                    OptionalLong.empty(),
+                    Optional.empty());
             assertEquals(isSuperUser ? Map.of(FAIL, "logins") : Map.of(), unmet());
         }
     }
@@ -147,7 +157,8 @@ class ProductionChecksTest {
                 false,
                 List.of(),
                 List.of(),
-                OptionalLong.empty());
+                OptionalLong.empty(),
+                Optional.empty());
         assertEquals(Map.of(FAIL, "tls"), unmet());
     }
 
@@ -179,7 +190,7 @@ class ProductionChecksTest {
     @Test
     void aRestoreLacksTheRecordsThatWereGivenUp() {
         archive.setGivenUpRecords(7);
-        var message = checks().getLast().getMessage();
+        var message = check("backup").getMessage();
         assertTrue(message.endsWith("would lack at most 7 records."), message);
     }
 
@@ -199,6 +210,72 @@ class ProductionChecksTest {
         assertEquals(Map.of(FAIL, "backup"), unmet());
     }
 
+    @Test
+    void aSettingIsComparedAmongTheNodesThatReportIt() {
+        setup(1).putSharedSettings("num.partitions", "1");
+        setup(2).putSharedSettings("num.partitions", "1");
+        setup(3);
+        assertEquals(Map.of(), unmet());
+        setup(1).putSharedSettings("num.partitions", "6");
+        setup(3).putSharedSettings("num.partitions", "1");
+        assertEquals(Map.of(FAIL, "settings"), unmet());
+        assertEquals(
+                "The nodes differ in num.partitions: 1 on nodes 2, 3; 6 on node 1.",
+                check("settings").getMessage());
+    }
+
+    @Test
+    void hashesAreNeverShown() {
+        setup(1).putSharedSettings("auth.super.users", SharedSettings.hash("ann"));
+        setup(2).putSharedSettings("auth.super.users", SharedSettings.hash("bob"));
+        assertEquals(
+                "The nodes differ in auth.super.users: one value on node 1; another on node 2.",
+                check("settings").getMessage());
+    }
+
+    @Test
+    void theSetupIsHiddenFromCallersWhoMayNotSeeSettings() {
+        setup(1).putSharedSettings("num.partitions", "1").addReadableSecrets("tls.key");
+        setup(2).putSharedSettings("num.partitions", "6");
+        assertEquals(Map.of(FAIL, "settings secrets"), unmet());
+        seesSettings = false;
+        assertEquals(Map.of(UNKNOWN, "logins tls settings secrets"), unmet());
+        assertEquals("You may not see the nodes' settings.", check("secrets").getMessage());
+    }
+
+    @Test
+    void aRollingUpgradeStillPassesAndNamesTheOlderNodes() {
+        setup(1);
+        assertEquals(Map.of(), unmet());
+        assertTrue(check("secrets").getMessage().endsWith("before 0.5.0, on nodes 2, 3."));
+    }
+
+    private SetupReport.Builder setup(int id) {
+        return setups.computeIfAbsent(id, _ -> SetupReport.newBuilder());
+    }
+
+    private NodeReport node(BrokerId id) {
+        return new NodeReport(
+                node.version(),
+                node.tlsMode(),
+                node.plaintextConnections(),
+                node.consoleUrl(),
+                node.authMode(),
+                node.plaintextHttp(),
+                node.plaintextListener(),
+                node.openListeners(),
+                node.unrestrictedListeners(),
+                node.clockOffsetMillis(),
+                Optional.ofNullable(setups.get(id.value())).map(SetupReport.Builder::build));
+    }
+
+    private ProductionCheck check(String name) {
+        return checks().stream()
+                .filter(one -> one.getName().equals(name))
+                .findFirst()
+                .orElseThrow();
+    }
+
     private List<ProductionCheck> checks() {
         var ids = IntStream.rangeClosed(1, racks.size()).mapToObj(BrokerId::new).toList();
         var events = new ArrayList<MetadataEvent>();
@@ -214,10 +291,11 @@ class ProductionChecksTest {
                 Map.of(),
                 TroubleTimes.Known.NOTHING,
                 Map.of(),
-                ids.stream().collect(Collectors.toMap(id -> id, _ -> node)),
+                ids.stream().collect(Collectors.toMap(id -> id, this::node)),
                 List.of(),
+                Map.of(),
                 Map.of());
-        return new ProductionChecks(snapshot, _ -> true, true).run(_ -> 1);
+        return new ProductionChecks(snapshot, _ -> true, seesSettings).run(_ -> 1);
     }
 
     private static MetadataEvent created(String name, List<Integer> brokers, Map<String, String> configs) {

@@ -178,6 +178,7 @@ final class Scene {
                 Map.of(),
                 Map.of(),
                 List.of(),
+                Map.of(),
                 Map.of());
     }
 }

@@ -1,7 +1,6 @@
 package io.weirlog.server.explain;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.v1.Controller;
 import io.weirlog.v1.DescribeQuorumResponse;
@@ -17,6 +16,7 @@ class VotersTest {
         IntStream.rangeClosed(1, count)
                 .forEach(id -> quorum.addControllers(Controller.newBuilder()
                         .setNodeId(id)
+                        .setAddress("node-" + id + ":7173")
                         .setInSync(!List.of(silent).contains(id))));
         return Voters.of(quorum.build()).orElseThrow();
     }
@@ -33,11 +33,11 @@ class VotersTest {
     }
 
     @Test
-    void theSilentOnesAreAProblem() {
-        assertEquals(Optional.empty(), voters(3).problem());
-        var problem = voters(3, 2).problem().orElseThrow();
-        assertEquals(1, problem.getCount());
-        assertTrue(problem.getMessage().contains("node 2"), problem::getMessage);
+    void theSilentOnesAreNamedWithTheirAddresses() {
+        assertEquals(List.of(), voters(3).contacts());
+        assertEquals(
+                "[node 2 at node-2:7173: raft.port has not answered]",
+                voters(3, 2).contacts().toString());
     }
 
     @Test

@@ -97,6 +97,7 @@ class ClusterHealthTest {
                 Map.of(),
                 Map.of(),
                 List.of(),
+                Map.of(),
                 Map.of());
         assertEquals(
                 List.of(2, 3, 4),
@@ -205,6 +206,7 @@ class ClusterHealthTest {
                 Map.of(),
                 Map.of(),
                 List.of(),
+                Map.of(),
                 Map.of());
         return ClusterHealth.problems(snapshot, Instant.EPOCH).stream()
                 .map(HealthProblem::getMessage)

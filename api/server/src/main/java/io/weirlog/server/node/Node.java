@@ -27,10 +27,12 @@ import io.weirlog.server.peer.NodeIdentity;
 import io.weirlog.server.replication.ReplicationApi;
 import io.weirlog.server.security.OpenListener;
 import io.weirlog.server.security.OpenPorts;
+import io.weirlog.server.security.SecretFiles;
 import io.weirlog.server.security.TokenFiles;
 import io.weirlog.server.status.ClockWatch;
 import io.weirlog.server.status.NodeApi;
 import io.weirlog.server.status.NodeReports;
+import io.weirlog.server.status.SetupReporter;
 import io.weirlog.server.tls.NodeTls;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -93,6 +95,12 @@ public final class Node implements AutoCloseable {
             var ownHost = reachable(config.cluster().internalHost());
             var tls = resources.opened(
                     NodeTls.open(config.network().tls(), new NodeTls.Own(ownHost, internalName()), meters.registry()));
+            var tokens = resources.opened(TokenFiles.open(
+                    config.network().auth().adminTokenFile(),
+                    config.network().http().metricsTokenFile()));
+            SecretFiles.readableByAll(config)
+                    .forEach((key, file) ->
+                            LOG.warn("every user of this machine can read {} ({}): run chmod o= on it", file, key));
             http = resources.opened(new NodeHttp(
                     config, memory, meters, tls, () -> readiness.get().state(), access::get));
             metadata = resources.opened(
@@ -101,13 +109,11 @@ public final class Node implements AutoCloseable {
             watch(metadata.failure());
             var offered = new ArrayList<>(metadata.services());
             offered.add(metadata.settings()::definition);
-            var api = new NodeApi(identity, tls, config, consoleAddress().orElse(""));
+            var setup = new SetupReporter(live, tls, tokens, http.schemasEndpoint());
+            var api = new NodeApi(identity, tls, config, consoleAddress().orElse(""), setup::report);
             offered.add(api::definition);
             internal = resources.opened(listen(config, memory, tls, offered, executor));
             metadata.listening(new Endpoint(ownHost, internal.port()));
-            var tokens = resources.opened(TokenFiles.open(
-                    config.network().auth().adminTokenFile(),
-                    config.network().http().metricsTokenFile()));
             var clock = metadata.clock();
             var control = resources.opened(AccessControl.open(
                     config.network().auth(), tokens, metadata.feed(), clock, meters.registry(), executor));

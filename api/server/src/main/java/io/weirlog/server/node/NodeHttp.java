@@ -159,7 +159,11 @@ final class NodeHttp implements AutoCloseable {
 
     Optional<String> schemasAddress() {
         var scheme = config.network().tlsMode() == TlsMode.OFF ? "http://" : "https://";
-        return schemas.map(port -> scheme + new Endpoint(Node.advertisedHost(config), port.port()));
+        return schemasEndpoint().map(address -> scheme + address);
+    }
+
+    Optional<Endpoint> schemasEndpoint() {
+        return schemas.map(port -> new Endpoint(Node.advertisedHost(config), port.port()));
     }
 
     @Override

@@ -70,9 +70,9 @@ class SettingsClusterTest {
 
             cluster.stop(2);
             two.set(Map.of(RATE, "1MiB"));
-            assertEquals(
-                    "node 2 does not answer",
-                    assertThrows(WeirlogException.class, two::describe).getMessage());
+            var silent = assertThrows(WeirlogException.class, two::describe).toString();
+            var address = "127.0.0.1:" + cluster.config(2).network().internalPort();
+            assertTrue(silent.contains("node 2 does not answer (node 2 at " + address + ": "), silent);
             cluster.restart(1);
             cluster.start(2);
             LongSupplier rate = () -> cluster.node(2)

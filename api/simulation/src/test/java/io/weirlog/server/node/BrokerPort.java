@@ -4,6 +4,7 @@ import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.weirlog.common.BrokerEpoch;
+import io.weirlog.internal.v1.SetupReport;
 import io.weirlog.replication.ReplicaManager;
 import io.weirlog.server.ClusterClock;
 import io.weirlog.server.NodeStartException;
@@ -46,7 +47,8 @@ public final class BrokerPort {
                 clock,
                 registry,
                 executor);
-        var node = new NodeApi(identity, metadata.tls(), metadata.liveConfig().started(), "");
+        var node = new NodeApi(
+                identity, metadata.tls(), metadata.liveConfig().started(), "", SetupReport::getDefaultInstance);
         var memory = new MemoryPlan(metadata.liveConfig().started());
         services = new BrokerServices(
                 identity,

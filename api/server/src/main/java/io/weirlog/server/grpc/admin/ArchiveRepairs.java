@@ -62,7 +62,7 @@ record ArchiveRepairs(TopicLookup topics, BrokerObservations brokers) {
                 .thenApply(answers -> answer(request, asked, answers.given()));
     }
 
-    private static RepairArchiveResponse answer(
+    private RepairArchiveResponse answer(
             RepairArchiveRequest request, Set<BrokerId> asked, Map<BrokerId, VerifyArchiveResponse> given) {
         // A broker that has not seen another one's repair yet still reports the loss.
         long repairIndex = given.values().stream()
@@ -78,7 +78,10 @@ record ArchiveRepairs(TopicLookup topics, BrokerObservations brokers) {
                         LocalArchiveRepairs.LOSSES_MAX));
         for (var broker : asked) {
             var one = given.get(broker);
-            var problem = one == null ? "it does not answer, or runs a version before 0.4.0" : one.getProblem();
+            var problem = one == null
+                    ? "it does not answer, or runs a version before 0.4.0"
+                            + brokers.contacts(topics.image(), List.of(broker))
+                    : one.getProblem();
             if (!problem.isEmpty()) {
                 answer.addProblems("broker " + broker + ": " + problem);
             }

@@ -27,10 +27,10 @@ import io.weirlog.server.explain.LayoutNotices;
 import io.weirlog.server.explain.LeaderlessPartitions;
 import io.weirlog.server.explain.ProductionChecks;
 import io.weirlog.server.explain.QuotaCauses;
+import io.weirlog.server.explain.SetupChecks;
 import io.weirlog.server.explain.Snapshot;
 import io.weirlog.server.explain.StrayNotices;
 import io.weirlog.server.explain.TlsCauses;
-import io.weirlog.server.explain.Voters;
 import io.weirlog.server.health.ClusterHealth;
 import io.weirlog.server.health.ClusterStateCollector;
 import io.weirlog.server.health.ExpiryNotices;
@@ -159,8 +159,15 @@ public final class ClusterApi {
         var counts = ReplicaCounts.of(image);
         for (var broker : image.brokers()) {
             var report = report(nodes, broker.id());
-            answer.addBrokers(
-                    broker(broker, counts).setVersion(report.version()).setConsoleUrl(report.consoleUrl()));
+            var entry = broker(broker, counts)
+                    .setVersion(report.version())
+                    .setConsoleUrl(report.consoleUrl())
+                    .addAllListeners(report.listeners(broker));
+            var internal = broker.endpoints().get(ListenerNames.INTERNAL);
+            if (request.getWithVersions() && !nodes.containsKey(broker.id()) && internal != null) {
+                entry.setError(collector.nodes().contact(broker.id(), internal).outcome());
+            }
+            answer.addBrokers(entry);
         }
         controllers
                 .addresses()
@@ -220,6 +227,7 @@ public final class ClusterApi {
                                 .addAllNotices(LayoutNotices.ofDefaults(snapshot.image()))
                                 .addAllNotices(LayoutNotices.ofTrash(snapshot.image()))
                                 .addAllNotices(ExpiryNotices.of(snapshot, rights::seesTopic))
+                                .addAllNotices(rights.seesSettings() ? SetupChecks.notices(snapshot) : List.of())
                                 .addAllProductionChecks(
                                         request.getProduction() ? productionChecks(snapshot, rights) : List.of())
                                 .build());
@@ -234,7 +242,7 @@ public final class ClusterApi {
     }
 
     private static CheckHealthResponse.Builder health(Snapshot snapshot, List<String> notices) {
-        var answer = CheckHealthResponse.newBuilder()
+        return CheckHealthResponse.newBuilder()
                 .addAllProblems(ClusterHealth.problems(snapshot, Instant.now()))
                 .addAllNotices(notices)
                 .addAllNotices(CutRecords.notices(snapshot))
@@ -247,8 +255,6 @@ public final class ClusterApi {
                 .addAllNotices(QuotaCauses.notices(snapshot))
                 .addAllNotices(ArchiveCauses.notices(snapshot))
                 .setMetadataIndex(snapshot.image().index());
-        snapshot.voters().flatMap(Voters::problem).ifPresent(answer::addProblems);
-        return answer;
     }
 
     private CompletableFuture<CheckStopResponse> checkStop(CheckStopRequest request) {

@@ -200,11 +200,12 @@ final class DirectoryCalls {
                                                 .toList())));
     }
 
-    private static ProblemException silent(BrokerImage broker) {
+    private ProblemException silent(BrokerImage broker) {
         return new ProblemException(Problems.problem(
                 Status.Code.UNAVAILABLE,
                 ErrorReason.ERROR_REASON_METADATA_UNAVAILABLE,
-                "broker " + broker.id() + " does not answer, and only it knows its data directories",
+                "broker " + broker.id() + " does not answer, and only it knows its data directories"
+                        + brokers.contacts(topics.image(), List.of(broker.id())),
                 Map.of()));
     }
 }

@@ -121,7 +121,8 @@ public final class RecoveryApi {
         }
         if (!answers.silent().isEmpty()) {
             throw ProblemException.invalid(
-                    "the brokers " + answers.silent() + " have not reported on their archive: try again");
+                    "the brokers " + answers.silent() + " have not reported on their archive: try again"
+                            + reports.contacts(topics.image(), answers.silent()));
         }
     }
 

@@ -179,7 +179,7 @@ final class TopicChanges {
                 throw new ProblemException(ServerProblems.avoidableLoss(loss.get()));
             }
             if (!silent.isEmpty()) {
-                throw new ProblemException(ServerProblems.silentReplicas(silent));
+                throw new ProblemException(ServerProblems.silentReplicas(silent, reports.contacts(image, silent)));
             }
             var candidates = LeaderlessPartitions.candidates(image, partitions, answers);
             return elect(new MetadataCommand.ElectLeaders(

@@ -1,0 +1,52 @@
+package io.weirlog.server.security;
+
+import io.weirlog.server.config.ArchiveKeys;
+import io.weirlog.server.config.NodeConfig;
+import io.weirlog.server.config.SecurityKeys;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermission;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/// Finds the node's secret files that every user of the machine can read. A file's group may read it, because systemd
+/// and Kubernetes give a service its secrets that way.
+public final class SecretFiles {
+    /// `auth.oidc.token.file` is absent: Kubernetes chooses its mode, and the node uses it only to fetch public keys.
+    private static final Set<String> KEYS = Set.of(
+            SecurityKeys.TLS_KEY.name(),
+            SecurityKeys.AUTH_ADMIN_TOKEN_FILE.name(),
+            SecurityKeys.AUTH_METRICS_TOKEN_FILE.name(),
+            ArchiveKeys.ARCHIVE_S3_CREDENTIALS_FILE.name());
+
+    private static final String LISTENER_KEYS = "kafka\\.listeners\\..+\\.(tls\\.key|kerberos\\.keytab)";
+
+    private SecretFiles() {}
+
+    /// Returns these files by the keys that name them.
+    public static SortedMap<String, Path> readableByAll(NodeConfig config) {
+        var files = new TreeMap<String, Path>();
+        config.settings().stream()
+                .filter(one -> KEYS.contains(one.key()) || one.key().matches(LISTENER_KEYS))
+                .forEach(one -> files.put(one.key(), Path.of(one.value().strip())));
+        files.values().removeIf(file -> !isReadableByAll(file));
+        return files;
+    }
+
+    private static boolean isReadableByAll(Path file) {
+        try {
+            var real = file.toRealPath();
+            for (var folder = real.getParent(); folder != null; folder = folder.getParent()) {
+                if (!Files.getPosixFilePermissions(folder).contains(PosixFilePermission.OTHERS_EXECUTE)) {
+                    return false;
+                }
+            }
+            return Files.getPosixFilePermissions(real).contains(PosixFilePermission.OTHERS_READ);
+        } catch (IOException | UnsupportedOperationException e) {
+            // The file is missing or was a pipe, or its file system has no such permissions.
+            return false;
+        }
+    }
+}

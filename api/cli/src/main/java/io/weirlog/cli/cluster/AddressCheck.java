@@ -1,0 +1,235 @@
+package io.weirlog.cli.cluster;
+
+import com.google.common.base.Throwables;
+import com.google.common.net.HostAndPort;
+import io.weirlog.cli.support.BootstrapOption;
+import io.weirlog.cli.support.ErrorLines;
+import io.weirlog.cli.support.Quantities;
+import io.weirlog.client.Admin;
+import io.weirlog.client.WeirlogException;
+import io.weirlog.server.ListenerNames;
+import io.weirlog.server.config.AdvertisedHosts;
+import io.weirlog.server.config.ListenerKeys;
+import io.weirlog.server.peer.BrokerLinks;
+import io.weirlog.tls.TlsFileException;
+import io.weirlog.tls.TlsKeys;
+import io.weirlog.v1.Broker;
+import io.weirlog.v1.BrokerListener;
+import io.weirlog.v1.ProductionCheck;
+import io.weirlog.v1.ProductionStatus;
+import java.io.IOException;
+import java.security.cert.CertificateException;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// The production check `addresses`, which connects to each address that the brokers advertise to clients. The command
+/// runs it, because only a client's machine has the names, routes and authorities of clients.
+final class AddressCheck {
+    private static final int PARALLEL_MAX = 16;
+    private static final int NAMED_MAX = 10;
+
+    private final BootstrapOption bootstrap;
+    private final Optional<TlsKeys> keys;
+    private final String cluster;
+    private final List<Broker> brokers;
+
+    private record Target(int broker, BrokerListener listener) {
+        boolean is(String name) {
+            return listener.getName().equals(name);
+        }
+
+        boolean isKafka() {
+            return listener.getName().startsWith(ListenerNames.KAFKA);
+        }
+
+        /// Further Kafka listeners exist for other networks, which this machine need not reach.
+        boolean isForOtherNetworks() {
+            return isKafka() && !is(ListenerNames.KAFKA);
+        }
+
+        String hostKey() {
+            return ListenerKeys.ofEndpoint(isKafka() ? listener.getName() : ListenerNames.CLIENT, "advertised.host");
+        }
+
+        Optional<Fault> fault(String error, String remedy) {
+            return Optional.of(new Fault(
+                    "Broker %d advertises %s for %s: %s.".formatted(broker, listener.getAddress(), use(), error),
+                    remedy));
+        }
+
+        private String use() {
+            return switch (listener.getName()) {
+                case ListenerNames.CLIENT -> "gRPC";
+                case ListenerNames.KAFKA -> "Kafka";
+                case ListenerNames.SCHEMAS -> "the schema registry";
+                default -> "the listener " + listener.getName();
+            };
+        }
+    }
+
+    /// @param remedy empty if the fault may be intended, and so does not fail the check
+    private record Fault(String message, String remedy) {}
+
+    private AddressCheck(BootstrapOption bootstrap, Admin admin) throws TlsFileException {
+        var files = bootstrap.tlsFiles();
+        this.bootstrap = bootstrap;
+        this.keys = files.isEmpty() ? Optional.empty() : Optional.of(TlsKeys.open(files.get()));
+        this.cluster = identity(admin);
+        this.brokers = admin.describeBrokers();
+    }
+
+    static ProductionCheck run(BootstrapOption bootstrap, Admin admin) {
+        if (bootstrap.isBootstrapOnly()) {
+            return result(ProductionStatus.PRODUCTION_STATUS_PASS, "With --bootstrap-only no address is tried.", "");
+        }
+        try {
+            return new AddressCheck(bootstrap, admin).run();
+        } catch (WeirlogException | TlsFileException e) {
+            return result(
+                    ProductionStatus.PRODUCTION_STATUS_UNKNOWN,
+                    "No address was tried: " + e.getMessage() + ".",
+                    "Ask again.");
+        }
+    }
+
+    private ProductionCheck run() {
+        var targets = brokers.stream()
+                .filter(broker -> !broker.getFenced())
+                .flatMap(AddressCheck::targets)
+                .toList();
+        var faults = faults(targets);
+        var failures = faults.stream().filter(one -> !one.remedy().isEmpty()).toList();
+        if (!failures.isEmpty()) {
+            return result(
+                    ProductionStatus.PRODUCTION_STATUS_FAIL,
+                    joined(failures, Fault::message),
+                    joined(failures, Fault::remedy));
+        }
+        var absent = brokers.stream()
+                .filter(broker -> broker.getFenced() || !broker.getError().isEmpty())
+                .map(broker -> "node " + broker.getBrokerId())
+                .collect(Collectors.joining(", "));
+        if (!absent.isEmpty()) {
+            return result(
+                    ProductionStatus.PRODUCTION_STATUS_UNKNOWN,
+                    "Brokers that are absent: " + absent + ".",
+                    "Start them.");
+        }
+        var reached = "This machine reaches "
+                + Quantities.count(targets.size() - faults.size(), "advertised address", "advertised addresses") + ".";
+        var rest = faults.isEmpty() ? "" : " Try the others from their own networks. " + joined(faults, Fault::message);
+        return result(ProductionStatus.PRODUCTION_STATUS_PASS, reached + rest, "");
+    }
+
+    private static Stream<Target> targets(Broker broker) {
+        var grpc = BrokerListener.newBuilder()
+                .setName(ListenerNames.CLIENT)
+                .setAddress(broker.getAddress())
+                .build();
+        return Stream.concat(Stream.of(grpc), broker.getListenersList().stream())
+                .map(listener -> new Target(broker.getBrokerId(), listener));
+    }
+
+    private List<Fault> faults(List<Target> targets) {
+        try (var pool = Executors.newFixedThreadPool(PARALLEL_MAX)) {
+            var tries = targets.stream()
+                    .map(target -> CompletableFuture.supplyAsync(
+                            () -> misnamed(target, targets).or(() -> connect(target)), pool))
+                    .toList();
+            return tries.stream().flatMap(one -> one.join().stream()).toList();
+        }
+    }
+
+    /// Finds the wrong addresses at which a connection may still succeed.
+    private static Optional<Fault> misnamed(Target target, List<Target> all) {
+        var address = target.listener().getAddress();
+        if (AdvertisedHosts.isWildcard(HostAndPort.fromString(address).getHost())) {
+            return target.fault("other machines cannot reach a wildcard", ownName(target));
+        }
+        return all.stream()
+                .filter(other -> target.isKafka() && other.is(target.listener().getName()))
+                .filter(other -> other.broker() != target.broker()
+                        && other.listener().getAddress().equals(address))
+                .findFirst()
+                .flatMap(other -> target.fault("so does broker " + other.broker(), ownName(target)));
+    }
+
+    private static String ownName(Target target) {
+        return "Set " + target.hostKey() + " to the broker's own name, and restart it.";
+    }
+
+    /// A plain connection comes first also for gRPC, because a client would retry a refusal until its deadline.
+    private Optional<Fault> connect(Target target) {
+        var listener = target.listener();
+        var trusted = keys.filter(_ -> !listener.getOwnTls());
+        try (var probe = new PortProbe(HostAndPort.fromString(listener.getAddress()))) {
+            probe.connect();
+            if (target.is(ListenerNames.CLIENT) && keys.isPresent()) {
+                probe.secure(keys, "h2");
+            } else if (listener.getTls()) {
+                probe.secure(trusted);
+            }
+            // A listener with its own TLS may demand a certificate that this command lacks.
+            if (target.isKafka() && (!listener.getTls() || trusted.isPresent())) {
+                probe.askKafka();
+            }
+        } catch (IOException e) {
+            return target.fault(ErrorLines.oneLine(BrokerLinks.describe(e)), remedy(target, e));
+        }
+        return target.is(ListenerNames.CLIENT) ? call(target) : Optional.empty();
+    }
+
+    private static String remedy(Target target, IOException failure) {
+        if (Throwables.getCausalChain(failure).stream().anyMatch(CertificateException.class::isInstance)) {
+            return "Give the broker a valid certificate for that host, or correct " + target.hostKey() + ".";
+        }
+        if (target.isForOtherNetworks()) {
+            return "";
+        }
+        return target.is(ListenerNames.CLIENT)
+                ? "Correct " + target.hostKey() + ", or open the port. If clients use only a load balancer, give them"
+                        + " and this command --bootstrap-only."
+                : "Correct " + target.hostKey() + " and the port, or open it.";
+    }
+
+    private Optional<Fault> call(Target target) {
+        try (var client = bootstrap.clientOnlyAt(target.listener().getAddress(), PortProbe.STEP_MAX)) {
+            if (!identity(client.admin()).equals(cluster)) {
+                return target.fault("a broker of another cluster answers there", ownName(target));
+            }
+            int answering = client.admin().describeCluster().node().value();
+            return answering == target.broker()
+                    ? Optional.empty()
+                    : target.fault("broker " + answering + " answers there", ownName(target));
+        } catch (WeirlogException e) {
+            return target.fault(
+                    ErrorLines.oneLine(String.valueOf(e.getMessage())),
+                    "Let that address lead to the broker, and give all brokers the same TLS and logins.");
+        }
+    }
+
+    /// Clusters below feature level 4 have only their `cluster.id`.
+    private static String identity(Admin admin) {
+        return admin.clusterIdentity().orElseGet(() -> admin.describeCluster().clusterId());
+    }
+
+    private static String joined(List<Fault> faults, Function<Fault, String> part) {
+        var all = faults.stream().map(part).distinct().toList();
+        return String.join(" ", all.subList(0, Math.min(NAMED_MAX, all.size())))
+                + (all.size() > NAMED_MAX ? " There are " + (all.size() - NAMED_MAX) + " more." : "");
+    }
+
+    private static ProductionCheck result(ProductionStatus status, String message, String remedy) {
+        return ProductionCheck.newBuilder()
+                .setName("addresses")
+                .setStatus(status)
+                .setMessage(message)
+                .setRemedy(remedy)
+                .build();
+    }
+}
