@@ -28,6 +28,14 @@ PASSWORD_MECHANISM_SCRAM_SHA_256: PasswordMechanism
 PASSWORD_MECHANISM_SCRAM_SHA_512: PasswordMechanism
 PASSWORD_MECHANISM_UNSPECIFIED: PasswordMechanism
 
+class AclResource(_message.Message):
+    __slots__ = ["name", "type"]
+    NAME_FIELD_NUMBER: _ClassVar[int]
+    TYPE_FIELD_NUMBER: _ClassVar[int]
+    name: str
+    type: AclResourceType
+    def __init__(self, type: _Optional[_Union[AclResourceType, str]] = ..., name: _Optional[str] = ...) -> None: ...
+
 class AclRule(_message.Message):
     __slots__ = ["deny", "host", "operation", "prefix", "principal", "resource", "resource_type", "role"]
     DENY_FIELD_NUMBER: _ClassVar[int]
@@ -47,6 +55,12 @@ class AclRule(_message.Message):
     resource_type: AclResourceType
     role: str
     def __init__(self, resource_type: _Optional[_Union[AclResourceType, str]] = ..., resource: _Optional[str] = ..., prefix: bool = ..., principal: _Optional[str] = ..., host: _Optional[str] = ..., operation: _Optional[_Union[AclOperation, str]] = ..., deny: bool = ..., role: _Optional[str] = ...) -> None: ...
+
+class AllowedOperations(_message.Message):
+    __slots__ = ["operations"]
+    OPERATIONS_FIELD_NUMBER: _ClassVar[int]
+    operations: _containers.RepeatedScalarFieldContainer[AclOperation]
+    def __init__(self, operations: _Optional[_Iterable[_Union[AclOperation, str]]] = ...) -> None: ...
 
 class AlterCapacityQuotaRequest(_message.Message):
     __slots__ = ["delete_limits", "owner", "request_id", "set_limits", "subject"]
@@ -648,20 +662,24 @@ class UserSummary(_message.Message):
     def __init__(self, name: _Optional[str] = ..., mechanisms: _Optional[_Iterable[_Union[PasswordMechanism, str]]] = ..., password_times: _Optional[_Iterable[_Union[PasswordTime, _Mapping]]] = ...) -> None: ...
 
 class WhoAmIRequest(_message.Message):
-    __slots__ = []
-    def __init__(self) -> None: ...
+    __slots__ = ["resources"]
+    RESOURCES_FIELD_NUMBER: _ClassVar[int]
+    resources: _containers.RepeatedCompositeFieldContainer[AclResource]
+    def __init__(self, resources: _Optional[_Iterable[_Union[AclResource, _Mapping]]] = ...) -> None: ...
 
 class WhoAmIResponse(_message.Message):
-    __slots__ = ["metadata_index", "roles", "super_user", "user"]
+    __slots__ = ["allowed", "metadata_index", "roles", "super_user", "user"]
+    ALLOWED_FIELD_NUMBER: _ClassVar[int]
     METADATA_INDEX_FIELD_NUMBER: _ClassVar[int]
     ROLES_FIELD_NUMBER: _ClassVar[int]
     SUPER_USER_FIELD_NUMBER: _ClassVar[int]
     USER_FIELD_NUMBER: _ClassVar[int]
+    allowed: _containers.RepeatedCompositeFieldContainer[AllowedOperations]
     metadata_index: int
     roles: _containers.RepeatedScalarFieldContainer[str]
     super_user: bool
     user: str
-    def __init__(self, user: _Optional[str] = ..., roles: _Optional[_Iterable[str]] = ..., super_user: bool = ..., metadata_index: _Optional[int] = ...) -> None: ...
+    def __init__(self, user: _Optional[str] = ..., roles: _Optional[_Iterable[str]] = ..., super_user: bool = ..., metadata_index: _Optional[int] = ..., allowed: _Optional[_Iterable[_Union[AllowedOperations, _Mapping]]] = ...) -> None: ...
 
 class PasswordMechanism(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):
     __slots__ = []

@@ -65,14 +65,23 @@ class AlterTopicRequest(_message.Message):
     def __init__(self, name: _Optional[str] = ..., set_configs: _Optional[_Mapping[str, str]] = ..., delete_configs: _Optional[_Iterable[str]] = ..., validate_only: bool = ..., request_id: _Optional[bytes] = ..., lenient_configs: bool = ..., estimate_deletion: bool = ...) -> None: ...
 
 class AlterTopicResponse(_message.Message):
-    __slots__ = ["deletion", "metadata_index", "topic"]
+    __slots__ = ["deletion", "metadata_index", "parsed_configs", "topic"]
+    class ParsedConfigsEntry(_message.Message):
+        __slots__ = ["key", "value"]
+        KEY_FIELD_NUMBER: _ClassVar[int]
+        VALUE_FIELD_NUMBER: _ClassVar[int]
+        key: str
+        value: str
+        def __init__(self, key: _Optional[str] = ..., value: _Optional[str] = ...) -> None: ...
     DELETION_FIELD_NUMBER: _ClassVar[int]
     METADATA_INDEX_FIELD_NUMBER: _ClassVar[int]
+    PARSED_CONFIGS_FIELD_NUMBER: _ClassVar[int]
     TOPIC_FIELD_NUMBER: _ClassVar[int]
     deletion: DeletionEstimate
     metadata_index: int
+    parsed_configs: _containers.ScalarMap[str, str]
     topic: Topic
-    def __init__(self, topic: _Optional[_Union[Topic, _Mapping]] = ..., metadata_index: _Optional[int] = ..., deletion: _Optional[_Union[DeletionEstimate, _Mapping]] = ...) -> None: ...
+    def __init__(self, topic: _Optional[_Union[Topic, _Mapping]] = ..., metadata_index: _Optional[int] = ..., deletion: _Optional[_Union[DeletionEstimate, _Mapping]] = ..., parsed_configs: _Optional[_Mapping[str, str]] = ...) -> None: ...
 
 class ConfigEntry(_message.Message):
     __slots__ = ["key", "overridden", "value"]
@@ -134,12 +143,21 @@ class CreateTopicRequest(_message.Message):
     def __init__(self, name: _Optional[str] = ..., partitions: _Optional[int] = ..., replication_factor: _Optional[int] = ..., configs: _Optional[_Mapping[str, str]] = ..., validate_only: bool = ..., request_id: _Optional[bytes] = ..., replicas: _Optional[_Iterable[_Union[Replicas, _Mapping]]] = ..., lenient_configs: bool = ...) -> None: ...
 
 class CreateTopicResponse(_message.Message):
-    __slots__ = ["metadata_index", "topic"]
+    __slots__ = ["metadata_index", "parsed_configs", "topic"]
+    class ParsedConfigsEntry(_message.Message):
+        __slots__ = ["key", "value"]
+        KEY_FIELD_NUMBER: _ClassVar[int]
+        VALUE_FIELD_NUMBER: _ClassVar[int]
+        key: str
+        value: str
+        def __init__(self, key: _Optional[str] = ..., value: _Optional[str] = ...) -> None: ...
     METADATA_INDEX_FIELD_NUMBER: _ClassVar[int]
+    PARSED_CONFIGS_FIELD_NUMBER: _ClassVar[int]
     TOPIC_FIELD_NUMBER: _ClassVar[int]
     metadata_index: int
+    parsed_configs: _containers.ScalarMap[str, str]
     topic: Topic
-    def __init__(self, topic: _Optional[_Union[Topic, _Mapping]] = ..., metadata_index: _Optional[int] = ...) -> None: ...
+    def __init__(self, topic: _Optional[_Union[Topic, _Mapping]] = ..., metadata_index: _Optional[int] = ..., parsed_configs: _Optional[_Mapping[str, str]] = ...) -> None: ...
 
 class DeleteRecordsPartition(_message.Message):
     __slots__ = ["high_watermark", "offset", "partition", "topic", "topic_id"]
@@ -333,16 +351,20 @@ class LocalReplica(_message.Message):
     def __init__(self, topic: _Optional[str] = ..., partition: _Optional[int] = ..., leading: bool = ..., log_start_offset: _Optional[int] = ..., high_watermark: _Optional[int] = ..., log_end_offset: _Optional[int] = ..., size_bytes: _Optional[int] = ...) -> None: ...
 
 class MeasureTopicsRequest(_message.Message):
-    __slots__ = ["name_contains", "order", "page_size", "skip"]
+    __slots__ = ["broker_id", "internal_last", "name_contains", "order", "page_size", "skip"]
+    BROKER_ID_FIELD_NUMBER: _ClassVar[int]
+    INTERNAL_LAST_FIELD_NUMBER: _ClassVar[int]
     NAME_CONTAINS_FIELD_NUMBER: _ClassVar[int]
     ORDER_FIELD_NUMBER: _ClassVar[int]
     PAGE_SIZE_FIELD_NUMBER: _ClassVar[int]
     SKIP_FIELD_NUMBER: _ClassVar[int]
+    broker_id: int
+    internal_last: bool
     name_contains: str
     order: TopicOrder
     page_size: int
     skip: int
-    def __init__(self, name_contains: _Optional[str] = ..., order: _Optional[_Union[TopicOrder, str]] = ..., page_size: _Optional[int] = ..., skip: _Optional[int] = ...) -> None: ...
+    def __init__(self, name_contains: _Optional[str] = ..., order: _Optional[_Union[TopicOrder, str]] = ..., page_size: _Optional[int] = ..., skip: _Optional[int] = ..., broker_id: _Optional[int] = ..., internal_last: bool = ...) -> None: ...
 
 class MeasureTopicsResponse(_message.Message):
     __slots__ = ["silent_brokers", "sum", "topics", "total"]
@@ -529,11 +551,14 @@ class TopicConfig(_message.Message):
     def __init__(self, key: _Optional[str] = ..., default_value: _Optional[str] = ..., description: _Optional[str] = ..., allowed: _Optional[str] = ...) -> None: ...
 
 class TopicMeasure(_message.Message):
-    __slots__ = ["bytes_read_per_second", "bytes_written_per_second", "leaderless_partitions", "offsets", "partitions", "records_written_per_second", "replication_factor", "size_bytes", "topic", "under_min_in_sync_partitions", "under_replicated_partitions"]
+    __slots__ = ["bytes_read_per_second", "bytes_written_per_second", "followed_partitions", "leaderless_partitions", "led_partitions", "offsets", "out_of_sync_partitions", "partitions", "records_written_per_second", "replication_factor", "size_bytes", "topic", "under_min_in_sync_partitions", "under_replicated_partitions"]
     BYTES_READ_PER_SECOND_FIELD_NUMBER: _ClassVar[int]
     BYTES_WRITTEN_PER_SECOND_FIELD_NUMBER: _ClassVar[int]
+    FOLLOWED_PARTITIONS_FIELD_NUMBER: _ClassVar[int]
     LEADERLESS_PARTITIONS_FIELD_NUMBER: _ClassVar[int]
+    LED_PARTITIONS_FIELD_NUMBER: _ClassVar[int]
     OFFSETS_FIELD_NUMBER: _ClassVar[int]
+    OUT_OF_SYNC_PARTITIONS_FIELD_NUMBER: _ClassVar[int]
     PARTITIONS_FIELD_NUMBER: _ClassVar[int]
     RECORDS_WRITTEN_PER_SECOND_FIELD_NUMBER: _ClassVar[int]
     REPLICATION_FACTOR_FIELD_NUMBER: _ClassVar[int]
@@ -543,8 +568,11 @@ class TopicMeasure(_message.Message):
     UNDER_REPLICATED_PARTITIONS_FIELD_NUMBER: _ClassVar[int]
     bytes_read_per_second: float
     bytes_written_per_second: float
+    followed_partitions: _containers.RepeatedScalarFieldContainer[int]
     leaderless_partitions: int
+    led_partitions: _containers.RepeatedScalarFieldContainer[int]
     offsets: int
+    out_of_sync_partitions: _containers.RepeatedScalarFieldContainer[int]
     partitions: int
     records_written_per_second: float
     replication_factor: int
@@ -552,7 +580,7 @@ class TopicMeasure(_message.Message):
     topic: str
     under_min_in_sync_partitions: int
     under_replicated_partitions: int
-    def __init__(self, topic: _Optional[str] = ..., partitions: _Optional[int] = ..., replication_factor: _Optional[int] = ..., leaderless_partitions: _Optional[int] = ..., under_replicated_partitions: _Optional[int] = ..., size_bytes: _Optional[int] = ..., records_written_per_second: _Optional[float] = ..., bytes_written_per_second: _Optional[float] = ..., bytes_read_per_second: _Optional[float] = ..., under_min_in_sync_partitions: _Optional[int] = ..., offsets: _Optional[int] = ...) -> None: ...
+    def __init__(self, topic: _Optional[str] = ..., partitions: _Optional[int] = ..., replication_factor: _Optional[int] = ..., leaderless_partitions: _Optional[int] = ..., under_replicated_partitions: _Optional[int] = ..., size_bytes: _Optional[int] = ..., records_written_per_second: _Optional[float] = ..., bytes_written_per_second: _Optional[float] = ..., bytes_read_per_second: _Optional[float] = ..., under_min_in_sync_partitions: _Optional[int] = ..., offsets: _Optional[int] = ..., led_partitions: _Optional[_Iterable[int]] = ..., followed_partitions: _Optional[_Iterable[int]] = ..., out_of_sync_partitions: _Optional[_Iterable[int]] = ...) -> None: ...
 
 class TopicSummary(_message.Message):
     __slots__ = ["name", "partitions", "replication_factor", "topic_id"]

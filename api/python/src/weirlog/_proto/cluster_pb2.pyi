@@ -345,11 +345,12 @@ class DescribeClusterRequest(_message.Message):
     def __init__(self, topics: _Optional[_Iterable[str]] = ..., with_versions: bool = ...) -> None: ...
 
 class DescribeClusterResponse(_message.Message):
-    __slots__ = ["active_controller_id", "brokers", "cluster_id", "cluster_identity", "controllers", "feature_level", "metadata_index", "node_id", "topics", "version"]
+    __slots__ = ["active_controller_id", "brokers", "cluster_id", "cluster_identity", "cluster_name", "controllers", "feature_level", "metadata_index", "node_id", "topics", "version"]
     ACTIVE_CONTROLLER_ID_FIELD_NUMBER: _ClassVar[int]
     BROKERS_FIELD_NUMBER: _ClassVar[int]
     CLUSTER_IDENTITY_FIELD_NUMBER: _ClassVar[int]
     CLUSTER_ID_FIELD_NUMBER: _ClassVar[int]
+    CLUSTER_NAME_FIELD_NUMBER: _ClassVar[int]
     CONTROLLERS_FIELD_NUMBER: _ClassVar[int]
     FEATURE_LEVEL_FIELD_NUMBER: _ClassVar[int]
     METADATA_INDEX_FIELD_NUMBER: _ClassVar[int]
@@ -360,23 +361,26 @@ class DescribeClusterResponse(_message.Message):
     brokers: _containers.RepeatedCompositeFieldContainer[Broker]
     cluster_id: str
     cluster_identity: str
+    cluster_name: str
     controllers: _containers.RepeatedCompositeFieldContainer[ControllerNode]
     feature_level: int
     metadata_index: int
     node_id: int
     topics: _containers.RepeatedCompositeFieldContainer[TopicLeaders]
     version: str
-    def __init__(self, cluster_id: _Optional[str] = ..., node_id: _Optional[int] = ..., version: _Optional[str] = ..., brokers: _Optional[_Iterable[_Union[Broker, _Mapping]]] = ..., topics: _Optional[_Iterable[_Union[TopicLeaders, _Mapping]]] = ..., metadata_index: _Optional[int] = ..., controllers: _Optional[_Iterable[_Union[ControllerNode, _Mapping]]] = ..., active_controller_id: _Optional[int] = ..., feature_level: _Optional[int] = ..., cluster_identity: _Optional[str] = ...) -> None: ...
+    def __init__(self, cluster_id: _Optional[str] = ..., node_id: _Optional[int] = ..., version: _Optional[str] = ..., brokers: _Optional[_Iterable[_Union[Broker, _Mapping]]] = ..., topics: _Optional[_Iterable[_Union[TopicLeaders, _Mapping]]] = ..., metadata_index: _Optional[int] = ..., controllers: _Optional[_Iterable[_Union[ControllerNode, _Mapping]]] = ..., active_controller_id: _Optional[int] = ..., feature_level: _Optional[int] = ..., cluster_identity: _Optional[str] = ..., cluster_name: _Optional[str] = ...) -> None: ...
 
 class DescribeHistoryRequest(_message.Message):
-    __slots__ = ["group_id", "queue", "topic"]
+    __slots__ = ["broker_id", "group_id", "queue", "topic"]
+    BROKER_ID_FIELD_NUMBER: _ClassVar[int]
     GROUP_ID_FIELD_NUMBER: _ClassVar[int]
     QUEUE_FIELD_NUMBER: _ClassVar[int]
     TOPIC_FIELD_NUMBER: _ClassVar[int]
+    broker_id: int
     group_id: str
     queue: str
     topic: str
-    def __init__(self, topic: _Optional[str] = ..., group_id: _Optional[str] = ..., queue: _Optional[str] = ...) -> None: ...
+    def __init__(self, topic: _Optional[str] = ..., group_id: _Optional[str] = ..., queue: _Optional[str] = ..., broker_id: _Optional[int] = ...) -> None: ...
 
 class DescribeHistoryResponse(_message.Message):
     __slots__ = ["columns", "incomplete", "points"]

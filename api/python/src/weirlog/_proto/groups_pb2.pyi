@@ -209,8 +209,9 @@ class GroupLag(_message.Message):
     def __init__(self, records: _Optional[int] = ..., age: _Optional[_Union[_duration_pb2.Duration, _Mapping]] = ...) -> None: ...
 
 class GroupMember(_message.Message):
-    __slots__ = ["assigned", "instance_id", "member_epoch", "member_id", "revoking", "silent_for", "subscription", "target"]
+    __slots__ = ["assigned", "host", "instance_id", "member_epoch", "member_id", "revoking", "silent_for", "subscription", "target"]
     ASSIGNED_FIELD_NUMBER: _ClassVar[int]
+    HOST_FIELD_NUMBER: _ClassVar[int]
     INSTANCE_ID_FIELD_NUMBER: _ClassVar[int]
     MEMBER_EPOCH_FIELD_NUMBER: _ClassVar[int]
     MEMBER_ID_FIELD_NUMBER: _ClassVar[int]
@@ -219,6 +220,7 @@ class GroupMember(_message.Message):
     SUBSCRIPTION_FIELD_NUMBER: _ClassVar[int]
     TARGET_FIELD_NUMBER: _ClassVar[int]
     assigned: _containers.RepeatedCompositeFieldContainer[TopicPartitions]
+    host: str
     instance_id: str
     member_epoch: int
     member_id: str
@@ -226,7 +228,7 @@ class GroupMember(_message.Message):
     silent_for: _duration_pb2.Duration
     subscription: MemberSubscription
     target: _containers.RepeatedCompositeFieldContainer[TopicPartitions]
-    def __init__(self, member_id: _Optional[str] = ..., instance_id: _Optional[str] = ..., member_epoch: _Optional[int] = ..., subscription: _Optional[_Union[MemberSubscription, _Mapping]] = ..., assigned: _Optional[_Iterable[_Union[TopicPartitions, _Mapping]]] = ..., revoking: _Optional[_Iterable[_Union[TopicPartitions, _Mapping]]] = ..., target: _Optional[_Iterable[_Union[TopicPartitions, _Mapping]]] = ..., silent_for: _Optional[_Union[_duration_pb2.Duration, _Mapping]] = ...) -> None: ...
+    def __init__(self, member_id: _Optional[str] = ..., instance_id: _Optional[str] = ..., member_epoch: _Optional[int] = ..., subscription: _Optional[_Union[MemberSubscription, _Mapping]] = ..., assigned: _Optional[_Iterable[_Union[TopicPartitions, _Mapping]]] = ..., revoking: _Optional[_Iterable[_Union[TopicPartitions, _Mapping]]] = ..., target: _Optional[_Iterable[_Union[TopicPartitions, _Mapping]]] = ..., silent_for: _Optional[_Union[_duration_pb2.Duration, _Mapping]] = ..., host: _Optional[str] = ...) -> None: ...
 
 class GroupOffset(_message.Message):
     __slots__ = ["committed", "high_watermark", "lag_age", "lag_records", "log_start_offset", "member_id", "partition", "topic", "topic_id"]

@@ -31,6 +31,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.AfterAll;
@@ -85,6 +86,15 @@ class ConsoleOverHttpTest {
         return send(node, path, request);
     }
 
+    /// Calls broker 1 with JSON that has single quotes.
+    private HttpResponse<String> tryCall(String name, String request) throws Exception {
+        return post(1, "/v1/" + name, request.replace('\'', '"'));
+    }
+
+    private JsonObject call(String name, String request) throws Exception {
+        return ok(tryCall(name, request));
+    }
+
     private static JsonObject ok(HttpResponse<String> response) {
         assertEquals(200, response.statusCode(), response::body);
         return JsonParser.parseString(response.body()).getAsJsonObject();
@@ -116,6 +126,75 @@ class ConsoleOverHttpTest {
     }
 
     @Test
+    void theBrokerParsesUnits() throws Exception {
+        var topic = "{'name': 'units', 'configs': {'segment.bytes': '64MiB'}";
+        assertEquals(
+                "{\"segment.bytes\":\"67108864\"}",
+                call("AdminService/CreateTopic", topic + ", 'validate_only': true}")
+                        .get("parsed_configs")
+                        .toString());
+        assertTrue(call("AdminService/CreateTopic", topic + "}").toString().contains("\"67108864\""));
+        var change = "{'name': 'units', 'set_configs': {'retention.ms': '30d'}";
+        assertEquals(
+                "{\"retention.ms\":\"2592000000\"}",
+                call("AdminService/AlterTopic", change + ", 'validate_only': true}")
+                        .get("parsed_configs")
+                        .toString());
+        assertTrue(call("AdminService/AlterTopic", change + "}").toString().contains("\"2592000000\""));
+        assertRefused(400, "30d", tryCall("AdminService/AlterTopic", change + ", 'lenient_configs': true}"));
+        assertRefused(400, "30GiB", tryCall("AdminService/AlterTopic", change.replace("30d", "30GiB") + "}"));
+
+        call(
+                "QueueService/CreateQueue",
+                "{'queue': 'units', 'settings': {'lease': '5m', 'backoff': '250ms', 'maxBackoff': '1.5s'}}");
+        var settings = call("QueueService/DescribeQueue", "{'queue': 'units'}").getAsJsonObject("settings");
+        assertEquals(
+                List.of("300s", "0.250s", "1.500s"),
+                Stream.of("lease", "backoff", "max_backoff")
+                        .map(name -> settings.get(name).getAsString())
+                        .toList());
+        assertRefused(
+                400,
+                "must be a duration with its unit",
+                tryCall("QueueService/AlterQueue", "{'queue': 'units', 'settings': {'lease': '30'}}"));
+    }
+
+    @Test
+    void theClusterHasAName() throws Exception {
+        call("SettingsService/AlterSettings", "{'set': {'cluster.name': 'staging'}}");
+        await(() ->
+                post(2, "/v1/ClusterService/DescribeCluster", "{}").body().contains("\"cluster_name\":\"staging\""));
+    }
+
+    @Test
+    void aBrokersShareOfTheTopicsIsMeasured() throws Exception {
+        call(
+                "AdminService/CreateTopic",
+                "{'name': 'share_both', 'replicas': [{'broker_ids': [1, 2]}, {'broker_ids': [2, 1]}]}");
+        call("AdminService/CreateTopic", "{'name': 'share_one', 'replicas': [{'broker_ids': [1]}]}");
+        write("share_both", 0, "only broker 1 leads this");
+        var ofBroker = "{'name_contains': 'share_', 'broker_id': %d}";
+        await(() -> call("AdminService/MeasureTopics", ofBroker.formatted(1))
+                .getAsJsonObject("sum")
+                .has("offsets"));
+        var second = call("AdminService/MeasureTopics", ofBroker.formatted(2));
+        assertEquals(List.of("share_both"), texts(second, "topics", "topic"));
+        assertEquals(List.of("1"), texts(second, "topics", "led_partitions"));
+        assertEquals(List.of("0"), texts(second, "topics", "followed_partitions"));
+        assertFalse(second.getAsJsonObject("sum").has("offsets"), second::toString);
+        assertFalse(call("ClusterService/DescribeHistory", "{'broker_id': 2}").has("incomplete"));
+        assertRefused(404, "3", tryCall("AdminService/MeasureTopics", ofBroker.formatted(3)));
+        assertRefused(404, "3", tryCall("ClusterService/DescribeHistory", "{'broker_id': 3}"));
+
+        call("GroupsService/CommitOffsets", "{'group_id': 'sharing', 'offsets': [{'topic': 'share_one'}]}");
+        assertTrue(texts(call("AdminService/MeasureTopics", "{}"), "topics", "topic")
+                .getFirst()
+                .startsWith("__"));
+        var names = texts(call("AdminService/MeasureTopics", "{'internal_last': true}"), "topics", "topic");
+        assertTrue(!names.getFirst().startsWith("__") && names.getLast().startsWith("__"), names::toString);
+    }
+
+    @Test
     void theTrashIsRestoredInOneAnswer() throws Exception {
         cluster.node(1).createTopic("mistaken", 1, Map.of());
         ok(post(1, "/v1/topics/mistaken/records", "{\"records\": [{\"value\": \"kept\"}]}"));
@@ -143,7 +222,8 @@ class ConsoleOverHttpTest {
                     call.getAsString()
                             .matches("(Admin|Balance|Cluster|Consumer|Groups|Queue|Quorum|Recovery|Settings"
                                     + "|Transaction)Service/(Check|Describe|Fetch|List|Measure|Plan)[A-Za-z]+"
-                                    + "|SchemaService/(Check|Get|List|LookUp)[A-Za-z]+|TrashService/ListTrash"),
+                                    + "|SchemaService/(Check|Get|List|LookUp)[A-Za-z]+|TrashService/ListTrash"
+                                    + "|AccessService/WhoAmI"),
                     call::getAsString);
         }
         ok(post(2, "/v1/ClusterService/CheckHealth", "{}"));

@@ -20,6 +20,7 @@ import io.weirlog.v1.ConsumeResponse;
 import io.weirlog.v1.ConsumerServiceGrpc;
 import io.weirlog.v1.Credit;
 import io.weirlog.v1.DescribeGroupRequest;
+import io.weirlog.v1.GroupMember;
 import io.weirlog.v1.GroupSubscription;
 import io.weirlog.v1.GroupsServiceGrpc;
 import io.weirlog.v1.Revoked;
@@ -274,6 +275,9 @@ class GroupStreamTest {
                 .describeGroup(
                         DescribeGroupRequest.newBuilder().setGroupId(groupId).build());
         assertEquals(Assignor.ASSIGNOR_RANGE, group.getAssignor());
+        assertEquals(
+                List.of("127.0.0.1", "127.0.0.1", "127.0.0.1"),
+                group.getMembersList().stream().map(GroupMember::getHost).toList());
     }
 
     @Test

@@ -312,6 +312,13 @@ public final class TopicConfigs {
         }
     }
 
+    /// Applies [#plain(String, String)] to each config.
+    public static SortedMap<String, String> plain(Map<String, String> configs) {
+        var plain = new TreeMap<>(configs);
+        plain.replaceAll(TopicConfigs::plain);
+        return plain;
+    }
+
     static SortedMap<String, String> withoutMarks(Map<String, String> configs) {
         var settable = new TreeMap<>(configs);
         MARKS.forEach(settable::remove);

@@ -30,7 +30,7 @@ final class ConfigTypes {
     private static final Pattern VOTER =
             Pattern.compile("(\\d{1,9})@(?:\\[([^]]+)]|([^:@\\[\\]]+))(?::(\\d{1,5})(?::(\\d{1,5}))?)?");
 
-    private static final int RACK_CHARS_MAX = 249;
+    private static final int NAME_CHARS_MAX = 249;
 
     private ConfigTypes() {}
 
@@ -117,9 +117,9 @@ final class ConfigTypes {
         return new ConfigType<>("an id of 1 to 64 letters, digits, '-' and '_'", text -> matching(CLUSTER_ID, text));
     }
 
-    static ConfigType<String> rack() {
+    static ConfigType<String> name() {
         return new ConfigType<>("a name of 1 to 249 characters", text -> {
-            if (text.isBlank() || text.length() > RACK_CHARS_MAX) {
+            if (text.isBlank() || text.length() > NAME_CHARS_MAX) {
                 throw new IllegalArgumentException("malformed");
             }
             return text;

@@ -14,7 +14,7 @@ public final class ControllerKeys {
                     + " The default ports are this node's raft.port and internal.port. Without it, this node alone.");
     public static final ConfigKey<String> BROKER_RACK = KEYS.optional(
             "broker.rack",
-            ConfigTypes.rack(),
+            ConfigTypes.name(),
             "The rack or zone of the node. The replicas of a partition are spread over racks.");
     public static final ConfigKey<Integer> BROKER_SESSION_TIMEOUT_MS = KEYS.key(
             "broker.session.timeout.ms",

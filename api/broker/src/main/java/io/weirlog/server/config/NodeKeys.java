@@ -23,6 +23,10 @@ public final class NodeKeys {
             "cluster.id",
             ConfigTypes.clusterId(),
             "The cluster that the node belongs to. Without it, the first start creates a new cluster.");
+    public static final ConfigKey<String> CLUSTER_NAME = KEYS.clusterWide(KEYS.optional(
+            "cluster.name",
+            ConfigTypes.name(),
+            "The name that the console shows for the cluster, such as production. Without it, cluster.id."));
     public static final ConfigKey<Path> DATA_DIR =
             KEYS.key("data.dir", ConfigTypes.folder(), "./weirlog-data", "The directory for all that the node stores.");
     public static final ConfigKey<List<Path>> DATA_DIRS = KEYS.optional(

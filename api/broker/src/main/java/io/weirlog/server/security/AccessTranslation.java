@@ -159,6 +159,10 @@ public final class AccessTranslation {
         return constant(Operation.class, OPERATION_PREFIX, operation, "operation");
     }
 
+    public static AclOperation operation(Operation operation) {
+        return AclOperation.valueOf(OPERATION_PREFIX + operation.name());
+    }
+
     public static ResourceType resourceType(AclResourceType type) {
         return constant(ResourceType.class, RESOURCE_TYPE_PREFIX, type, "resource_type");
     }
@@ -180,8 +184,7 @@ public final class AccessTranslation {
                 .setPrincipal(rule.isForRole() ? "" : rule.principal())
                 .setRole(rule.isForRole() ? rule.principal() : "")
                 .setHost(rule.host().isAny() ? "" : rule.host().toString())
-                .setOperation(
-                        AclOperation.valueOf(OPERATION_PREFIX + rule.operation().name()))
+                .setOperation(operation(rule.operation()))
                 .setDeny(!rule.allow())
                 .build();
     }

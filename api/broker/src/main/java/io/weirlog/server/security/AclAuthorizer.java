@@ -84,8 +84,12 @@ public final class AclAuthorizer implements Authorizer {
 
     @Override
     public boolean permitsEvery(ClientIdentity client, Operation operation, ResourceType type, String prefix) {
-        return mode == AuthMode.OBSERVE
-                || permits(access.get(), client, new RequiredPermission.Every(operation, type, prefix));
+        return permits(client, new RequiredPermission.Every(operation, type, prefix));
+    }
+
+    /// Decides like [#allows(ClientIdentity, RequiredPermission)], but records no refusal.
+    boolean permits(ClientIdentity client, RequiredPermission need) {
+        return mode == AuthMode.OBSERVE || permits(access.get(), client, need);
     }
 
     @Override

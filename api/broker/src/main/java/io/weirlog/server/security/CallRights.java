@@ -113,7 +113,12 @@ public final class CallRights {
 
     /// Returns whether the client has a right to the topic now, and records no denial.
     public boolean may(Operation operation, String topic) {
-        return caller.map(by -> by.authorizer().permits(by.origin().client(), operation, ResourceType.TOPIC, topic))
+        return has(RequiredPermission.topic(operation, topic));
+    }
+
+    /// Returns whether the client has a permission now, and records no denial.
+    public boolean has(RequiredPermission need) {
+        return caller.map(by -> by.authorizer().permits(by.origin().client(), need))
                 .orElse(true);
     }
 

@@ -5,14 +5,15 @@ import io.weirlog.coordinator.MemoryShares;
 /// The sender of a request, and the validation rules that apply to it.
 ///
 /// @param user is charged for the memory that the request takes
+/// @param host the address of a gRPC client, for descriptions of its group; otherwise empty
 /// @param isKafka whether Kafka's rules for group ids apply, which accept more than those of gRPC
 /// @param mayCommitNegative whether negative offsets are stored, as Kafka does
 /// @param mayCreate if false, a request about a group that does not exist gets [GroupError#UNKNOWN_GROUP]
-public record Caller(String user, boolean isKafka, boolean mayCommitNegative, boolean mayCreate) {
+public record Caller(String user, String host, boolean isKafka, boolean mayCommitNegative, boolean mayCreate) {
     /// The broker itself: the caller of events, and of requests that name none.
     static final Caller BROKER = grpc(MemoryShares.UNKNOWN_USER);
 
     public static Caller grpc(String user) {
-        return new Caller(user, false, false, true);
+        return new Caller(user, "", false, false, true);
     }
 }

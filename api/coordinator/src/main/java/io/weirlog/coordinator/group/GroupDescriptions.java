@@ -51,7 +51,8 @@ final class GroupDescriptions {
                         metadata,
                         group.assignment(member),
                         group.target(member),
-                        heartbeats.silentMillis(new MemberKey(id, member), now))));
+                        heartbeats.silentMillis(new MemberKey(id, member), now),
+                        host(new MemberKey(id, member), metadata, now))));
         var unsettled = group.members().keySet().stream()
                 .filter(member -> !group.isSettled(member))
                 .toList();
@@ -66,6 +67,10 @@ final class GroupDescriptions {
                         .map(one -> one.members().described(one.protocol(), now))
                         .orElseGet(List::of),
                 group.offsets()));
+    }
+
+    private String host(MemberKey member, MemberMetadata metadata, Moment now) {
+        return metadata.kafka().map(KafkaMember::host).orElseGet(() -> heartbeats.session(member, now).host());
     }
 
     GroupReply list(String after, int countMax) {

@@ -87,10 +87,12 @@ public sealed interface GroupReply {
             List<ClassicReply.MemberDescription> classicMembers,
             NavigableMap<TopicPartition, CommittedOffset> offsets) {}
 
+    /// @param host the client's address; empty if it is not known
     record MemberDescription(
             MemberId member,
             MemberMetadata metadata,
             CurrentAssignment current,
             NavigableSet<TopicPartition> target,
-            long silentMillis) {}
+            long silentMillis,
+            String host) {}
 }

@@ -64,7 +64,9 @@ final class Membership {
         }
         var key = new MemberKey(join.group(), join.member());
         var state = heartbeats.heard(key, changes.now());
-        heartbeats.session(key, changes.now()).knows(state.epoch());
+        var session = heartbeats.session(key, changes.now());
+        session.knows(state.epoch());
+        session.heardFrom(changes.caller());
         return state;
     }
 
@@ -127,7 +129,9 @@ final class Membership {
             return Optional.of(noRoom.get());
         }
         var key = new MemberKey(id, member);
-        heartbeats.session(key, changes.now()).knows(heartbeat.epoch());
+        var session = heartbeats.session(key, changes.now());
+        session.knows(heartbeat.epoch());
+        session.heardFrom(changes.caller());
         takeIn(group, heartbeat, changes);
         heartbeats.answerWaiter(key, changes);
         var state = heartbeats.beat(key, changes.now());

@@ -25,6 +25,8 @@ final class Session {
 
     private OptionalLong movingSinceMillis = OptionalLong.empty();
     private Optional<Report> report = Optional.empty();
+    /// The address of a gRPC member. It is not stored, because each heartbeat brings it again.
+    private String host = "";
     /// A classic member gets its assignment in this version. All clients read the initial one.
     private int subscriptionVersion;
 
@@ -56,6 +58,15 @@ final class Session {
     OptionalLong movingMillis(boolean isMoving, long nowMillis) {
         movingSinceMillis = isMoving ? OptionalLong.of(movingSinceMillis.orElse(nowMillis)) : OptionalLong.empty();
         return isMoving ? OptionalLong.of(nowMillis - movingSinceMillis.getAsLong()) : OptionalLong.empty();
+    }
+
+    /// Keeps the known address if the caller has none.
+    void heardFrom(Caller caller) {
+        host = caller.host().isEmpty() ? host : caller.host();
+    }
+
+    String host() {
+        return host;
     }
 
     void knows(int epoch) {

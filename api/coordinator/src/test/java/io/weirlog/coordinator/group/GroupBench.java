@@ -74,7 +74,7 @@ final class GroupBench {
     }
 
     static GroupRequest fromKafka(GroupRequest request) {
-        return new GroupRequest.From(new Caller("", true, true, true), request);
+        return new GroupRequest.From(new Caller("", "", true, true, true), request);
     }
 
     static MemberId member(String name) {

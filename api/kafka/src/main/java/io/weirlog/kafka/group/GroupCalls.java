@@ -99,7 +99,7 @@ public final class GroupCalls {
 
     private CompletableFuture<Answer<GroupReply>> send(GroupRequest request, boolean mayCreate) {
         var mayCommitNegative = Feature.NEGATIVE_OFFSETS.isIn(topics.image().featureLevel());
-        return groups.ask(new GroupRequest.From(new Caller(user, true, mayCommitNegative, mayCreate), request));
+        return groups.ask(new GroupRequest.From(new Caller(user, "", true, mayCommitNegative, mayCreate), request));
     }
 
     public CompletableFuture<GroupReply> ask(ClassicRequest request) {

@@ -4,6 +4,7 @@ import io.grpc.Context;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
+import io.weirlog.metadata.core.TopicConfigs;
 import io.weirlog.server.ProtoTimes;
 import io.weirlog.server.partition.RestoredTopics;
 import io.weirlog.server.request.ServiceBuilder;
@@ -96,6 +97,9 @@ public final class BackupApi {
 
     private void restore(RestoreRequest request, StreamObserver<RestoreResponse> responses) {
         var call = Context.current();
+        var plain = request.toBuilder()
+                .putAllConfigs(TopicConfigs.plain(request.getConfigsMap()))
+                .build();
         work.stream(
                 responses,
                 () -> new RestoreRun(
@@ -103,7 +107,7 @@ public final class BackupApi {
                                 new ClusterCalls(context(), call::isCancelled),
                                 Optional.ofNullable(call.getDeadline()),
                                 responses::onNext)
-                        .run(request));
+                        .run(plain));
     }
 
     private CompletableFuture<AdoptBackupResponse> adopt(AdoptBackupRequest request) {

@@ -61,7 +61,7 @@ final class TrashPlan {
         name = request.getNewName().isEmpty()
                 ? source.target().map(TopicImage::name).orElseGet(source::freeName)
                 : request.getNewName();
-        request.getConfigsMap().forEach((key, value) -> requested.put(key, TopicConfigs.plain(key, value)));
+        requested.putAll(TopicConfigs.plain(request.getConfigsMap()));
         var problems = new ArrayList<>(TopicConfigs.problems(requested));
         if (requested.containsKey(TopicConfigs.IMPORTING)) {
             problems.add(TopicConfigs.IMPORTING + ": a restore sets this config itself");

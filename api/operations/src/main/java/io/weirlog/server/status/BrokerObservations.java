@@ -80,12 +80,12 @@ public final class BrokerObservations {
                         .build()));
     }
 
-    /// Collects each broker's share of the last hour.
+    /// Collects each selected broker's share of the last hour.
     public CompletableFuture<BrokerFanOut.Answers<ReadHistoryResponse>> history(
-            MetadataImage image, ReadHistoryRequest request) {
+            MetadataImage image, ReadHistoryRequest request, Predicate<BrokerId> whom) {
         return fanOut.ask(
                 image,
-                _ -> true,
+                whom,
                 () -> own.history(request),
                 (service, broker) -> service.readHistory(
                         request.toBuilder().setCaller(identity.callerTo(broker)).build()));

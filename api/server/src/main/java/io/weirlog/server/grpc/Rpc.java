@@ -25,8 +25,8 @@ public record Rpc(
     public enum Kind {
         /// Served without authentication or quota.
         OPEN,
-        /// The method changes nothing, and shows no records, users or rights. The proto files cannot mark this: a new
-        /// `idempotency_level` of a released method counts as a breaking change.
+        /// The method changes nothing, and shows no records, other users or rules. The proto files cannot mark this:
+        /// a new `idempotency_level` of a released method counts as a breaking change.
         MONITORING,
         READING,
         /// Writes records or offsets, or changes the state of a producer or a member.

@@ -152,7 +152,7 @@ public final class RpcTable {
                             case TOPIC -> List.of(RequiredPermission.topic(DESCRIBE, request.getTopic()));
                             case GROUP_ID -> List.of(RequiredPermission.group(DESCRIBE, request.getGroupId()));
                             case QUEUE -> List.of(RequiredPermission.group(DESCRIBE, request.getQueue()));
-                            case SUBJECT_NOT_SET -> identity();
+                            case BROKER_ID, SUBJECT_NOT_SET -> identity();
                         }),
                 Rpc.monitoring(
                         ClusterServiceGrpc.getListGroupLagsMethod(),
@@ -270,7 +270,7 @@ public final class RpcTable {
     /// The service checks how the caller has logged in. Quotas apply, because every user may call these.
     private static Stream<Rpc> selfService() {
         return Stream.of(
-                Rpc.reading(AccessServiceGrpc.getWhoAmIMethod(), LOGIN, _ -> identity()),
+                Rpc.monitoring(AccessServiceGrpc.getWhoAmIMethod(), LOGIN, _ -> identity()),
                 Rpc.changing(AccessServiceGrpc.getChangeOwnPasswordMethod(), LOGIN + " by password", _ -> identity()),
                 Rpc.changing(AccessServiceGrpc.getCreateOwnTokenMethod(), LOGIN + " by password", _ -> identity()),
                 Rpc.changing(AccessServiceGrpc.getRevokeOwnTokenMethod(), LOGIN, _ -> identity()),

@@ -2,6 +2,11 @@ package io.weirlog.server.http;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonPrimitive;
+import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Duration;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.util.JsonFormat;
@@ -15,11 +20,13 @@ import io.weirlog.server.grpc.Rpc;
 import io.weirlog.server.grpc.RpcTable;
 import io.weirlog.v1.GroupsServiceGrpc;
 import io.weirlog.v1.TrashServiceGrpc;
+import java.math.BigDecimal;
 import java.util.Map;
 import java.util.Objects;
 import java.util.StringJoiner;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 
 /// Exposes unary RPCs in protobuf's JSON mapping: `POST /v1/AdminService/CreateTopic`. So a new RPC needs no HTTP code
 /// of its own.
@@ -29,6 +36,14 @@ final class RpcCalls {
 
     /// This deadline exceeds any wait that these RPCs accept.
     private static final long CALL_SECONDS_MAX = 40;
+
+    /// Protobuf's own parser gets these durations, because it also takes fractions and signs.
+    private static final Pattern SECONDS = Pattern.compile("[^a-z]*s");
+
+    private static final java.time.Duration DURATION_MAX = java.time.Duration.ofDays(36_500);
+
+    /// No request has a duration below this many objects and arrays.
+    private static final int NESTING_MAX = 8;
 
     /// The only stream that is offered. It sends few messages, and the same request continues it after the deadline.
     private static final MethodDescriptor<?, ?> RESTORE_TRASH = TrashServiceGrpc.getRestoreTrashMethod();
@@ -72,6 +87,33 @@ final class RpcCalls {
         return rpcs.containsKey(name);
     }
 
+    /// Rewrites durations such as `7d` in seconds, which is the only unit of protobuf's JSON.
+    private static void convertDurations(JsonElement json, Descriptor type, int levels) throws HttpRefusal {
+        if (levels == 0) {
+            return;
+        }
+        if (json instanceof JsonArray array) {
+            for (var element : array) {
+                convertDurations(element, type, levels - 1);
+            }
+        } else if (json instanceof JsonObject object) {
+            for (var field : type.getFields()) {
+                var name = object.has(field.getName()) ? field.getName() : field.getJsonName();
+                if (field.getJavaType() != FieldDescriptor.JavaType.MESSAGE || !object.has(name)) {
+                    continue;
+                }
+                if (!field.getMessageType().equals(Duration.getDescriptor())) {
+                    convertDurations(object.get(name), field.getMessageType(), levels - 1);
+                } else if (object.get(name) instanceof JsonPrimitive given
+                        && !SECONDS.matcher(given.getAsString()).matches()) {
+                    var duration = JsonFields.duration(name, given.getAsString(), DURATION_MAX);
+                    object.addProperty(
+                            name, BigDecimal.valueOf(duration.toMillis(), 3).toPlainString() + "s");
+                }
+            }
+        }
+    }
+
     /// @param services a channel that carries the client's identity
     /// @param name the name of an exposed RPC
     HttpAnswer call(Channel services, HttpMemory.Account memory, String name, JsonElement body) throws HttpRefusal {
@@ -80,6 +122,7 @@ final class RpcCalls {
             throw HttpRefusal.of(404, "there is no call '" + ServerProblems.shortened(name) + "' here");
         }
         var request = rpc.request.newBuilderForType();
+        convertDurations(body, rpc.request.getDescriptorForType(), NESTING_MAX);
         try {
             JsonFormat.parser().merge(body.toString(), request);
         } catch (InvalidProtocolBufferException e) {

@@ -121,7 +121,7 @@ final class StatusServices implements BrokerPart {
         var recovery = new RecoveryApi(broker.topics, reports, metadata.requests(), broker.executor);
         forClients = List.of(
                 queues.definition(),
-                cluster.definition(watches(broker)),
+                cluster.definition(watches(broker), metadata.liveConfig()),
                 explain.definition(),
                 quorum.definition(),
                 recovery.definition());

@@ -244,6 +244,7 @@ final class GroupResponses {
                 .addAllRevoking(GroupTopics.messages(member.current().revoking().keySet(), image))
                 .addAllTarget(GroupTopics.messages(member.target(), image))
                 .setSilentFor(ProtoTimes.duration(member.silentMillis()))
+                .setHost(member.host())
                 .build();
     }
 
@@ -263,6 +264,7 @@ final class GroupResponses {
                         .setSessionTimeout(ProtoTimes.duration(metadata.sessionMillis()))
                         .setRebalanceTimeout(ProtoTimes.duration(metadata.rebalanceMillis())))
                 .setSilentFor(ProtoTimes.duration(member.silentMillis()))
+                .setHost(metadata.clientHost())
                 .build();
     }
 }

@@ -26,6 +26,7 @@ import io.weirlog.v1.LeaveResponse;
 import io.weirlog.v1.Routing;
 import io.weirlog.v1.SetOffsetsRequest;
 import io.weirlog.v1.SetOffsetsResponse;
+import java.net.InetAddress;
 import java.util.List;
 import java.util.function.Function;
 
@@ -122,12 +123,13 @@ public final class GroupRpcs {
     /// Adds the calling user to the request. The [RequestOrigin] names that user even in a forwarded call.
     private static CoordinatorCall.Read<GroupRequest> fromClient(
             Object message, CoordinatorCall.Read<GroupRequest> read) {
-        var user = RequestOrigin.current().client().principalName();
+        var client = RequestOrigin.current().client();
+        var host = client.ip().map(InetAddress::getHostAddress).orElse("");
         var anyId = (message instanceof CommitOffsetsRequest commit && commit.getAnyGroupId())
                 || (message instanceof FetchOffsetsRequest fetch && fetch.getAnyGroupId());
         return read instanceof CoordinatorCall.Read.Request<GroupRequest>(var request)
                 ? new CoordinatorCall.Read.Request<>(
-                        new GroupRequest.From(anyId ? new Caller(user, true, false, true) : Caller.grpc(user), request))
+                        new GroupRequest.From(new Caller(client.principalName(), host, anyId, false, true), request))
                 : read;
     }
 }

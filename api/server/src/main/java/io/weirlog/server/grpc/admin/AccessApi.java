@@ -109,7 +109,9 @@ public final class AccessApi {
                 .async(AccessServiceGrpc.getRevokeRoleMethod(), roles::revokeRole)
                 .unary(AccessServiceGrpc.getListRolesMethod(), roles::listRoles)
                 .unary(AccessServiceGrpc.getListRoleGrantsMethod(), roles::listRoleGrants)
-                .unary(AccessServiceGrpc.getWhoAmIMethod(), own::whoAmI)
+                .unary(
+                        AccessServiceGrpc.getWhoAmIMethod(),
+                        translating(ErrorReason.ERROR_REASON_INVALID_REQUEST, own::whoAmI))
                 .async(
                         AccessServiceGrpc.getChangeOwnPasswordMethod(),
                         translating(ErrorReason.ERROR_REASON_INVALID_CREDENTIALS, own::changeOwnPassword))

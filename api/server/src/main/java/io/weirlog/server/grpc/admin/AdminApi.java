@@ -105,9 +105,11 @@ public final class AdminApi {
 
     public ServerServiceDefinition definition() {
         var service = new ServiceBuilder(AdminServiceGrpc.getServiceDescriptor())
-                .async(AdminServiceGrpc.getCreateTopicMethod(), this::createTopic)
+                .async(
+                        AdminServiceGrpc.getCreateTopicMethod(),
+                        request -> createTopic(RequestedConfigs.parsed(request)))
                 .async(AdminServiceGrpc.getDeleteTopicMethod(), this::deleteTopic)
-                .async(AdminServiceGrpc.getAlterTopicMethod(), this::alterTopic)
+                .async(AdminServiceGrpc.getAlterTopicMethod(), request -> alterTopic(RequestedConfigs.parsed(request)))
                 .async(AdminServiceGrpc.getCreatePartitionsMethod(), this::createPartitions)
                 .unary(AdminServiceGrpc.getListTopicsMethod(), this::listTopics)
                 .unary(AdminServiceGrpc.getDescribeTopicMethod(), this::describeTopic)
@@ -191,7 +193,9 @@ public final class AdminApi {
         ProblemException.throwIfPresent(configs.problem(request, command));
         if (request.getValidateOnly()) {
             MetadataRequests.accepted(topics.image().dryRun(command), request.getName());
-            return CompletableFuture.completedFuture(CreateTopicResponse.getDefaultInstance());
+            return CompletableFuture.completedFuture(CreateTopicResponse.newBuilder()
+                    .putAllParsedConfigs(request.getConfigsMap())
+                    .build());
         }
         quota.charge(command, command.topic().partitions());
         var rights = CallRights.current();

@@ -19,6 +19,8 @@ import io.weirlog.server.ListenerNames;
 import io.weirlog.server.NodeFacts;
 import io.weirlog.server.ServerProblems;
 import io.weirlog.server.Uuids;
+import io.weirlog.server.config.LiveConfig;
+import io.weirlog.server.config.NodeKeys;
 import io.weirlog.server.controller.Controllers;
 import io.weirlog.server.explain.ArchiveCauses;
 import io.weirlog.server.explain.CutRecords;
@@ -109,9 +111,9 @@ public final class ClusterApi {
         this.archiveRepairs = new ArchiveRepairs(topics, observations);
     }
 
-    public ServerServiceDefinition definition(BrokerWatches watches) {
+    public ServerServiceDefinition definition(BrokerWatches watches, LiveConfig config) {
         return new ServiceBuilder(ClusterServiceGrpc.getServiceDescriptor())
-                .async(ClusterServiceGrpc.getDescribeClusterMethod(), this::describeCluster)
+                .async(ClusterServiceGrpc.getDescribeClusterMethod(), request -> describeCluster(request, config))
                 .add(
                         ClusterServiceGrpc.getWatchBrokersMethod(),
                         ServerCalls.asyncServerStreamingCall((_, responses) -> watches.open(responses)))
@@ -134,7 +136,8 @@ public final class ClusterApi {
                 .build();
     }
 
-    private CompletableFuture<DescribeClusterResponse> describeCluster(DescribeClusterRequest request) {
+    private CompletableFuture<DescribeClusterResponse> describeCluster(
+            DescribeClusterRequest request, LiveConfig config) {
         if (request.getTopicsCount() > TOPICS_MAX) {
             throw ProblemException.invalid(
                     "a request names at most " + TOPICS_MAX + " topics, not " + request.getTopicsCount());
@@ -144,10 +147,12 @@ public final class ClusterApi {
         var nodes = request.getWithVersions()
                 ? collector.nodes().ask(image)
                 : CompletableFuture.completedFuture(Map.<BrokerId, NodeReport>of());
-        return nodes.thenApply(known -> description(image, request, rights, known));
+        return nodes.thenApply(known -> description(image, request, rights, known)
+                .setClusterName(config.find(NodeKeys.CLUSTER_NAME).orElse(""))
+                .build());
     }
 
-    private DescribeClusterResponse description(
+    private DescribeClusterResponse.Builder description(
             MetadataImage image, DescribeClusterRequest request, CallRights rights, Map<BrokerId, NodeReport> nodes) {
         var answer = DescribeClusterResponse.newBuilder()
                 .setClusterId(facts.clusterId())
@@ -180,7 +185,7 @@ public final class ClusterApi {
                 .flatMap(name -> image.topic(name).stream())
                 .map(this::leaders)
                 .forEach(answer::addTopics);
-        return answer.build();
+        return answer;
     }
 
     private static ControllerNode.Builder controller(MetadataImage image, BrokerId id, Endpoint address) {

@@ -8,6 +8,7 @@ import io.weirlog.internal.v1.ReadHistoryResponse;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.access.ResourcePattern;
 import io.weirlog.metadata.access.ResourceType;
+import io.weirlog.metadata.image.BrokerImage;
 import io.weirlog.server.Uuids;
 import io.weirlog.server.history.LagRows;
 import io.weirlog.server.partition.TopicLookup;
@@ -28,6 +29,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BinaryOperator;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// Merges the brokers' histories and their latest measurements of groups, within the caller's rights.
 final class HistoryCalls {
@@ -46,20 +48,26 @@ final class HistoryCalls {
         var image = topics.image();
         // Traffic is summed. Groups and queues take the maximum: two brokers measure them when a coordinator moves.
         BinaryOperator<Float> merge = request.hasGroupId() || request.hasQueue() ? Math::max : Float::sum;
-        return brokers.history(image, question(image, request).build()).thenApply(answers -> {
-            var given = answers.given().values();
-            var points = new TreeMap<Long, HistoryPoint>();
-            given.stream()
-                    .flatMap(answer -> answer.getPointsList().stream())
-                    .forEach(point -> points.merge(
-                            point.getTime().getSeconds(), point, (one, other) -> merged(one, other, merge)));
-            return DescribeHistoryResponse.newBuilder()
-                    .addAllColumns(columns(request))
-                    .addAllPoints(points.values())
-                    .setIncomplete(given.size() < image.brokers().size()
-                            || given.stream().anyMatch(ReadHistoryResponse::getOverflowed))
-                    .build();
-        });
+        var asked = (request.hasBrokerId()
+                        ? Stream.of(Brokers.require(image, request.getBrokerId()))
+                        : image.brokers().stream())
+                .map(BrokerImage::id)
+                .collect(Collectors.toSet());
+        return brokers.history(image, question(image, request).build(), asked::contains)
+                .thenApply(answers -> {
+                    var given = answers.given().values();
+                    var points = new TreeMap<Long, HistoryPoint>();
+                    given.stream()
+                            .flatMap(answer -> answer.getPointsList().stream())
+                            .forEach(point -> points.merge(
+                                    point.getTime().getSeconds(), point, (one, other) -> merged(one, other, merge)));
+                    return DescribeHistoryResponse.newBuilder()
+                            .addAllColumns(columns(request))
+                            .addAllPoints(points.values())
+                            .setIncomplete(given.size() < asked.size()
+                                    || given.stream().anyMatch(ReadHistoryResponse::getOverflowed))
+                            .build();
+                });
     }
 
     private ReadHistoryRequest.Builder question(MetadataImage image, DescribeHistoryRequest request) {
@@ -70,7 +78,7 @@ final class HistoryCalls {
             }
             case GROUP_ID -> visibleTopics(image).setGroupId(request.getGroupId());
             case QUEUE -> ReadHistoryRequest.newBuilder().setQueue(request.getQueue());
-            case SUBJECT_NOT_SET -> visibleTopics(image);
+            case BROKER_ID, SUBJECT_NOT_SET -> visibleTopics(image);
         };
     }
 
@@ -91,7 +99,7 @@ final class HistoryCalls {
 
     private static List<String> columns(DescribeHistoryRequest request) {
         return switch (request.getSubjectCase()) {
-            case TOPIC, SUBJECT_NOT_SET -> List.of("bytes_written_per_second", "bytes_read_per_second");
+            case TOPIC, BROKER_ID, SUBJECT_NOT_SET -> List.of("bytes_written_per_second", "bytes_read_per_second");
             case GROUP_ID -> List.of("lag_records", "lag_seconds");
             case QUEUE -> List.of("ready", "leased", "oldest_seconds");
         };

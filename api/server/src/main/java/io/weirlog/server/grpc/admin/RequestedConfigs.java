@@ -38,6 +38,23 @@ final class RequestedConfigs {
         this.defaults = defaults;
     }
 
+    /// Converts values with units to plain numbers. Kafka refuses units, and so does a request with its rules.
+    static CreateTopicRequest parsed(CreateTopicRequest request) {
+        return request.getLenientConfigs()
+                ? request
+                : request.toBuilder()
+                        .putAllConfigs(TopicConfigs.plain(request.getConfigsMap()))
+                        .build();
+    }
+
+    static AlterTopicRequest parsed(AlterTopicRequest request) {
+        return request.getLenientConfigs()
+                ? request
+                : request.toBuilder()
+                        .putAllSetConfigs(TopicConfigs.plain(request.getSetConfigsMap()))
+                        .build();
+    }
+
     private boolean machineIsLenient() {
         return Feature.LENIENT_CONFIGS.isIn(image.featureLevel());
     }

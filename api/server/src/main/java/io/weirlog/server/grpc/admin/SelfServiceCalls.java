@@ -2,6 +2,9 @@ package io.weirlog.server.grpc.admin;
 
 import io.grpc.Status;
 import io.weirlog.metadata.access.AccessToken;
+import io.weirlog.metadata.access.Operation;
+import io.weirlog.metadata.access.ResourcePattern;
+import io.weirlog.metadata.access.ResourceType;
 import io.weirlog.metadata.access.SecretBytes;
 import io.weirlog.metadata.access.UserCredentials;
 import io.weirlog.metadata.command.AccessRequest;
@@ -12,8 +15,13 @@ import io.weirlog.server.request.ClientIdentity.Principal;
 import io.weirlog.server.request.ProblemException;
 import io.weirlog.server.request.RequestOrigin;
 import io.weirlog.server.security.AccessTranslation;
+import io.weirlog.server.security.CallRights;
 import io.weirlog.server.security.FixedRights;
+import io.weirlog.server.security.RequiredPermission;
 import io.weirlog.server.security.TokenEviction;
+import io.weirlog.v1.AclResource;
+import io.weirlog.v1.AclResourceType;
+import io.weirlog.v1.AllowedOperations;
 import io.weirlog.v1.ChangeOwnPasswordRequest;
 import io.weirlog.v1.ChangeOwnPasswordResponse;
 import io.weirlog.v1.CreateOwnTokenRequest;
@@ -28,11 +36,14 @@ import io.weirlog.v1.WhoAmIResponse;
 import io.weirlog.wire.Problems;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /// The calls of `AccessService` that concern only the caller, and need no right.
 ///
@@ -40,6 +51,7 @@ import java.util.function.Supplier;
 /// and a provider or an authority can withdraw its user. These checks also hold with `auth.mode=observe`.
 final class SelfServiceCalls {
     private static final Duration LIFETIME_MAX = Duration.ofDays(366);
+    private static final int RESOURCES_MAX = 1_000;
 
     private final TopicLookup metadata;
     private final AccessProposals proposals;
@@ -56,13 +68,38 @@ final class SelfServiceCalls {
     }
 
     WhoAmIResponse whoAmI(WhoAmIRequest request) {
+        if (request.getResourcesCount() > RESOURCES_MAX) {
+            throw ProblemException.invalid(
+                    "a request names at most " + RESOURCES_MAX + " resources, not " + request.getResourcesCount());
+        }
+        // A resource without a name scans all of the caller's rules, so a repeated one is decided only once.
+        var decided = new HashMap<Map.Entry<AclResourceType, String>, AllowedOperations>();
         var image = metadata.image();
         var client = RequestOrigin.current().client();
         return WhoAmIResponse.newBuilder()
                 .setUser(client.principalName())
                 .addAllRoles(image.access().roles().of(client.principalName(), client.claimedRoles()))
                 .setSuperUser(fixed.isSuper(client))
+                .addAllAllowed(request.getResourcesList().stream()
+                        .map(one -> decided.computeIfAbsent(Map.entry(one.getType(), one.getName()), _ -> allowed(one)))
+                        .toList())
                 .setMetadataIndex(image.index())
+                .build();
+    }
+
+    private static AllowedOperations allowed(AclResource resource) {
+        var type = AccessTranslation.resourceType(resource.getType());
+        var name = type == ResourceType.CLUSTER ? ResourcePattern.CLUSTER_NAME : resource.getName();
+        var rights = CallRights.current();
+        return AllowedOperations.newBuilder()
+                .addAllOperations(Stream.of(Operation.values())
+                        .filter(operation -> operation != Operation.ALL
+                                && rights.has(
+                                        name.isEmpty()
+                                                ? new RequiredPermission.Some(operation, type)
+                                                : new RequiredPermission.Right(operation, type, name)))
+                        .map(AccessTranslation::operation)
+                        .toList())
                 .build();
     }
 

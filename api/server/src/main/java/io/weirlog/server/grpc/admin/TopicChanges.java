@@ -86,14 +86,13 @@ final class TopicChanges {
         ProblemException.throwIfPresent(configs.problem(request, command));
         if (request.getValidateOnly()) {
             MetadataRequests.accepted(image.dryRun(command), request.getName());
+            var answer = AlterTopicResponse.newBuilder().putAllParsedConfigs(request.getSetConfigsMap());
             return image.topic(request.getName())
                     .filter(_ -> request.getEstimateDeletion())
                     .map(topic -> estimates
                             .of(image, topic, command, rights.seesTopic(topic.name()))
-                            .thenApply(estimate -> AlterTopicResponse.newBuilder()
-                                    .setDeletion(estimate)
-                                    .build()))
-                    .orElseGet(() -> CompletableFuture.completedFuture(AlterTopicResponse.getDefaultInstance()));
+                            .thenApply(estimate -> answer.setDeletion(estimate).build()))
+                    .orElseGet(() -> CompletableFuture.completedFuture(answer.build()));
         }
         var call = Context.current();
         return archive.beforeChange(request.getName(), command)

@@ -1,11 +1,13 @@
 package io.weirlog.server.grpc.admin;
 
+import io.weirlog.common.BrokerId;
 import io.weirlog.common.TopicId;
 import io.weirlog.internal.v1.ObserveBrokerResponse;
 import io.weirlog.internal.v1.Observed;
 import io.weirlog.internal.v1.TopicObservation;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.image.TopicImage;
+import io.weirlog.server.InternalTopics;
 import io.weirlog.server.explain.PartitionCauses;
 import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.server.peer.BrokerFanOut;
@@ -20,7 +22,9 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 
 /// Combines the topic measurements of all partition leaders.
 final class TopicMeasures {
@@ -67,8 +71,11 @@ final class TopicMeasures {
         }
         var image = topics.image();
         var rights = CallRights.current();
+        var broker = request.hasBrokerId()
+                ? Optional.of(Brokers.require(image, request.getBrokerId()).id())
+                : Optional.<BrokerId>empty();
         return brokers.askAll(image, Observed.OBSERVED_TOPICS)
-                .thenApply(answers -> page(image, rights, request, answers));
+                .thenApply(answers -> page(image, rights, request, broker, answers));
     }
 
     /// Returns the problem counts by topic id. Unchanged topics keep their object in a new image and are not recounted.
@@ -88,16 +95,21 @@ final class TopicMeasures {
             MetadataImage image,
             CallRights rights,
             MeasureTopicsRequest request,
+            Optional<BrokerId> broker,
             BrokerFanOut.Answers<ObserveBrokerResponse> answers) {
-        var observed = sums(answers);
+        var observed = sums(answers, broker);
         var wanted = request.getNameContains();
         var wantedInLowerCase = wanted.toLowerCase(Locale.ROOT);
         var found = troubled(image).values().stream()
                 .filter(one -> one.topic.name().toLowerCase(Locale.ROOT).contains(wantedInLowerCase)
                         && rights.seesTopic(one.topic.name()))
                 .map(one -> measure(one, observed.getOrDefault(one.topic.id(), TopicObservation.getDefaultInstance())))
+                .flatMap(topic ->
+                        broker.isEmpty() ? Stream.of(topic) : withReplicas(topic, image, broker.get()).stream())
                 .sorted(Comparator.comparing(
                                 (TopicMeasure topic) -> !topic.getTopic().equals(wanted))
+                        .thenComparing(
+                                topic -> request.getInternalLast() && InternalTopics.isReserved(topic.getTopic()))
                         .thenComparing(order(request.getOrder())))
                 .toList();
         return MeasureTopicsResponse.newBuilder()
@@ -111,10 +123,31 @@ final class TopicMeasures {
                 .build();
     }
 
-    private static Map<TopicId, TopicObservation> sums(BrokerFanOut.Answers<ObserveBrokerResponse> answers) {
+    /// Adds the topic's replicas on the broker. The result is empty if it has none.
+    private static Optional<TopicMeasure> withReplicas(TopicMeasure topic, MetadataImage image, BrokerId broker) {
+        var hosted = image.topic(topic.getTopic()).orElseThrow().partitions().stream()
+                .filter(partition -> partition.replicas().contains(broker))
+                .toList();
+        var measure = topic.toBuilder();
+        for (var partition : hosted) {
+            if (partition.leader().equals(Optional.of(broker))) {
+                measure.addLedPartitions(partition.partition());
+            } else {
+                measure.addFollowedPartitions(partition.partition());
+            }
+            if (!partition.inSyncReplicas().contains(broker)) {
+                measure.addOutOfSyncPartitions(partition.partition());
+            }
+        }
+        return hosted.isEmpty() ? Optional.empty() : Optional.of(measure.build());
+    }
+
+    private static Map<TopicId, TopicObservation> sums(
+            BrokerFanOut.Answers<ObserveBrokerResponse> answers, Optional<BrokerId> only) {
         var sums = new HashMap<TopicId, TopicObservation>();
-        answers.given().values().stream()
-                .flatMap(answer -> answer.getTopicsList().stream())
+        answers.given().entrySet().stream()
+                .filter(answer -> only.map(answer.getKey()::equals).orElse(true))
+                .flatMap(answer -> answer.getValue().getTopicsList().stream())
                 .filter(topic -> topic.getTopicId().size() == TopicId.BYTES)
                 .forEach(topic ->
                         sums.merge(TopicId.fromBytes(topic.getTopicId().toByteArray()), topic, TopicMeasures::sum));

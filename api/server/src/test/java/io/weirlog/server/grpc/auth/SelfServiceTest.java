@@ -1,7 +1,9 @@
 package io.weirlog.server.grpc.auth;
 
 import static io.weirlog.server.fixture.Refusals.refusal;
+import static io.weirlog.v1.AclOperation.ACL_OPERATION_DESCRIBE;
 import static io.weirlog.v1.AclOperation.ACL_OPERATION_READ;
+import static io.weirlog.v1.AclResourceType.ACL_RESOURCE_TYPE_CLUSTER;
 import static io.weirlog.v1.AclResourceType.ACL_RESOURCE_TYPE_TOPIC;
 import static io.weirlog.v1.ErrorReason.ERROR_REASON_INVALID_CREDENTIALS;
 import static io.weirlog.v1.ErrorReason.ERROR_REASON_INVALID_REQUEST;
@@ -30,6 +32,7 @@ import io.weirlog.server.security.AccessTranslation;
 import io.weirlog.server.security.BrokerAuthenticator;
 import io.weirlog.server.security.ScramClient;
 import io.weirlog.v1.AccessServiceGrpc;
+import io.weirlog.v1.AllowedOperations;
 import io.weirlog.v1.ChangeOwnPasswordRequest;
 import io.weirlog.v1.CreateOwnTokenRequest;
 import io.weirlog.v1.ListOwnTokensRequest;
@@ -42,6 +45,7 @@ import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -104,6 +108,34 @@ class SelfServiceTest {
         return RevokeOwnTokenRequest.newBuilder()
                 .setId(AccessToken.idOf(BrokerAuthenticator.hash(text)))
                 .build();
+    }
+
+    @Test
+    void aUserLearnsItsOwnRights() {
+        node.allow(Callers.rule("asker", ACL_OPERATION_READ, ACL_RESOURCE_TYPE_TOPIC, "orders"));
+        var request = WhoAmIRequest.newBuilder();
+        request.addResourcesBuilder().setType(ACL_RESOURCE_TYPE_TOPIC).setName("orders");
+        request.addResourcesBuilder().setType(ACL_RESOURCE_TYPE_TOPIC).setName("salaries");
+        request.addResourcesBuilder().setType(ACL_RESOURCE_TYPE_TOPIC);
+        request.addResourcesBuilder().setType(ACL_RESOURCE_TYPE_CLUSTER);
+        var asker = access(node.as("asker"));
+        var reading = List.of(ACL_OPERATION_READ, ACL_OPERATION_DESCRIBE);
+        assertEquals(
+                List.of(reading, List.of(), reading, List.of()),
+                asker.whoAmI(request.build()).getAllowedList().stream()
+                        .map(AllowedOperations::getOperationsList)
+                        .toList());
+        assertTrue(node.access()
+                .whoAmI(request.build())
+                .getAllowed(3)
+                .getOperationsList()
+                .containsAll(reading));
+
+        var tooMany = WhoAmIRequest.newBuilder().addAllResources(Collections.nCopies(1_001, request.getResources(0)));
+        request.addResourcesBuilder().setName("without a type");
+        for (var invalid : List.of(tooMany, request)) {
+            assertEquals(ERROR_REASON_INVALID_REQUEST, refusal(() -> asker.whoAmI(invalid.build())));
+        }
     }
 
     @Test
