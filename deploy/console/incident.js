@@ -98,6 +98,7 @@ async function loseTheBroker(page) {
   await page.getByRole('link', {name: 'Continue at broker 1'}).click();
 
   const finding = page.locator('.findings > li:only-child', {has: page.locator('.consequences', {hasText: 'drafts'})});
+  await finding.waitFor().catch(async () => assert.fail(`not one finding: ${await page.locator('main').innerText()}`));
   assert.match(await finding.locator('> strong').textContent(), /Broker 3/);
   assert.doesNotMatch(await finding.getByRole('button').first().getAttribute('aria-label'), /unclean|delete/);
   await photo('incident-broker');

@@ -139,6 +139,7 @@ const editSettings = async (page, {act, dialog, fill, go, photo, press}) => {
   await page.getByRole('cell', {name: /^warn cluster, .* left/}).waitFor();
   await photo('settings');
   await go('cluster/1', 'Broker 1');
+  await page.getByRole('link', {name: 'Its settings'}).click();
   await press('logging.level');
   await act({Value: 'error'}, /of node 1 changes from/, 'Change it', /is changed/, 'change-a-setting');
   await page.getByRole('cell', {name: 'error node'}).waitFor();

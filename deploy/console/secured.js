@@ -34,7 +34,7 @@ await browse(address, async (page, complaints) => {
   await page.getByText('the password is wrong').waitFor();
   await logIn('two books and a lamp');
   await page.getByRole('button', {name: 'Log out'}).waitFor();
-  await page.getByText(/has no right to DESCRIBE/).first().waitFor();
+  await page.getByRole('link', {name: 'Account of ann'}).waitFor();
   await photo('secured-cluster');
 
   await fiveMinutes(page, address, folder);

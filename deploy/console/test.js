@@ -33,6 +33,8 @@ await browse(address, async (page, complaints) => {
   assert.match(page.url(), /\/console\/$/);
   await page.getByRole('link', {name: 'Broker 1', exact: true}).click();
   await page.getByText(/Broker 1 is online/).waitFor();
+  await page.getByRole('table', {name: 'Partitions'}).getByRole('row', {name: /^invoices .*partitions? \d/}).waitFor();
+  await page.getByRole('figure', {name: 'Traffic'}).waitFor();
   await photo('broker');
 
   // A command is copied where the browser has no clipboard for the page, as over plain HTTP from another machine. Meanwhile
@@ -65,7 +67,7 @@ await browse(address, async (page, complaints) => {
   await dialog.getByLabel('Configs').fill('retention.mz=1');
   await press('Show the plan', dialog);
   await dialog.getByText('did you mean retention.ms?').waitFor();
-  await act({Partitions: '3', Configs: 'retention.ms=86400000'}, /is created with 3 partitions/, 'Create it', /orders was created/,
+  await act({Partitions: '3', Configs: 'retention.ms=1d'}, /is created with 3 partitions/, 'Create it', /orders was created/,
     'create-a-topic');
   await page.getByRole('link', {name: 'orders'}).waitFor();
 
@@ -99,6 +101,11 @@ await browse(address, async (page, complaints) => {
   await page.getByText('it may be restarting').waitFor();
   await append([{value: 'after the restart'}]);
   await page.getByText('after the restart').waitFor();
+
+  // A proxy reaches no broker.
+  await page.route('**/search', route => route.fulfill({status: 502, contentType: 'text/html', body: 'Bad Gateway'}), {times: 1});
+  await page.getByText('it may be restarting').waitFor();
+  await page.getByText('it may be restarting').waitFor({state: 'detached'});
 
   // The leader changes.
   await page.route('**/search', route => route.fulfill({status: 400, contentType: 'application/json',
@@ -194,7 +201,7 @@ await browse(address, async (page, complaints) => {
   await page.getByText('cleanup.policy', {exact: true}).waitFor({state: 'detached'});
   await photo('configs');
   await press('retention.ms');
-  await act({Value: '3600000'}, '3600000', 'Change it', /is changed/, 'alter-a-config');
+  await act({Value: '1h'}, '3600000 (1 h)', 'Change it', /is changed/, 'alter-a-config');
 
   // A group that has read something, and is sent back.
   await call('GroupsService/CommitOffsets', {group_id: 'shipping',
@@ -205,10 +212,10 @@ await browse(address, async (page, complaints) => {
   await page.getByRole('link', {name: 'shipping'}).click();
   await page.getByText(/4,00\d records behind/).waitFor();
   await press('Seek');
-  await act({'Go to': 'latest'}, '4 partitions', 'Seek', /4 partitions moved/, 'seek-a-group');
+  await act({'Go to': 'latest'}, /The group skips 4,00\d records/, 'Seek', /4 partitions moved/, 'seek-a-group');
   await page.getByText('0 records behind').waitFor();
   await go('groups/billing', 'billing');
-  await page.getByText('invoices 0–2').waitFor();
+  await page.getByRole('row', {name: /127\.0\.0\.1 invoices 0–2/}).waitFor();
   await photo('group');
   await go('groups', 'Groups');
   await press('Create a group');
@@ -295,7 +302,7 @@ await browse(address, async (page, complaints) => {
   // Nothing is wider than a phone, in the dark either.
   await press('Light or dark');
   await page.setViewportSize(PHONE);
-  for (const [path, heading] of [['cluster', 'Cluster'], ['topics', 'Topics'], ['topics/orders', 'orders'], ['groups/shipping', 'shipping'],
+  for (const [path, heading] of [['cluster', 'Cluster'], ['cluster/1', 'Broker 1'], ['topics', 'Topics'], ['topics/orders', 'orders'], ['groups/shipping', 'shipping'],
     ['queues', 'Queues'], ['queues/mail', 'mail'], ['settings', 'Settings'], ['access', 'Users and rights']]) {
     await go(path, heading);
     await page.waitForLoadState('networkidle');
@@ -403,6 +410,6 @@ await browse(address, async (page, complaints) => {
   await press('Log out');
   await page.getByRole('heading', {level: 1, name: 'Log in'}).waitFor();
 
-  assert.deepEqual(complaints, []);
+  assert.deepEqual(complaints.filter(one => !/status of 502/.test(one)), []);
 });
 console.log('every page and action works');

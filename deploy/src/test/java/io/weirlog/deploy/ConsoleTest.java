@@ -27,7 +27,9 @@ class ConsoleTest {
                 var _ = reader(nodes.awaitReady())) {
             assertEquals("every page and action works", browse("test.js", nodes, pictures));
         }
-        ConsolePictures.assertTaken(pictures, ConsolePictures.OF_THE_INCIDENT.negate());
+        ConsolePictures.assertTaken(
+                pictures,
+                ConsolePictures.OF_THE_INCIDENT.or(ConsolePictures.OF_THE_TEAM).negate());
     }
 
     /// What the README does with commands.

@@ -80,6 +80,14 @@ class SecuredConsoleTest {
     }
 
     @Test
+    void anAdministratorSetsUpATeamWhoseMemberWorks() throws Exception {
+        try (var node = start("schemas.port=0", "metrics.group.lag.interval=2s")) {
+            assertEquals("a team is set up and works", browse("team.js", node, ADMIN_TOKEN));
+        }
+        ConsolePictures.assertTaken(folder.resolve("pictures"), ConsolePictures.OF_THE_TEAM);
+    }
+
+    @Test
     void noPasswordIsAskedForWithoutTlsAndNoChangeIsOfferedToReaders() throws Exception {
         try (var node = start("http.records.enable=false", "http.records.read=true")) {
             connection.addAll(List.of("-b", printed(node, "ready ")));

@@ -70,7 +70,9 @@ final class GroupDescriptions {
     }
 
     private String host(MemberKey member, MemberMetadata metadata, Moment now) {
-        return metadata.kafka().map(KafkaMember::host).orElseGet(() -> heartbeats.session(member, now).host());
+        return metadata.kafka()
+                .map(KafkaMember::host)
+                .orElseGet(() -> heartbeats.session(member, now).host());
     }
 
     GroupReply list(String after, int countMax) {

@@ -1,7 +1,8 @@
 // The dialog for every change to the cluster: it asks for input, shows the plan, and then applies it.
 // @ts-nocheck
-import {Component, button, dialog, div, footer, form, h, h2, input, label, option, p, select, small, span, textarea}
+import {Component, button, dialog, div, footer, form, h, h2, input, label, option, select, small, span, textarea}
   from './dom.js';
+import {clusterName} from './api.js';
 import {problem} from './live.js';
 import {AS_TYPED} from './table.js';
 
@@ -14,9 +15,9 @@ let opened = () => {};
  * Opens an action's dialog. See Action for its properties.
  *
  * @template Values
- * @param {{title: string, verb?: string, danger?: boolean, initial?: Values, after?: () => void, fields?: (values:
+ * @param {{title: string, verb?: string, danger?: boolean, initial?: Values, fields?: (values:
  *     Values, set: (changed: Partial<Values>) => void) => unknown, plan: (values: Values) => Promise<unknown>, apply?:
- *     (values: Values) => Promise<string>}} action
+ *     (values: Values) => Promise<unknown>}} action
  */
 export const act = action => opened(action);
 
@@ -28,7 +29,7 @@ export const act = action => opened(action);
  * - initial: the initial values of the fields
  * - fields(values, set): renders the fields, if there are any
  * - plan(values): resolves to a preview and changes nothing; a string explains why there is nothing to do
- * - apply(values): makes the change, and resolves to a sentence that reports it
+ * - apply(values): makes the change, and resolves to a sentence or an element that reports it
  */
 class Action extends Component {
   state = {values: this.props.initial ?? {}, step: this.props.fields ? 'asking' : 'planning'};
@@ -85,7 +86,8 @@ class Action extends Component {
   });
 
   apply = () => this.run('doing', this.props.apply, done => {
-    this.props.after?.();
+    // An action can change anything on the page, such as its findings, so all parts load again.
+    dispatchEvent(new Event('changed'));
     return {done, step: 'done'};
   });
 
@@ -101,7 +103,7 @@ class Action extends Component {
   body({fields}, {step, values, plan, done, error}) {
     return div({class: 'body', tabIndex: -1, ref: element => { this.read = element; }},
       error && problem(error),
-      step === 'done' ? p({role: 'status'}, done)
+      step === 'done' ? div({role: 'status'}, done)
         : plan ? div({class: 'plan'}, plan)
           : fields?.(values, this.set));
   }
@@ -111,6 +113,7 @@ class Action extends Component {
     const over = step === 'done' || (step === 'planned' && !verb);
     const next = step === 'planned' || step === 'doing' || (busy && !fields) ? verb : fields ? 'Show the plan' : 'Try again';
     return footer(
+      span({class: 'faint cluster'}, 'in ', clusterName()),
       step === 'planned' && fields && button({type: 'button', onClick: () => this.setState({step: 'asking', plan: undefined})}, 'Back'),
       button({type: 'button', onClick: () => this.element.close()}, over ? 'Close' : 'Cancel'),
       !over && next && button({type: 'submit', class: danger && step === 'planned' ? 'danger' : 'main',
@@ -131,8 +134,8 @@ export class Actions extends Component {
     opened = action => this.setState({action, number: (this.state.number ?? 0) + 1});
   }
 
-  render({suspended}, {action, number}) {
-    return action && h(Action, {...action, suspended, key: number, close: () => this.setState({action: undefined})});
+  render({suspended, closed}, {action, number}) {
+    return action && h(Action, {...action, suspended, key: number, close: () => this.setState({action: undefined}, closed)});
   }
 }
 
@@ -143,6 +146,10 @@ export class Actions extends Component {
 /** @type {Field} `more` has attributes, and a `hint` that stands below */
 export const field = (title, value, change, {hint, ...more} = {}) => label({class: 'field'}, span(title),
   input({value, onInput: event => change(event.target.value), ...AS_TYPED, ...more}), hint && small(hint));
+
+/** @type {Field} The broker parses the unit. */
+export const durationField = (title, value, change, more) =>
+  field(title, value, change, {pattern: '[0-9]+ ?[a-z]+', title: 'A number with its unit: ms, s, m, h or d', ...more});
 
 /** @type {Field} */
 export const area = (title, value, change, {hint, ...more} = {}) => label({class: 'field'}, span(title),

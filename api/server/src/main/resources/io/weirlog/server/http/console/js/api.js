@@ -12,6 +12,7 @@ export class Refused extends Error {
     super(error.message ?? `the broker answered ${status}`);
     this.status = status;
     this.reason = error.reason ?? '';
+    this.metadata = error.metadata ?? {};
   }
 }
 
@@ -31,6 +32,8 @@ export function logIn({token, user, password} = {}) {
 
 export const isLoggedIn = () => sessionStorage.getItem(LOGIN) !== null;
 
+export const usesPassword = () => sessionStorage.getItem(LOGIN)?.startsWith('Basic ') ?? false;
+
 let passwordsAccepted = false;
 
 /** Whether a password would stay private: both the browser and the broker see HTTPS, or the same machine. */
@@ -38,14 +41,13 @@ export const takesPasswords = () => isSecureContext && passwordsAccepted;
 
 async function answer(path, options) {
   const headers = {...options.headers, ...isLoggedIn() && {Authorization: sessionStorage.getItem(LOGIN)}};
-  let response;
-  try {
-    response = await fetch(BASE + path, {cache: 'no-store', ...options, headers,
-      signal: options.signal ?? AbortSignal.timeout(ANSWER_MILLIS_MAX)});
-  } catch (failure) {
-    if (failure.name === 'AbortError') {
-      throw failure;
-    }
+  const signal = options.signal ?? AbortSignal.timeout(ANSWER_MILLIS_MAX);
+  const response = await fetch(BASE + path, {cache: 'no-store', ...options, headers, signal}).catch(() => null);
+  // A truncated response, or one from a proxy, must not be mistaken for an empty result.
+  const body = await response?.json().catch(() => null);
+  options.signal?.throwIfAborted();
+  // A proxy that reaches no broker answers 502, 503 or 504 without JSON.
+  if (!response || (response.status >= 502 && body === null)) {
     dispatchEvent(new Event('unreachable'));
     throw new Refused(0, {message: SILENCE, reason: 'UNREACHABLE'});
   }
@@ -53,11 +55,8 @@ async function answer(path, options) {
   if (response.headers.has('Weirlog-Passwords')) {
     passwordsAccepted = response.headers.get('Weirlog-Passwords') === 'accepted';
   }
-  // A truncated response, or one from a proxy, must not be mistaken for an empty result.
-  const body = await response.json().catch(() => null);
-  options.signal?.throwIfAborted();
   if (response.status === 401) {
-    dispatchEvent(new CustomEvent('login', {detail: body?.error?.message}));
+    dispatchEvent(new CustomEvent('login', {detail: body?.error}));
   }
   if (!response.ok) {
     throw new Refused(response.status, body?.error ?? {});
@@ -89,12 +88,22 @@ export const append = (topic, request) => post(`${topicPath(topic)}/records`, re
 
 let served = {records: false, append: false, masks: false, schemas: false, calls: new Set()};
 
-/** Fetches the calls and features that this broker offers to the user. */
+/** Fetches the calls and features that this broker offers. */
 export async function learn() {
   const listed = await answer('', {});
   // Records that were masked earlier may still be on the page.
   served = {...listed, masks: served.masks || listed.masks, calls: new Set(listed.calls)};
 }
+
+let cluster = '';
+
+/** Fetches the cluster's name. A random id stands in for it with its first eight digits. */
+export async function learnCluster() {
+  const {cluster_name: name, cluster_id: id} = await rpc('ClusterService/DescribeCluster');
+  cluster = name ?? id.replace(/^([0-9a-f]{8})-[0-9a-f-]{27}$/, 'cluster $1');
+}
+
+export const clusterName = () => cluster;
 
 export const servesRecords = () => served.records;
 

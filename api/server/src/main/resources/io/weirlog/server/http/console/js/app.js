@@ -1,14 +1,17 @@
 // Routes the URL to a page, and holds the shared navigation, colour theme and keyboard shortcuts.
 // @ts-nocheck
 import {Component, a, button, div, h, header, main, nav, p, render, span} from './dom.js';
-import {isLoggedIn, learn, logIn, serves, servesSchemas} from './api.js';
+import {clusterName, isLoggedIn, learn, learnCluster, logIn, serves, servesSchemas} from './api.js';
 import {Actions} from './action.js';
 import {problem} from './live.js';
 import {keys, Keys} from './keys.js';
 import {Login} from './login.js';
 import {Outage} from './outage.js';
+import {learnRights, may, userName} from './rights.js';
 import {address} from './route.js';
-import {broker, settings} from '../pages/settings.js';
+import {account} from '../pages/account.js';
+import {broker} from '../pages/broker.js';
+import {settings} from '../pages/settings.js';
 import {cluster} from '../pages/cluster.js';
 import {topics} from '../pages/topics.js';
 import {topic} from '../pages/topic.js';
@@ -22,26 +25,29 @@ import {trash} from '../pages/trash.js';
 import {access} from '../pages/access.js';
 import {clients} from '../pages/clients.js';
 
-// Pressing g and then a page's `key` opens that page.
+// Pressing g and then a page's `key` opens that page. A page `needs` a call, and a `right` to the cluster.
 const PAGES = [
   {path: 'cluster', title: 'Cluster', key: 'c', show: id => id ? broker(id) : cluster()},
   {path: 'topics', title: 'Topics', key: 't', show: (name, tab) => name ? topic(name, tab) : topics()},
-  {path: 'groups', title: 'Groups', key: 'r', show: name => name ? group(name) : groups()},
-  {path: 'queues', title: 'Queues', key: 'q', show: name => name ? queue(name) : queues()},
+  {path: 'groups', title: 'Groups', key: 'r', show: name => name ? group(name) : groups(), listed: () => may('DESCRIBE', 'GROUP')},
+  {path: 'queues', title: 'Queues', key: 'q', show: name => name ? queue(name) : queues(), listed: () => may('DESCRIBE', 'GROUP')},
   {path: 'schemas', title: 'Schemas', key: 'm', show: schemas, listed: servesSchemas},
-  {path: 'transactions', title: 'Transactions', key: 'x', show: transactions},
+  {path: 'transactions', title: 'Transactions', key: 'x', show: transactions, listed: () => may('DESCRIBE', 'TRANSACTIONAL_ID')},
   {path: 'trash', title: 'Trash', key: 'd', show: trash, needs: 'TrashService/ListTrash'},
-  {path: 'clients', title: 'Clients', key: 'l', show: clients},
-  {path: 'settings', title: 'Settings', key: 's', show: settings, needs: 'SettingsService/DescribeSettings'},
-  {path: 'access', title: 'Users and rights', key: 'u', show: access, needs: 'AccessService/ListUsers'},
+  {path: 'clients', title: 'Clients', key: 'l', show: clients, right: 'DESCRIBE'},
+  {path: 'settings', title: 'Settings', key: 's', show: settings, needs: 'SettingsService/DescribeSettings', right: 'DESCRIBE_CONFIGS'},
+  {path: 'access', title: 'Users and rights', key: 'u', show: access, needs: 'AccessService/ListUsers', right: 'DESCRIBE'},
+  {path: 'account', title: 'Account', show: account, listed: () => false},
 ];
 
 const offered = () => PAGES.filter(one => !one.needs || serves(one.needs));
 
-/** A page that is not listed still answers its URL, and says why it is empty. */
-const listed = () => offered().filter(one => one.listed?.() ?? true);
+const isAllowed = page => !page.right || may(page.right);
 
-/** The retry interval for a page that was opened while its broker restarts. */
+/** A page that is not listed still answers its URL, and says why it is empty. */
+const listed = () => offered().filter(one => isAllowed(one) && (one.listed?.() ?? true));
+
+/** The retry interval for a page that was opened while its broker restarts or is busy. */
 const RETRY_MILLIS = 3000;
 
 /** Returns the part of the path that identifies the page, without its tab. */
@@ -66,6 +72,7 @@ class App extends Component {
       if (pageOf(at) !== pageOf(this.state.at)) {
         document.querySelector('main').focus({preventScroll: true});
         scrollTo(0, 0);
+        this.refresh(learnRights);
       }
       this.setState({at});
     });
@@ -77,14 +84,22 @@ class App extends Component {
   begin = async () => {
     try {
       await learn();
+      await Promise.all([learnRights(), learnCluster()]);
       this.setState({ready: true, stranger: false, error: undefined});
     } catch (error) {
       this.setState({error});
-      if (error.status === 0 && !this.state.stranger) {
+      if ([0, 429, 503].includes(error.status) && !this.state.stranger) {
         setTimeout(this.begin, RETRY_MILLIS);
       }
     }
   };
+
+  /** Rights and the cluster's name can change during a visit. After a failure the page keeps the known ones. */
+  refresh(...lessons) {
+    if (this.state.ready && !this.state.stranger) {
+      Promise.allSettled(lessons.map(lesson => lesson())).then(() => this.forceUpdate());
+    }
+  }
 
   logOut = () => {
     logIn();
@@ -92,27 +107,36 @@ class App extends Component {
   };
 
   content(page, {at, ready, error, stranger, why}) {
-    return stranger ? h(Login, {why: error?.message ?? why, done: this.begin})
+    return stranger ? h(Login, {why: error ?? why, done: this.begin})
       : error ? problem(error, this.begin)
         : !ready ? div({class: 'loading', role: 'status'}, 'Loading …')
-          : page ? div({key: pageOf(at)}, page.show(...at.slice(1)))
-            : p('There is no such page. ', a({href: '#/'}, 'To the cluster'));
+          : !page ? p('There is no such page. ', a({href: '#/'}, 'To the cluster'))
+            : !isAllowed(page) ? div({class: 'notice'}, `This page needs the right to ${page.right} the cluster.`)
+              : div({key: pageOf(at)}, page.show(...at.slice(1)));
+  }
+
+  header(page, known) {
+    return header(
+      a({class: 'brand', href: '#/'}, 'Weirlog'),
+      known && span({class: 'tag cluster', title: clusterName()}, clusterName()),
+      nav({'aria-label': 'Pages'}, known && listed().map(one =>
+        a({href: '#/' + one.path, 'aria-current': one === page ? 'page' : undefined}, one.title))),
+      known && (userName() ? a({class: 'user', href: '#/account', 'aria-label': `Account of ${userName()}`}, userName())
+        : span({class: 'faint user'}, 'no login')),
+      known && isLoggedIn() && button({type: 'button', class: 'plain', onClick: this.logOut}, 'Log out'),
+      button({type: 'button', class: 'scheme', onClick: () => scheme(isDark() ? 'light' : 'dark')},
+        span({'aria-hidden': 'true'}, '◐'), span({class: 'hidden'}, 'Light or dark')));
   }
 
   render(_, state) {
     const {at} = state;
     const page = offered().find(one => one.path === (at[0] || 'cluster'));
-    document.title = `${[...at.slice(1, 2), page?.title ?? 'Weirlog'].filter(Boolean).join(' · ')} – Weirlog`;
+    const known = state.ready && !state.stranger;
+    document.title = [...at.slice(1, 2), page?.title, known && clusterName(), 'Weirlog'].filter(Boolean).join(' · ');
     return div({class: 'app'},
-      header(
-        a({class: 'brand', href: '#/'}, 'Weirlog'),
-        nav({'aria-label': 'Pages'}, ...listed().map(one =>
-          a({href: '#/' + one.path, 'aria-current': one === page ? 'page' : undefined}, one.title))),
-        isLoggedIn() && !state.stranger && button({type: 'button', class: 'plain', onClick: this.logOut}, 'Log out'),
-        button({type: 'button', class: 'scheme', onClick: () => scheme(isDark() ? 'light' : 'dark')},
-          span({'aria-hidden': 'true'}, '◐'), span({class: 'hidden'}, 'Light or dark'))),
-      main({tabIndex: -1}, state.ready && !state.stranger && h(Outage, {at}), this.content(page, state)),
-      h(Actions, {suspended: state.stranger}), h(Keys));
+      this.header(page, known),
+      main({tabIndex: -1}, known && h(Outage, {at}), this.content(page, state)),
+      h(Actions, {suspended: state.stranger, closed: () => this.refresh(learnRights, learnCluster)}), h(Keys));
   }
 }
 

@@ -117,7 +117,7 @@ class Chart extends Component {
 }
 
 /**
- * @param {{topic?: string, group_id?: string, queue?: string}} subject
+ * @param {{topic?: string, group_id?: string, queue?: string, broker_id?: string}} subject
  * @param {...Figure} figures
  */
 export const charts = (subject, ...figures) => h(Live, {
@@ -128,7 +128,7 @@ export const charts = (subject, ...figures) => h(Live, {
 });
 
 /**
- * @param {{topic?: string}} subject
+ * @param {{topic?: string, broker_id?: string}} subject
  * @param {Record<string, number>} measured the current rates
  */
 export const trafficChart = (subject, measured) => charts(subject, {title: 'Traffic', unit: BYTE_RATE,

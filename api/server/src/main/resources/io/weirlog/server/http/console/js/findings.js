@@ -5,6 +5,7 @@ import {explain, servesRecords} from './api.js';
 import {copyButton} from './copy.js';
 import {age, ago, plural} from './format.js';
 import {Live} from './live.js';
+import {may} from './rights.js';
 import {recordLink} from './route.js';
 
 /**
@@ -29,7 +30,7 @@ const CAUSES_UNFOLDED = 2;
 const CONSEQUENCES_SHOWN = 5;
 
 /** @param {string} text */
-const command = text => div({class: 'command'}, code(text), copyButton('Copy', () => text, 'Copy ' + text));
+export const command = text => div({class: 'command'}, code(text), copyButton('Copy', () => text, 'Copy ' + text));
 
 /**
  * A destructive command has no button until its warning is opened.
@@ -48,7 +49,7 @@ function links({about = {}}) {
   const to = (title, href) => href !== location.hash
     && a({href, onClick: () => document.querySelectorAll('dialog').forEach(open => open.close())}, title, ' →');
   return div({class: 'links'},
-    topic && partition && offset && servesRecords()
+    topic && partition && offset && servesRecords() && may('READ', 'TOPIC')
       && to(`Record ${offset} of ${topic}-${partition}`, recordLink(topic, partition, offset, group)),
     group && to(`Group ${group}`, link('groups', group)),
     queue && to(`Queue ${queue}`, link('queues', queue)),

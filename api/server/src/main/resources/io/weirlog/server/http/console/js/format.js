@@ -54,20 +54,17 @@ export function duration(seconds) {
 }
 
 /**
- * Returns a config's value in a larger unit, or '' if it needs none.
+ * Returns a config's value with a unit, or '' if it needs none.
  *
  * @param {{key: string, value?: string}} config
  */
 export function inUnits({key, value}) {
   const amount = number(value);
-  if (!/\.(ms|bytes)$/.test(key) || !(amount >= 1000)) {
-    return '';
-  }
   // Kafka's configs use the largest 64-bit number for "no limit".
   if (amount >= 2 ** 63) {
     return 'no limit';
   }
-  return key.endsWith('.ms') ? duration(amount / 1000) : bytes(amount);
+  return key.endsWith('.ms') && amount > 0 ? duration(amount / 1000) : key.endsWith('.bytes') && amount >= 1024 ? bytes(amount) : '';
 }
 
 /** Parses a protobuf JSON duration, such as "1.5s". */
@@ -87,6 +84,26 @@ export function time(instant) {
   }
   return `${at.getFullYear()}-${pad(at.getMonth() + 1)}-${pad(at.getDate())} `
     + `${pad(at.getHours())}:${pad(at.getMinutes())}:${pad(at.getSeconds())}.${pad(at.getMilliseconds(), 3)}`;
+}
+
+/** Turns a broker's remark into a sentence. It may begin with a config's key, which keeps its case. */
+export const sentence = text => text.replace(/^[a-z](?![a-z]*\.[a-z])/, first => first.toUpperCase()).replace(/\.?$/, '.');
+
+const RANGES_MAX = 8;
+
+/** Formats numbers as ranges, such as "0–2, 5". */
+export function ranges(numbers = []) {
+  const runs = [];
+  for (const one of [...numbers].sort((a, b) => a - b)) {
+    const last = runs.at(-1);
+    if (last && last[1] === one - 1) {
+      last[1] = one;
+    } else {
+      runs.push([one, one]);
+    }
+  }
+  return runs.slice(0, RANGES_MAX).map(([from, to]) => from === to ? from : `${from}–${to}`).join(', ')
+    + (runs.length > RANGES_MAX ? ' …' : '');
 }
 
 /** GROUP_STATE_STABLE, with the prefix GROUP_STATE_, is "stable". */

@@ -16,11 +16,11 @@ export const nothing = (what, ...more) => div({class: 'nothing'}, strong(what), 
 const TYPING_MILLIS = 100;
 
 /**
- * Loads and renders data, and reloads it while the page is visible.
+ * Loads and renders data, and reloads it while the page is visible and after each action.
  *
  * - load(): returns a promise of the data
  * - every: the reload interval in seconds, or 0 to load once
- * - show(data, reload): renders the data
+ * - show(data): renders the data
  * - quiet: hides the loading indicator, for content that may turn out empty
  * - about: identifies the subject; a change restarts loading
  * - frame(content, data): wraps the content, and gets no data while the subject is missing
@@ -32,6 +32,7 @@ export class Live extends Component {
     this.mounted = true;
     this.seen = () => document.visibilityState === 'visible' && this.load();
     document.addEventListener('visibilitychange', this.seen);
+    addEventListener('changed', this.load);
     this.load();
   }
 
@@ -47,6 +48,7 @@ export class Live extends Component {
     this.mounted = false;
     clearTimeout(this.timer);
     document.removeEventListener('visibilitychange', this.seen);
+    removeEventListener('changed', this.load);
   }
 
   load = async () => {
@@ -92,6 +94,6 @@ export class Live extends Component {
       return error ? failure : !quiet && div({class: 'loading', role: 'status'}, 'Loading …');
     }
     // Keep showing the old data during a reload, so that the layout does not jump.
-    return div({class: this.state.about === about && !error ? '' : 'stale'}, failure, show(data, this.load));
+    return div({class: this.state.about === about && !error ? '' : 'stale'}, failure, show(data));
   }
 }

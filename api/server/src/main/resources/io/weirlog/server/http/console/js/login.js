@@ -3,8 +3,9 @@
 import {Component, button, div, form, h1, p, small} from './dom.js';
 import {logIn, takesPasswords} from './api.js';
 import {field} from './action.js';
+import {sentence} from './format.js';
 
-/** `why` is the broker's error message. `done` is called once the user has entered credentials for the next calls. */
+/** `why` is the broker's refusal. `done` is called once the user has entered credentials for the next calls. */
 export class Login extends Component {
   state = {user: '', password: '', token: ''};
 
@@ -19,11 +20,13 @@ export class Login extends Component {
   render({why}) {
     const passwords = takesPasswords();
     return form({class: 'login', onSubmit: this.submit},
-      h1('Log in'), why && p({role: 'status'}, why),
+      h1('Log in'), p({class: 'faint'}, location.host),
+      // Without credentials, the broker's advice is for programs.
+      why?.message && why.reason !== 'NOT_LOGGED_IN' && p({class: 'notice bad', role: 'status'}, sentence(why.message)),
       passwords && this.field('user', 'User', {autocomplete: 'username', autofocus: true}),
       passwords && this.field('password', 'Password', {type: 'password', autocomplete: 'current-password'}),
       this.field('token', passwords ? 'Or a token' : 'Token',
-        {type: 'password', autocomplete: 'off', autofocus: !passwords, hint: 'From the command “weirlog token create”.'}),
+        {type: 'password', autocomplete: 'off', autofocus: !passwords}),
       !passwords && p('A login by password needs HTTPS (http.tls), or a browser on the broker’s machine at localhost.'),
       div({class: 'actions'}, button({class: 'main'}, 'Log in')),
       small({class: 'faint'}, 'The login is kept in this tab only.'));

@@ -3,23 +3,23 @@
 import {Component, button, code, div, form, h, h1, h2, header, input, label, option, p, section, select, span, strong}
   from '../js/dom.js';
 import {all, rpc} from '../js/api.js';
-import {bytes, time, word} from '../js/format.js';
+import {bytes, word} from '../js/format.js';
 import {Live, problem} from '../js/live.js';
+import {TYPES, may} from '../js/rights.js';
+import {canMakeSecrets} from '../js/secrets.js';
 import {table} from '../js/table.js';
-import {OPERATIONS, TYPES, addRule, createRole, deleteRole, grantRole, inWords, operation, removeRule, revokeRole, who}
+import {OPERATIONS, addRule, createRole, deleteRole, grantRole, inWords, operation, removeRule, revokeRole, who}
   from './access-actions.js';
+import {tokenColumns} from './account.js';
+import {createToken, createUser, deleteUser, revokeToken, setPassword} from './user-actions.js';
 
 const SHOWN_MAX = 500;
 
 /** @type {(title: string, onClick: () => void, label?: string) => unknown} */
-const action = (title, onClick, label) => button({type: 'button', onClick, 'aria-label': label}, title);
+const action = (title, onClick, label) => may('ALTER') && button({type: 'button', onClick, 'aria-label': label}, title);
 
-/**
- * @param {number} changes the number of changes so far. Each reloads all lists, because deleting a role changes three
- *     of them
- */
-const listAfter = changes => (title, call, field, key, columns, add) => section(header({class: 'title'}, h2(title), add), h(Live, {
-  about: changes, load: () => all('AccessService/' + call, field, SHOWN_MAX), every: 30,
+const list = (title, call, field, key, columns, add) => section(header({class: 'title'}, h2(title), add), h(Live, {
+  load: () => all('AccessService/' + call, field, SHOWN_MAX), every: 30,
   show: ({items}) => items.length === 0 ? p({class: 'faint'}, 'There are none.') : div(
     table({label: title, rows: items.slice(0, SHOWN_MAX), key, columns}),
     items.length >= SHOWN_MAX && p({class: 'faint'}, `The first ${SHOWN_MAX}.`)),
@@ -75,53 +75,42 @@ class Question extends Component {
   }
 }
 
-const lists = (list, changed) => div(
+export const access = () => div(
   header({class: 'title'}, h1('Users and rights')),
+  may('ALTER') && !canMakeSecrets() && div({class: 'notice'}, 'Passwords and tokens can be created only over HTTPS (http.tls).'),
   h(Question),
   list('Users', 'ListUsers', 'users', one => one.name, [
     {title: 'User', cell: one => strong(one.name)},
-    {title: 'Passwords', cell: one => (one.mechanisms ?? []).map(each => word(each, 'PASSWORD_MECHANISM_')).join(', ')},
-  ]),
+    {title: 'Passwords', cell: one => (one.mechanisms ?? []).map(each => each.replace('PASSWORD_MECHANISM_', '').replaceAll('_', '-')).join(', '), wide: true},
+    {title: '', number: true, cell: ({name}) => [canMakeSecrets() && action('Password', () => setPassword(name), `Set the password of ${name}`),
+      ' ', action('Delete', () => deleteUser(name), `Delete user ${name}`)]},
+  ], canMakeSecrets() && action('Create a user', () => createUser())),
+  list('Tokens', 'ListTokens', 'tokens', one => one.id, tokenColumns(may('ALTER') && revokeToken),
+    canMakeSecrets() && action('Create a token', () => createToken())),
   list('Roles', 'ListRoles', 'roles', one => one.name, [
     {title: 'Role', cell: one => strong(one.name)},
     {title: 'Users', cell: one => String(one.user_count ?? 0)},
     {title: 'Rules', cell: one => String(one.rule_count ?? 0)},
-    {title: '', number: true, cell: one => [action('Grant', () => grantRole(one.name, changed), `Grant role ${one.name}`), ' ',
-      action('Delete', () => deleteRole(one, changed), `Delete role ${one.name}`)]},
-  ], action('Create a role', () => createRole(changed))),
+    {title: '', number: true, cell: one => [action('Grant', () => grantRole(one.name), `Grant role ${one.name}`), ' ',
+      action('Delete', () => deleteRole(one), `Delete role ${one.name}`)]},
+  ], action('Create a role', () => createRole())),
   list('Granted roles', 'ListRoleGrants', 'grants', one => JSON.stringify(one), [
     {title: 'Role', cell: one => one.role},
     {title: 'User', cell: one => one.user},
-    {title: '', number: true, cell: one => action('Revoke', () => revokeRole(one, changed), `Revoke role ${one.role} from ${one.user}`)},
+    {title: '', number: true, cell: one => action('Revoke', () => revokeRole(one), `Revoke role ${one.role} from ${one.user}`)},
   ]),
   list('Rules', 'ListRules', 'rules', rule => JSON.stringify(rule), [
     {title: 'User or role', cell: rule => rule.role ? [span({class: 'tag'}, 'role'), ' ', rule.role] : who(rule)},
     {title: 'Operation', cell: rule => [rule.deny && span({class: 'tag bad'}, 'deny'), ' ', operation(rule)]},
     {title: 'Resource', cell: resource},
     {title: 'From', cell: rule => rule.host || 'anywhere', wide: true},
-    {title: '', number: true, cell: rule => action('Remove', () => removeRule(rule, changed), 'Remove: ' + inWords(rule))},
-  ], action('Add a rule', () => addRule(changed))),
-  list('Tokens', 'ListTokens', 'tokens', one => one.id, [
-    {title: 'Token', cell: one => code(one.id)},
-    {title: 'User', cell: one => one.user},
-    {title: 'Description', cell: one => one.description ?? '', wide: true},
-    {title: 'Expires', cell: one => time(one.expire_time)},
-  ]),
-  list('Quotas', 'ListQuotas', 'quotas', subject, [
+    {title: '', number: true, cell: rule => action('Remove', () => removeRule(rule), 'Remove: ' + inWords(rule))},
+  ], action('Add a rule', () => addRule())),
+  may('DESCRIBE_CONFIGS') && list('Quotas', 'ListQuotas', 'quotas', subject, [
     {title: 'Subject', cell: subject},
     {title: 'Limits', cell: one => Object.entries(one.limits ?? {}).map(([key, value]) => `${key} ${value}`).join(', ')},
   ]),
-  list('Capacity quotas', 'ListCapacityQuotas', 'quotas', holder, [
+  may('DESCRIBE_CONFIGS') && list('Capacity quotas', 'ListCapacityQuotas', 'quotas', holder, [
     {title: 'Subject', cell: holder},
     {title: 'Use', cell: use},
   ]));
-
-class Access extends Component {
-  state = {changes: 0};
-
-  render(_, {changes}) {
-    return lists(listAfter(changes), () => this.setState({changes: this.state.changes + 1}));
-  }
-}
-
-export const access = () => h(Access);

@@ -48,15 +48,12 @@ const overview = ({folder, brokers = [], topics = [], omitted_topics: omitted = 
   }),
   topics.length > ROWS_MAX && p({class: 'faint'}, `These are the ${ROWS_MAX} topics that are furthest behind.`));
 
-/** Without an archive or the right to see it there is no section, and no second request. */
+/** Without an archive there is no section, and no second request. */
 export function archive() {
   let absent = false;
   const load = async () => absent ? {} : rpc('ClusterService/DescribeArchive').then(answer => {
     absent = !answer.folder;
     return answer;
-  }, error => {
-    absent = error.status === 403;
-    return {};
-  });
+  }, () => ({}));
   return h(Live, {load, every: 10, quiet: true, show: overview});
 }

@@ -1,9 +1,10 @@
 // The overview of the cluster's health and nodes.
 // @ts-nocheck
 import {Component, a, button, div, h, h1, h2, header, link, p, section, span, strong} from '../js/dom.js';
-import {rpc, serves} from '../js/api.js';
+import {rpc} from '../js/api.js';
 import {ago, bytes, bytesRate, count, duration, number, plural} from '../js/format.js';
 import {Live} from '../js/live.js';
+import {may, offers} from '../js/rights.js';
 import {table} from '../js/table.js';
 import {why} from '../js/findings.js';
 import {trafficChart} from '../js/chart.js';
@@ -24,23 +25,27 @@ const traffic = ({sum = {}, total = 0}) => {
     div({class: 'figures'},
       figure('Topics', count(total), plural(sum.partitions, 'partition')),
       figure('Size', bytes(sum.size_bytes), 'without replicas'),
-      figure('Written', bytesRate(written), plural(Math.round(number(sum.records_written_per_second)), 'record') + '/s'),
+      figure('Written', bytesRate(written), plural(Math.round(number(sum.records_written_per_second) * 10) / 10, 'record') + '/s'),
       figure('Read', bytesRate(read), 'by clients')),
     trafficChart({}, sum));
 };
 
-const part = (title, ...content) => section(h2(title), ...content);
+export const part = (title, ...content) => section(h2(title), ...content);
 
-const state = broker => broker.draining ? span({class: 'tag warn'}, 'draining')
+export const state = broker => broker.draining ? span({class: 'tag warn'}, 'draining')
   : broker.fenced ? span({class: 'tag bad'}, 'fenced') : span({class: 'tag good'}, 'online');
 
 /** @type {(brokerOrDisk: {cordoned?: boolean, evacuating?: boolean}) => unknown} */
-const cordon = ({cordoned, evacuating}) => (cordoned || evacuating)
+export const cordon = ({cordoned, evacuating}) => (cordoned || evacuating)
   && [' ', span({class: 'tag warn', title: 'It gets no new replicas.'}, evacuating ? 'being emptied' : 'cordoned')];
 
 const named = ({broker_id: id = 0}) => a({href: link('cluster', id)}, `Broker ${id}`);
 
-const brokers = (cluster, versions, reload) => table({
+export const drainButton = broker => button({
+  type: 'button', 'aria-label': (broker.draining ? 'Stop draining broker ' : 'Move leaders away from broker ') + (broker.broker_id ?? 0),
+  onClick: () => drain(broker)}, broker.draining ? 'Stop draining' : 'Move leaders away');
+
+const brokers = (cluster, versions) => table({
   label: 'Brokers', rows: cluster.brokers ?? [], key: broker => broker.broker_id,
   columns: [
     {title: 'Broker', cell: named},
@@ -50,9 +55,7 @@ const brokers = (cluster, versions, reload) => table({
     {title: 'Leads', cell: broker => count(broker.led_partitions), number: true, wide: true},
     {title: 'Replicas', cell: broker => count(broker.replicas), number: true, wide: true},
     {title: 'Version', cell: broker => versions.get(broker.broker_id ?? 0), wide: true},
-    serves('ClusterService/DrainBroker') && {title: '', number: true, cell: broker => button({
-      type: 'button', 'aria-label': (broker.draining ? 'Stop draining broker ' : 'Move leaders away from broker ') + (broker.broker_id ?? 0),
-      onClick: () => drain(broker, reload)}, broker.draining ? 'Stop draining' : 'Move leaders away')},
+    offers('ClusterService/DrainBroker', 'ALTER') && {title: '', number: true, cell: broker => drainButton(broker)},
   ],
 });
 
@@ -88,9 +91,9 @@ class Nodes extends Component {
     this.setState({versions: new Map([...others, ...some].map(one => [one.broker_id ?? one.node_id ?? 0, one.version]))});
   }
 
-  show = (cluster, reload) => div(
-    part('Brokers', brokers(cluster, this.state.versions, reload)),
-    part('Controllers', controllers(cluster, this.state.versions)),
+  show = cluster => div(
+    part('Brokers', brokers(cluster, this.state.versions)),
+    may('DESCRIBE') && part('Controllers', controllers(cluster, this.state.versions)),
     p({class: 'faint'}, `Cluster ${cluster.cluster_id}, feature level ${cluster.feature_level}. `
       + `This is broker ${cluster.node_id ?? 0}, version ${cluster.version}.`));
 
@@ -112,7 +115,7 @@ const used = disk => {
     span({class: share > 0.9 ? 'bad' : '', style: {width: share * 100 + '%'}}));
 };
 
-const disks = ({directories = [], silent_brokers = []}) => div(
+export const disks = ({directories = [], silent_brokers = []}) => div(
   table({
     label: 'Disks', rows: directories, key: disk => `${disk.broker_id} ${disk.path}`,
     mark: disk => disk.full || disk.failure ? 'marked' : '',
@@ -130,10 +133,11 @@ const disks = ({directories = [], silent_brokers = []}) => div(
 
 export const cluster = () => div(
   header({class: 'title'}, h1('Cluster')),
-  why('Healthy', 'cluster'),
+  may('DESCRIBE') ? why('Healthy', 'cluster') : p({class: 'faint'}, may('DESCRIBE', 'TOPIC')
+    ? 'These figures cover the topics and groups that you may see.' : 'You have no rights to any topic yet. Ask an administrator.'),
   groupsBehind(),
-  rebalance(),
+  may('DESCRIBE') && rebalance(),
   h(Live, {load: measure, show: traffic}),
   h(Nodes),
-  part('Disks', h(Live, {load: () => rpc('ClusterService/ListDirectories'), every: 30, show: disks})),
-  archive());
+  may('DESCRIBE') && part('Disks', h(Live, {load: () => rpc('ClusterService/ListDirectories'), every: 30, show: disks})),
+  may('DESCRIBE') && archive());

@@ -2,7 +2,7 @@
 // @ts-nocheck
 import {code, div, p} from '../js/dom.js';
 import {rpc} from '../js/api.js';
-import {count, plural} from '../js/format.js';
+import {count, number, plural} from '../js/format.js';
 import {act, choice, field} from '../js/action.js';
 import {table} from '../js/table.js';
 
@@ -24,7 +24,20 @@ const request = values => ({
   offsets: [{topic: values.topic, ...values.partition === '' ? {} : {partition: Number(values.partition)}, ...target(values)}],
 });
 
+/** Offsets are counted, so compaction and transactions leave fewer records. */
+function effect(results) {
+  const placed = results.filter(one => !one.problem);
+  const moves = placed.filter(one => one.old_offset !== undefined).map(one => number(one.new_offset) - number(one.old_offset));
+  const sum = sign => moves.reduce((total, move) => total + Math.max(0, sign * move), 0);
+  return [
+    sum(1) > 0 && p({class: 'notice bad'}, `The group skips ${plural(sum(1), 'record')} that it has not read.`),
+    sum(-1) > 0 && p({class: 'notice warn'}, `The group reads ${plural(sum(-1), 'record')} again.`),
+    moves.length < placed.length && p('Where the group has no offset yet, it starts at the new one and reads no earlier record.'),
+    p('No record is deleted, and other groups are not affected.')];
+}
+
 const planned = results => div(
+  effect(results),
   p(plural(results.length, 'partition') + ':'),
   table({label: 'Plan', rows: results.slice(0, SHOWN_MAX), key: one => one.partition, columns: [
     {title: 'Partition', cell: one => `${one.topic}-${one.partition ?? 0}`},
@@ -33,7 +46,7 @@ const planned = results => div(
   ]}));
 
 /** Without `group`, this creates a group whose members will start at the chosen offsets. */
-export const seek = (group, after) => {
+export const seek = group => {
   const topics = [...new Set((group?.offsets ?? []).map(one => one.topic))];
   act({
     title: group ? `Seek ${group.group_id}` : 'Create a group',
@@ -59,7 +72,6 @@ export const seek = (group, after) => {
       }
       return group ? `${plural(results.length, 'partition')} moved.` : `${values.name.trim()} was created.`;
     },
-    after,
   });
 };
 
@@ -69,8 +81,11 @@ export const deleteGroup = group => act({
   danger: true,
   plan: async () => {
     await rpc('GroupsService/DeleteGroup', {group_id: group.group_id, validate_only: true});
-    return p({class: 'notice bad'}, 'The group and all its offsets are deleted. Consumers that rejoin start as configured (',
-      code('auto.offset.reset'), ').');
+    return div(
+      p({class: 'notice bad'}, 'The group and all its offsets are deleted. Consumers that rejoin start as configured (',
+        code('auto.offset.reset'), '): they read all stored records again, or skip ',
+        group.lag ? plural(group.lag.records, 'unread record') : 'the unread ones', '.'),
+      p('No record is deleted.'));
   },
   apply: async () => {
     await rpc('GroupsService/DeleteGroup', {group_id: group.group_id});

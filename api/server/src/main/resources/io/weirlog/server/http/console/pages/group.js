@@ -2,8 +2,9 @@
 // @ts-nocheck
 import {Component, a, button, div, h, h1, h2, header, link, p, section, span} from '../js/dom.js';
 import {rpc, serves, servesRecords} from '../js/api.js';
-import {count, duration, number, plural, seconds} from '../js/format.js';
+import {count, duration, number, plural, ranges, seconds} from '../js/format.js';
 import {Live} from '../js/live.js';
+import {may, rightsTo} from '../js/rights.js';
 import {page, pager, table} from '../js/table.js';
 import {COUNT, SECONDS, charts} from '../js/chart.js';
 import {recordLink} from '../js/route.js';
@@ -13,40 +14,23 @@ import {groupState, lagOf} from './groups.js';
 import {deleteGroup, seek} from './group-actions.js';
 
 const PAGE = 100;
-const NAMED = 8;
 
-/** Formats partitions as ranges, such as "orders 0-2, 5". */
-function held(topics = []) {
-  const texts = topics.map(one => {
-    const numbers = [...one.partitions ?? []].sort((a, b) => a - b);
-    const runs = [];
-    for (const number of numbers) {
-      const last = runs.at(-1);
-      if (last && last[1] === number - 1) {
-        last[1] = number;
-      } else {
-        runs.push([number, number]);
-      }
-    }
-    const shown = runs.slice(0, NAMED).map(([from, to]) => from === to ? from : `${from}–${to}`).join(', ');
-    return `${one.topic} ${shown}${runs.length > NAMED ? ' …' : ''}`;
-  });
-  return texts.length === 0 ? span({class: 'faint'}, 'nothing') : texts.join('; ');
-}
+const held = (topics = []) => topics.map(one => `${one.topic} ${ranges(one.partitions)}`).join('; ') || span({class: 'faint'}, 'nothing');
 
 const memberColumns = [
   {title: 'Member', cell: one => one.instance_id || one.subscription?.client_id || one.member_id},
-  {title: 'Assigned', cell: one => held(one.assigned), class: 'text'},
+  {title: 'Host', cell: one => one.host ?? span({class: 'faint'}, 'not known')},
+  {title: 'Assigned', cell: one => held(one.assigned), class: 'list'},
   {title: 'Revoking', cell: one => one.revoking?.length ? span({class: 'tag warn'}, held(one.revoking)) : '', wide: true},
   {title: 'Last contact', cell: one => duration(seconds(one.silent_for) ?? 0) + ' ago', number: true, wide: true},
   {title: 'Id', cell: one => span({class: 'faint'}, one.member_id), wide: true, class: 'path'},
 ];
 
-/** @type {(group: string, offset: object) => unknown} Links to the first record that the group has not committed. */
+/** @type {(group: object, offset: object) => unknown} Links to the first record that the group has not committed. */
 const position = (group, {topic, partition = 0, committed, log_start_offset: start, lag_records: lag}) => {
   const offset = (committed ? committed.next_offset : start) ?? 0;
-  return number(lag) > 0 && servesRecords()
-    ? a({href: recordLink(topic, partition, offset, group), 'aria-label': `Open record ${offset} of ${topic}-${partition}`},
+  return number(lag) > 0 && servesRecords() && group.mayWithTopic('READ', topic)
+    ? a({href: recordLink(topic, partition, offset, group.group_id), 'aria-label': `Open record ${offset} of ${topic}-${partition}`},
       committed ? count(offset) : 'the first', ' →')
     : committed ? count(offset) : '–';
 };
@@ -63,9 +47,13 @@ const offsetColumns = (group, names) => [
 class Group extends Component {
   state = {skip: 0};
 
-  load = () => rpc('GroupsService/DescribeGroup', {group_id: this.props.name});
+  load = async () => {
+    const {name} = this.props;
+    const [found, rights] = await Promise.all([rpc('GroupsService/DescribeGroup', {group_id: name}), rightsTo('GROUP', [name])]);
+    return {...found, may: rights, mayWithTopic: await rightsTo('TOPIC', (found.offsets ?? []).map(one => one.topic))};
+  };
 
-  show = (group, reload) => {
+  show = group => {
     const offsets = [...group.offsets ?? []].sort((one, other) =>
       Math.floor(seconds(other.lag_age) ?? 0) - Math.floor(seconds(one.lag_age) ?? 0) || number(other.lag_records) - number(one.lag_records));
     const members = group.members ?? [];
@@ -79,10 +67,12 @@ class Group extends Component {
         {title: 'Lag in time', unit: SECONDS, lines: [{name: '', column: 'lag_seconds', now: age}]}),
       section(
         header({class: 'title'}, h2('Offsets'),
-          serves('GroupsService/SetOffsets') && button({type: 'button', onClick: () => seek(group, reload)}, 'Seek'),
-          serves('GroupsService/DeleteGroup') && button({type: 'button', onClick: () => deleteGroup(group)}, 'Delete the group')),
+          serves('GroupsService/SetOffsets') && group.may('READ') && may('READ', 'TOPIC')
+            && button({type: 'button', onClick: () => seek(group)}, 'Seek'),
+          serves('GroupsService/DeleteGroup') && group.may('DELETE')
+            && button({type: 'button', onClick: () => deleteGroup(group)}, 'Delete the group')),
         table({label: 'Offsets', rows: page(offsets, this.state.skip, PAGE), key: one => `${one.topic} ${one.partition}`,
-          columns: offsetColumns(group.group_id, names)}),
+          columns: offsetColumns(group, names)}),
         pager({skip: this.state.skip, size: PAGE, total: offsets.length, onSkip: skip => this.setState({skip})})),
       section(h2('Members'), members.length === 0 ? p({class: 'faint'}, 'The group has no members.')
         : table({label: 'Members', rows: members.slice(0, PAGE), key: one => one.member_id, columns: memberColumns}),

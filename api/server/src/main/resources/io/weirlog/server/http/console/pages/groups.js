@@ -1,9 +1,10 @@
 // Lists all groups with their lag.
 // @ts-nocheck
 import {Component, a, button, div, h, h1, header, link, span} from '../js/dom.js';
-import {all, rpc, serves} from '../js/api.js';
+import {all, rpc} from '../js/api.js';
 import {count, number, seconds, word} from '../js/format.js';
 import {Live, missing, nothing} from '../js/live.js';
+import {may, offers} from '../js/rights.js';
 import {contains, finder, page, pager, table} from '../js/table.js';
 import {seek} from './group-actions.js';
 import {BEHIND_SECONDS, behindBy, lagClass, measuredLags} from './lags.js';
@@ -61,8 +62,7 @@ class Groups extends Component {
     return {total: found.length, problems, rows: rows.sort(order)};
   };
 
-  show = ({total, problems, rows}, reload) => {
-    this.reload = reload;
+  show = ({total, problems, rows}) => {
     return div(
       missing(problems),
       total === 0
@@ -76,8 +76,8 @@ class Groups extends Component {
   render(_, {name, order, skip}) {
     return div(
       header({class: 'title'}, h1('Groups'), finder(name, found => this.setState({name: found, skip: 0}), 'Find a group'),
-        serves('GroupsService/SetOffsets')
-          && button({type: 'button', class: 'main', onClick: () => seek(undefined, () => this.reload?.())}, 'Create a group')),
+        offers('GroupsService/SetOffsets', 'READ', 'GROUP') && may('READ', 'TOPIC')
+          && button({type: 'button', class: 'main', onClick: () => seek()}, 'Create a group')),
       h(Live, {about: `${name}/${order}/${skip}`, load: this.load, every: 15, show: this.show}));
   }
 }

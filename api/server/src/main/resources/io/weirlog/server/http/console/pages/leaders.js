@@ -9,6 +9,7 @@ import {table} from '../js/table.js';
 
 const REQUEST_MAX = 1000;
 const SHOWN_MAX = 100;
+const NO_LOSS = 'No acknowledged record is lost. Writers and readers follow the new leaders after a short pause.';
 
 /** Splits the items into calls of at most REQUEST_MAX partitions. */
 async function inParts(items, call) {
@@ -20,7 +21,7 @@ async function inParts(items, call) {
 }
 
 /** Moves all leaders off a broker, so that it can be stopped, or lets it lead again. */
-export const drain = (broker, after) => {
+export const drain = broker => {
   const id = broker.broker_id ?? 0;
   const cancel = broker.draining;
   act({
@@ -35,18 +36,18 @@ export const drain = (broker, after) => {
       return div(
         p('Partitions that get another leader: ', strong(count(check.leaderships_to_move)),
           `. Broker ${id} remains a follower, and leads no partition until you stop draining it.`),
+        p(NO_LOSS),
         list.length > 0 && findings(list));
     },
     apply: async () => {
       await rpc('ClusterService/DrainBroker', {broker_id: id, cancel});
       return cancel ? `Broker ${id} can lead partitions again.` : `The leaders are moving away from broker ${id}.`;
     },
-    after,
   });
 };
 
 /** Moves each partition's leadership back to its preferred replica. */
-export const restoreLeaders = (name, after) => {
+export const restoreLeaders = name => {
   let moved = [];
   act({
     title: `Move leaders of ${name} back`,
@@ -56,6 +57,7 @@ export const restoreLeaders = (name, after) => {
       moved = topic.partitions.filter(one => one.leader && (one.leader.broker_id ?? 0) !== one.replicas[0]);
       return moved.length === 0 ? 'Every partition is led by its preferred broker, or has no leader: there is nothing to move.' : div(
         p('Partitions that return to their preferred leader, if it is in sync: ', strong(count(moved.length))),
+        p(NO_LOSS),
         table({label: 'Plan', rows: moved.slice(0, SHOWN_MAX), key: one => one.partition, columns: [
           {title: 'Partition', cell: one => one.partition ?? 0},
           {title: 'Leader now', cell: one => one.leader.broker_id ?? 0},
@@ -69,12 +71,11 @@ export const restoreLeaders = (name, after) => {
       const elected = answers.flatMap(one => one.outcomes ?? []).filter(one => one === 'ELECTION_OUTCOME_ELECTED');
       return `${plural(elected.length, 'partition')} of ${moved.length} got the preferred leader.`;
     },
-    after,
   });
 };
 
 /** Spreads a topic's replicas evenly over the brokers. */
-export const spread = (name, after) => {
+export const spread = name => {
   let moves = [];
   act({
     title: `Spread the replicas of ${name}`,
@@ -96,6 +97,5 @@ export const spread = (name, after) => {
         rpc('AdminService/AlterReassignments', {moves: part, only_settled: true}));
       return 'The partitions are moving: the list shows their target brokers.';
     },
-    after,
   });
 };

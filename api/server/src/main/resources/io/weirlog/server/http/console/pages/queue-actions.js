@@ -3,11 +3,15 @@ import {p} from '../js/dom.js';
 import {rpc} from '../js/api.js';
 import {act, choice, field} from '../js/action.js';
 import {number, plural} from '../js/format.js';
+import {unfinishedJobs} from './effects.js';
 
-/** @typedef {(name: string, after: () => void) => void} QueueAction */
+/** @typedef {(name: string) => void} QueueAction */
 
 /** @param {string} queue */
 export const describe = queue => rpc('QueueService/DescribeQueue', {queue});
+
+/** @type {(queue: string) => Promise<Record<string, string>>} */
+const figuresOf = async queue => (await describe(queue)).summary.figures ?? {};
 
 /** @type {(queue: string, action: object) => Promise<number>} */
 const control = async (queue, action) => number((await rpc('QueueService/ControlQueue', {queue, ...action})).jobs);
@@ -22,48 +26,49 @@ function position(job) {
 }
 
 /** @type {QueueAction} */
-export const pause = (name, after) => act({
+export const pause = name => act({
   title: `Pause ${name}`,
   verb: 'Pause it',
-  plan: async () => p('Workers finish their jobs and get no more. New jobs can still be put.'),
+  plan: async () => p('Workers finish their jobs and get no more. New jobs can still be put. ',
+    `The queue has ${plural((await figuresOf(name)).ready, 'ready job')}, and retention still applies to them.`),
   apply: () => control(name, {pause: {}}).then(() => `${name} is paused.`),
-  after,
 });
 
 /** @type {QueueAction} */
-export const resume = (name, after) => act({
+export const resume = name => act({
   title: `Resume ${name}`,
   verb: 'Resume it',
-  plan: async () => p('Workers get jobs again.'),
+  plan: async () => p(`Workers get jobs again. The queue has ${plural((await figuresOf(name)).ready, 'ready job')}.`),
   apply: () => control(name, {resume: {}}).then(() => `${name} is resumed.`),
-  after,
 });
 
 /** @type {QueueAction} */
-export const retry = (name, after) => act({
+export const retry = name => act({
   title: `Retry jobs of ${name} now`,
   verb: 'Retry',
   initial: {job: ''},
   fields: (values, set) => field('Job', values.job, job => set({job}), {autofocus: true, pattern: JOB, hint: `${JOB_HINT} Empty: all.`}),
-  plan: async ({job}) => p(job ? `${job} becomes ready if it waits for a retry.` : 'All jobs that wait for a retry become ready.'),
+  plan: async ({job}) => {
+    const {waiting, blocked} = await figuresOf(name);
+    return p(job ? `${job} becomes ready if it waits for a retry.`
+      : `All jobs that wait for a retry become ready: ${plural(number(waiting) - number(blocked), 'job')}.`);
+  },
   apply: async ({job}) => `${plural(await control(name, job ? {retry_job: position(job)} : {retry_all: {}}), 'job')} made ready.`,
-  after,
 });
 
 /** @type {QueueAction} */
-export const drop = (name, after) => act({
+export const drop = name => act({
   title: `Drop a job of ${name}`,
   verb: 'Drop it',
   danger: true,
   initial: {job: ''},
   fields: (values, set) => field('Job', values.job, job => set({job}), {autofocus: true, required: true, pattern: JOB, hint: JOB_HINT}),
-  plan: async ({job}) => p({class: 'notice bad'}, `${job} counts as gone, and gets no dead letter.`),
+  plan: async ({job}) => p({class: 'notice bad'}, `${job} counts as gone, and gets no dead letter. The drop itself deletes no record.`),
   apply: async ({job}) => await control(name, {drop_job: position(job)}) > 0 ? `${job} is dropped.` : `There is no unfinished job ${job}.`,
-  after,
 });
 
 /** @type {QueueAction} */
-export const kick = (name, after) => act({
+export const kick = name => act({
   title: `Kick dead jobs of ${name}`,
   verb: 'Kick them',
   initial: {most: '', way: 'kick'},
@@ -73,7 +78,7 @@ export const kick = (name, after) => act({
     choice('Delivery', values.way, way => set({way}),
       [['kick', 'From the dead topic'], ['redrive', 'Through the original topic, also for Kafka’s clients']])],
   plan: async ({most, way}) => {
-    const kicked = Math.min(number((await describe(name)).summary.figures?.dead_letters), Number(most || Infinity));
+    const kicked = Math.min(number((await figuresOf(name)).dead_letters), Number(most || Infinity));
     const readers = way === 'redrive' ? 'All readers of the original topics' : 'Workers';
     return kicked === 0 ? 'The queue has no dead letters.' : p(`${readers} get ${plural(kicked, 'dead job')} again, with new attempts.`);
   },
@@ -83,7 +88,6 @@ export const kick = (name, after) => act({
       : (await rpc('QueueService/KickQueue', {queue: name, ...limit})).kicked;
     return `${plural(kicked, 'job')} kicked.`;
   },
-  after,
 });
 
 /** @type {QueueAction} */
@@ -91,7 +95,9 @@ export const deleteQueue = name => act({
   title: `Delete ${name}`,
   verb: 'Delete it',
   danger: true,
-  plan: async () => p({class: 'notice bad'}, 'The queue forgets which jobs are done, and its workers stop. Its topics stay.'),
+  plan: async () => p({class: 'notice bad'},
+    `The workers stop with ${plural(unfinishedJobs(await figuresOf(name)), 'unfinished job')} left. `,
+    'Its topics stay, but the queue forgets which jobs are done: a new queue that begins at their start repeats them.'),
   apply: async () => {
     await rpc('QueueService/DeleteQueue', {queue: name});
     location.hash = '#/queues';

@@ -4,6 +4,7 @@ import {Component, a, button, div, h, h1, h2, header, link, p, section, span} fr
 import {serves} from '../js/api.js';
 import {count, duration, number, plural, seconds} from '../js/format.js';
 import {Live} from '../js/live.js';
+import {rightsTo} from '../js/rights.js';
 import {page, pager, table} from '../js/table.js';
 import {COUNT, SECONDS, charts} from '../js/chart.js';
 import {why} from '../js/findings.js';
@@ -22,14 +23,14 @@ const settingsLine = settings => div({class: 'summary'},
   span(`Backoff ${time(settings.backoff)} to ${time(settings.max_backoff)}`),
   settings.order_by_key && span('Ordered by key'));
 
-const figures = ({figures: all = {}, idle_workers: idle}, settings) => div({class: 'figures'},
+const figures = ({figures: all = {}, idle_workers: idle}, settings, readsLetters) => div({class: 'figures'},
   figure('Delayed', all.delayed === undefined ? '–' : count(all.delayed), 'not due yet'),
   figure('Ready', count(all.ready), plural(idle, 'idle worker')),
   figure('Leased', count(all.leased), 'held by workers'),
   figure('Waiting', count(all.waiting), settings.order_by_key ? 'for a retry or a key' : 'for a retry'),
   figure('Done', count(all.done), 'in all'),
   settings.dead_topic
-    ? figure('Dead letters', count(all.dead_letters), a({href: link('topics', settings.dead_topic)}, 'Read them'))
+    ? figure('Dead letters', count(all.dead_letters), readsLetters && a({href: link('topics', settings.dead_topic)}, 'Read them'))
     : figure('Dead', count(all.dead), 'not kept'));
 
 const totalsLine = (all = {}) => {
@@ -60,30 +61,30 @@ const partitionColumns = (topics = []) => [
 ];
 
 class Queue extends Component {
-  state = {skip: 0, changes: 0};
+  state = {skip: 0};
 
-  /** The findings are loaded again too, or they would still name the dead jobs. */
-  changed = () => {
-    this.reload?.();
-    this.setState({changes: this.state.changes + 1});
+  load = async () => {
+    const {name} = this.props;
+    const [found, may] = await Promise.all([describe(name), rightsTo('GROUP', [name])]);
+    const dead = found.settings.dead_topic;
+    return {...found, may, readsLetters: Boolean(dead) && (await rightsTo('TOPIC', [dead]))('READ')};
   };
 
   action = (method, title, open) => serves(`QueueService/${method}`)
-    && button({type: 'button', onClick: () => open(this.props.name, this.changed)}, title);
+    && button({type: 'button', onClick: () => open(this.props.name)}, title);
 
-  show = ({summary, settings, partitions = [], workers = []}, reload) => {
-    this.reload = reload;
+  show = ({summary, settings, partitions = [], workers = [], may, readsLetters}) => {
     const {ready, leased, oldest_age: age} = summary.figures ?? {};
     const read = partitions.filter(one => !one.of_dead_topic || number(one.figures?.ready) + number(one.open_jobs) > 0);
     return div(
       summary.paused && p({class: 'notice warn'}, 'Paused: workers get no jobs.'),
-      div({class: 'actions'},
+      may('READ') && div({class: 'actions'},
         summary.paused ? this.action('ControlQueue', 'Resume', resume) : this.action('ControlQueue', 'Pause', pause),
         this.action('ControlQueue', 'Retry now', retry),
-        this.action('KickQueue', 'Kick dead jobs', kick),
+        readsLetters && this.action('KickQueue', 'Kick dead jobs', kick),
         this.action('ControlQueue', 'Drop a job', drop)),
       settingsLine(settings),
-      figures(summary, settings),
+      figures(summary, settings, readsLetters),
       totalsLine(summary.figures),
       charts({queue: this.props.name},
         {title: 'Jobs', unit: COUNT,
@@ -98,10 +99,10 @@ class Queue extends Component {
   };
 
   render({name}) {
-    return h(Live, {load: () => describe(name), show: this.show, frame: (content, found) => div(
+    return h(Live, {load: this.load, show: this.show, frame: (content, found) => div(
       header({class: 'title'}, h1(a({href: '#/queues'}, 'Queues'), ' / ', name),
-        found && this.action('DeleteQueue', 'Delete the queue', deleteQueue)),
-      div({key: this.state.changes}, why('', 'queue', name)),
+        found?.may('DELETE') && this.action('DeleteQueue', 'Delete the queue', deleteQueue)),
+      why('', 'queue', name),
       content)});
   }
 }

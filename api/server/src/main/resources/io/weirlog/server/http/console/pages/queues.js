@@ -1,10 +1,12 @@
 // All queues, with their jobs by state.
 // @ts-nocheck
-import {Component, a, code, div, h, h1, header, link, span} from '../js/dom.js';
+import {Component, a, button, div, h, h1, header, link, span} from '../js/dom.js';
 import {all} from '../js/api.js';
 import {count, duration, number, seconds} from '../js/format.js';
 import {Live, missing, nothing} from '../js/live.js';
+import {may, offers} from '../js/rights.js';
 import {contains, finder, page, pager, table} from '../js/table.js';
+import {createQueue} from './create-queue.js';
 
 const PAGE = 100;
 
@@ -29,21 +31,23 @@ const columns = [
 class Queues extends Component {
   state = {name: '', skip: 0};
 
-  show({items, problems}) {
+  show = ({items, problems}) => {
     const {name, skip} = this.state;
     const found = items.filter(one => contains(one.queue, name));
     return div(
       missing(problems),
       found.length > 0 ? table({label: 'Queues', columns, rows: page(found, skip, PAGE), key: one => one.queue})
         : name ? nothing(`No queue has “${name}” in its name.`)
-          : nothing('There are no queues yet.', span('Create one with ', code('weirlog queue create NAME'), '.')),
+          : nothing('There are no queues yet.'),
       pager({skip, size: PAGE, total: found.length, onSkip: to => this.setState({skip: to})}));
-  }
+  };
 
   render(_, {name}) {
     return div(
-      header({class: 'title'}, h1('Queues'), finder(name, found => this.setState({name: found, skip: 0}), 'Find a queue')),
-      h(Live, {load: () => all('QueueService/ListQueues', 'queues'), show: list => this.show(list)}));
+      header({class: 'title'}, h1('Queues'), finder(name, found => this.setState({name: found, skip: 0}), 'Find a queue'),
+        offers('QueueService/CreateQueue', 'ALTER_CONFIGS', 'GROUP') && may('READ', 'TOPIC')
+          && button({type: 'button', class: 'main', onClick: () => createQueue()}, 'Create a queue')),
+      h(Live, {load: () => all('QueueService/ListQueues', 'queues'), show: this.show}));
   }
 }
 

@@ -1,9 +1,10 @@
 // The progress of a running rebalance, which can be paused, resumed and cancelled.
 import {button, div, h, h2, header, p, section, span} from '../js/dom.js';
-import {rpc, serves} from '../js/api.js';
+import {rpc} from '../js/api.js';
 import {act} from '../js/action.js';
 import {ago, bytes, bytesRate, count, number, plural, word} from '../js/format.js';
 import {Live} from '../js/live.js';
+import {offers} from '../js/rights.js';
 
 /**
  * @typedef {{state: string, start_time: string, moves_done?: string, moves_left?: string, bytes_left?: string,
@@ -16,25 +17,25 @@ const EFFECTS = {
   Cancel: ['Moves in flight are cancelled. Finished moves stay.', 'The rebalance is cancelled.'],
 };
 
-/** @type {(action: keyof typeof EFFECTS, after: () => void) => unknown} */
-const alter = (action, after) => serves('BalanceService/AlterRebalance') && button({type: 'button', onClick: () => act({
-  title: `${action} the rebalance`, verb: `${action} the moves`, after,
-  plan: async () => p(EFFECTS[action][0]),
+/** @type {(action: keyof typeof EFFECTS) => unknown} */
+const alter = action => offers('BalanceService/AlterRebalance', 'ALTER') && button({type: 'button', onClick: () => act({
+  title: `${action} the rebalance`, verb: `${action} the moves`,
+  plan: async () => p(EFFECTS[action][0], ' No record is deleted, and clients keep working.'),
   apply: async () => {
     await rpc('BalanceService/AlterRebalance', {action: 'REBALANCE_ACTION_' + action.toUpperCase()});
     return EFFECTS[action][1];
   },
 })}, action);
 
-/** @type {(answer: {rebalance?: Rebalance}, reload: () => void) => unknown} */
-const progress = ({rebalance: one}, reload) => {
+/** @type {(answer: {rebalance?: Rebalance}) => unknown} */
+const progress = ({rebalance: one}) => {
   const state = word(one?.state, 'REBALANCE_STATE_');
   if (!one || !['running', 'paused'].includes(state)) {
     return null;
   }
   const moves = number(one.moves_done) + number(one.moves_left);
   return section({class: 'close chart'},
-    header({class: 'title'}, h2('Rebalance'), alter(state === 'paused' ? 'Resume' : 'Pause', reload), alter('Cancel', reload)),
+    header({class: 'title'}, h2('Rebalance'), alter(state === 'paused' ? 'Resume' : 'Pause'), alter('Cancel')),
     div({class: 'bar whole'}, span({style: {width: 100 * number(one.moves_done) / Math.max(1, moves) + '%'}})),
     div({class: 'summary'}, span({class: state === 'paused' ? 'tag warn' : 'tag good'}, state),
       span(moves === 0 ? 'planning' : `${count(one.moves_done)} of ${plural(moves, 'move')} done, ${bytes(one.bytes_left)} to copy`),
@@ -44,12 +45,5 @@ const progress = ({rebalance: one}, reload) => {
     one.note && p(one.note));
 };
 
-/** A viewer without the right gets no section, and asks only once: each denial is audited. */
-export function rebalance() {
-  let denied = false;
-  const load = async () => denied ? {} : rpc('BalanceService/DescribeRebalance').catch(error => {
-    denied = error.status === 403;
-    return {};
-  });
-  return h(Live, {load, quiet: true, show: progress});
-}
+/** The findings report a cluster that cannot answer. */
+export const rebalance = () => h(Live, {load: () => rpc('BalanceService/DescribeRebalance').catch(() => ({})), quiet: true, show: progress});

@@ -3,6 +3,7 @@ import {a, button, dd, details, div, dl, dt, p, span, summary, td, tr} from '../
 import {servesAppends, servesSchemas} from '../js/api.js';
 import {copyButton, download} from '../js/copy.js';
 import {count, time} from '../js/format.js';
+import {may} from '../js/rights.js';
 import {recordLink} from '../js/route.js';
 import {brief, whole} from '../js/value.js';
 import {writeRecord} from './write-record.js';
@@ -77,7 +78,8 @@ export function opened(topic, record, written) {
         && (typeof value === 'string' ? copyButton('Copy the value', () => value) : value && copyButton('Copy as base64', () => value.base64)),
       copyButton('Copy a link', () => new URL(recordLink(topic, partition, offset), location.href).href),
       button({type: 'button', onClick: () => save(`${topic}-${id(record)}`, [record])}, 'Download'),
-      servesAppends() && button({type: 'button', onClick: () => writeRecord(topic, written, record)}, 'Send again')),
+      servesAppends() && may('WRITE', 'TOPIC')
+        && button({type: 'button', onClick: () => writeRecord(topic, written, record)}, 'Send again')),
     dl({class: 'record'},
       dt('Key'), dd(content(key, decodedKey)),
       dt('Value'), dd(content(value, decoded)),

@@ -2,7 +2,7 @@
 // @ts-nocheck
 import {Component, a, button, div, form, input, label, link, option, select, span, table, tbody, th, thead, tr}
   from '../js/dom.js';
-import {masksFields, search, servesAppends, servesSchemas} from '../js/api.js';
+import {masksFields, search, servesSchemas} from '../js/api.js';
 import {count, plural} from '../js/format.js';
 import {nothing, problem} from '../js/live.js';
 import {AS_TYPED} from '../js/table.js';
@@ -254,7 +254,7 @@ export class Records extends Component {
         button({class: 'main'}, 'Search'),
         button({type: 'button', 'aria-pressed': Boolean(live), onClick: () => live ? this.pause() : this.find(true)},
           live ? 'Stop following' : 'Follow live'),
-        servesAppends() && button({type: 'button', onClick: () => writeRecord(this.props.topic.name, this.written)}, 'Write a record')));
+        this.props.writable && button({type: 'button', onClick: () => writeRecord(this.props.topic.name, this.written)}, 'Write a record')));
   }
 
   pause = () => {

@@ -3,8 +3,10 @@ import {Component, a, button, code, div, h, h1, header, link, p, span} from '../
 import {all, servesSchemas} from '../js/api.js';
 import {count} from '../js/format.js';
 import {Live, nothing} from '../js/live.js';
+import {offers} from '../js/rights.js';
 import {query} from '../js/route.js';
 import {contains, finder, page, pager, table} from '../js/table.js';
+import {registerSchema} from './register-schema.js';
 import {formatOf, Subject, versionLink} from './subject.js';
 
 /** @import {Version} from './subject.js' */
@@ -40,7 +42,7 @@ class Subjects extends Component {
       more && p({class: 'faint'}, `These are the first ${count(items.length)} subjects. Type the beginning of a name to find others.`),
       found.length > 0 ? list(page(found, skip, PAGE), 'Latest version')
         : name ? nothing(many ? `No subject begins with “${name}”.` : `No subject has “${name}” in its name.`)
-          : nothing('There are no schemas yet.', span('Serializers register them, and so does ', code('weirlog schema'), '.')),
+          : nothing('There are no schemas yet.', span('Serializers also register them when they write.')),
       pager({skip, size: PAGE, total: found.length, onSkip: (/** @type {number} */ to) => this.setState({skip: to})}));
   };
 
@@ -49,7 +51,9 @@ class Subjects extends Component {
     return div(
       header({class: 'title'}, h1('Schemas'),
         finder(name, (/** @type {string} */ typed) => this.setState({name: typed, skip: 0}), 'Find a subject'),
-        button({type: 'button', 'aria-pressed': deleted, onClick: () => this.setState({deleted: !deleted, skip: 0})}, 'Show deleted')),
+        button({type: 'button', 'aria-pressed': deleted, onClick: () => this.setState({deleted: !deleted, skip: 0})}, 'Show deleted'),
+        offers('SchemaService/RegisterSchema', 'WRITE', 'TOPIC')
+          && button({type: 'button', class: 'main', onClick: () => registerSchema()}, 'Register a schema')),
       h(Live, {about: `${deleted} ${many ? name : ''}`, load: this.load, every: 15, show: this.show}));
   }
 }

@@ -1,16 +1,18 @@
 // One subject: its versions, and the text of one with its differences from another.
-import {Component, a, code, details, div, h, h1, h2, header, label, link, option, p, pre, section, select, span, summary}
+import {Component, a, button, code, details, div, h, h1, h2, header, label, link, option, p, pre, section, select, span, summary}
   from '../js/dom.js';
-import {all, rpc} from '../js/api.js';
+import {all, rpc, serves} from '../js/api.js';
 import {copyButton} from '../js/copy.js';
 import {diff} from '../js/diff.js';
 import {count, plural, word} from '../js/format.js';
 import {laidOut} from '../js/json.js';
 import {Live} from '../js/live.js';
+import {rightsTo} from '../js/rights.js';
 import {page, pager, table} from '../js/table.js';
+import {FORMATS, registerSchema, topicOf} from './register-schema.js';
 
 /** @import {Line} from '../js/diff.js' */
-/** @typedef {{type: string, text: string, references?: {name: string, subject: string, version: number}[]}} Schema */
+/** @import {Schema} from './register-schema.js' */
 /** @typedef {{subject: string, version: number, id: number, deleted?: boolean, schema: Schema}} Version */
 
 const PAGE = 10;
@@ -20,9 +22,6 @@ const CONTEXT = 8;
 const LINES_MAX = 20000;
 /** Stands for “compared with nothing” in the URL. */
 const ALONE = 'alone';
-
-/** @type {Record<string, string>} */
-const FORMATS = {SCHEMA_TYPE_AVRO: 'Avro', SCHEMA_TYPE_PROTOBUF: 'Protobuf', SCHEMA_TYPE_JSON: 'JSON Schema'};
 
 /** @param {Version} one */
 export const formatOf = one => FORMATS[one.schema.type];
@@ -68,13 +67,17 @@ function blocks(lines) {
   });
 }
 
-/** @param {Awaited<ReturnType<typeof compare>>} compared */
-function schemaText({schema, other, lines, cut}) {
+/**
+ * @param {Awaited<ReturnType<typeof compare>>} compared
+ * @param {(schema: Schema) => void} [edit] absent if the user may not add versions
+ */
+function schemaText({schema, other, lines, cut}, edit) {
   /** @param {string} change */
   const changed = change => lines.filter(line => line.change === change).length;
   return div(
     div({class: 'summary'},
       copyButton('Copy the schema', () => schema.text),
+      edit && button({type: 'button', onClick: () => edit({...schema, text: linesOf(schema).join('\n')})}, 'Add a version'),
       other && span({role: 'status'},
         `${plural(changed('+'), 'line')} added and ${count(changed('-'))} removed, compared with version ${other.version}.`)),
     cut && div({class: 'notice warn'}, `Only the first ${count(LINES_MAX)} lines are shown and compared.`),
@@ -87,8 +90,9 @@ function schemaText({schema, other, lines, cut}) {
  * @param {Version[]} versions newest first
  * @param {Version} shown
  * @param {string} [chosen] the version to compare with, by default the one before
+ * @param {(schema: Schema) => void} [edit]
  */
-function comparison(versions, shown, chosen) {
+function comparison(versions, shown, chosen, edit) {
   const other = versions.find(one => chosen ? String(one.version) === chosen : one.version < shown.version && !one.deleted);
   /** @param {{target: HTMLSelectElement}} event */
   const choose = event => {
@@ -100,7 +104,7 @@ function comparison(versions, shown, chosen) {
         option({value: ALONE}, 'nothing'),
         versions.filter(one => one !== shown).map(one => option({value: String(one.version)}, `version ${one.version}`))))),
     h(Live, {about: [shown.version, shown.id, other?.version, other?.id].join(), every: 0,
-      load: () => compare(shown, other), show: schemaText}));
+      load: () => compare(shown, other), show: (/** @type {any} */ compared) => schemaText(compared, edit)}));
 }
 
 export class Subject extends Component {
@@ -108,15 +112,17 @@ export class Subject extends Component {
 
   load = async () => {
     const {subject} = this.props;
-    const [{items}, {effective}] = await Promise.all([
+    const [{items}, {effective}, may] = await Promise.all([
       all('SchemaService/ListSchemaVersions', 'versions', Infinity, {subject, include_deleted: true}),
-      rpc('SchemaService/GetSchemaSettings', {subject})]);
-    return {versions: items.reverse(), effective};
+      rpc('SchemaService/GetSchemaSettings', {subject}), rightsTo('TOPIC', [topicOf(subject)])]);
+    return {versions: items.reverse(), effective, writable: serves('SchemaService/RegisterSchema') && may('WRITE')};
   };
 
-  /** @param {{versions: Version[], effective: {level: string, mode: string}}} loaded */
-  show = ({versions, effective}) => {
-    const {version, other} = this.props;
+  /** @type {(loaded: {versions: Version[], effective: {level: string, mode: string}, writable: boolean}) => unknown} */
+  show = ({versions, effective, writable}) => {
+    const {subject, version, other} = this.props;
+    /** @param {Schema} schema */
+    const edit = schema => registerSchema({subject, schema});
     const {skip} = this.state;
     const shown = version ? versions.find(one => String(one.version) === version) : versions.find(one => !one.deleted) ?? versions[0];
     return div(
@@ -125,7 +131,8 @@ export class Subject extends Component {
       table({label: 'Versions', rows: page(versions, skip, PAGE), key: one => one.version, mark: one => one === shown ? 'marked' : '',
         columns: [{title: 'Version', cell: versionLink}, {title: 'Format', cell: formatOf}, {title: 'Id', cell: one => one.id, number: true}]}),
       pager({skip, size: PAGE, total: versions.length, onSkip: (/** @type {number} */ to) => this.setState({skip: to})}),
-      shown ? comparison(versions, shown, other) : div({class: 'notice'}, `The subject has no version ${version}.`));
+      shown ? comparison(versions, shown, other, writable ? edit : undefined)
+        : div({class: 'notice'}, `The subject has no version ${version}.`));
   };
 
   render() {

@@ -1,27 +1,30 @@
 // One topic: its records, partitions and configs.
 // @ts-nocheck
 import {Component, a, button, code, div, h, h1, header, link, nav, p, span} from '../js/dom.js';
-import {rpc, serves, servesRecords} from '../js/api.js';
-import {bytes, bytesRate, count, inUnits, number, plural, rate} from '../js/format.js';
+import {rpc, serves, servesAppends, servesRecords} from '../js/api.js';
+import {bytes, bytesRate, count, number, plural, rate} from '../js/format.js';
 import {trafficChart} from '../js/chart.js';
 import {query} from '../js/route.js';
 import {tell, why} from '../js/findings.js';
 import {Live} from '../js/live.js';
+import {offers, rightsTo} from '../js/rights.js';
 import {contains, finder, pager, table} from '../js/table.js';
 import {addPartitions, alterConfig, deleteTopic} from './topic-actions.js';
+import {measureTopic, withUnit} from './effects.js';
 import {restoreLeaders, spread} from './leaders.js';
 import {consumers} from './lags.js';
 import {Records} from './records.js';
 import {troubles} from './topics.js';
+import {writeRecord} from './write-record.js';
 
 const PAGE = 100;
 
 const TABS = {records: 'Records', consumers: 'Consumers', traffic: 'Traffic', partitions: 'Partitions', configs: 'Configs'};
 
-/** An exact match of the name comes first, so a page of one topic suffices. */
-const measure = name => async () =>
-  ((await rpc('AdminService/MeasureTopics', {name_contains: name, page_size: 1})).topics ?? [])
-    .find(one => one.topic === name) ?? {};
+/** The broker refuses to write, grow or delete its own topics for a client. */
+const isInternal = ({name}) => /^__(offsets|transactions|queues|delayed|schemas)$/.test(name);
+
+const measure = name => async () => await measureTopic(name) ?? {};
 
 const figures = measured => div({class: 'summary'},
   !measured.leaderless_partitions
@@ -60,37 +63,45 @@ const partitionColumns = topic => [
 class Partitions extends Component {
   state = {skip: 0};
 
-  render({topic, reload}, {skip}) {
+  render({topic}, {skip}) {
     const total = topic.partition_count;
     return div(
       div({class: 'actions'},
-        serves('AdminService/ElectLeaders') && button({type: 'button', onClick: () => restoreLeaders(topic.name, reload)}, 'Move leaders back'),
-        serves('AdminService/AlterReassignments') && button({type: 'button', onClick: () => spread(topic.name, reload)}, 'Spread replicas'),
-        serves('AdminService/CreatePartitions') && button({type: 'button', onClick: () => addPartitions(topic, reload)}, 'Add partitions')),
+        offers('AdminService/ElectLeaders', 'ALTER')
+          && button({type: 'button', onClick: () => restoreLeaders(topic.name)}, 'Move leaders back'),
+        offers('AdminService/AlterReassignments', 'ALTER')
+          && button({type: 'button', onClick: () => spread(topic.name)}, 'Spread replicas'),
+        serves('AdminService/CreatePartitions') && topic.may('ALTER') && !isInternal(topic)
+          && button({type: 'button', onClick: () => addPartitions(topic)}, 'Add partitions')),
       h(Live, {about: `${skip}/${total}`, load: () => partitions(topic.name, skip), every: 10, show: rows =>
         table({label: 'Partitions', rows, key: one => one.partition, columns: partitionColumns(topic.name)})}),
       pager({skip, size: PAGE, total, onSkip: next => this.setState({skip: next})}));
   }
 }
 
+/** People look for these more than for all others. */
+const USUAL = ['retention.ms', 'retention.bytes', 'cleanup.policy', 'min.insync.replicas'];
+
+const byInterest = (one, other) =>
+  Boolean(other.overridden) - Boolean(one.overridden) || USUAL.includes(other.key) - USUAL.includes(one.key);
+
 class Configs extends Component {
   state = {name: ''};
 
   show = ({configs = []}) => {
-    const {topic, reload} = this.props;
+    const {topic} = this.props;
     if (!topic.configs) {
       return p({class: 'faint'}, 'The configs are hidden: they need the right to describe configs.');
     }
     const known = new Map(configs.map(one => [one.key, one]));
     return table({
-      label: 'Configs', key: one => one.key, rows: topic.configs.filter(one => contains(one.key, this.state.name)),
+      label: 'Configs', key: one => one.key, rows: topic.configs.filter(one => contains(one.key, this.state.name)).sort(byInterest),
       mark: one => one.overridden ? 'marked' : '',
       columns: [
-        {title: 'Config', cell: one => serves('AdminService/AlterTopic')
-          ? button({type: 'button', class: 'plain', onClick: () => alterConfig(topic.name, one, known.get(one.key), reload)}, one.key)
+        {title: 'Config', class: 'key', cell: one => serves('AdminService/AlterTopic') && topic.may('ALTER_CONFIGS')
+          ? button({type: 'button', class: 'plain', onClick: () => alterConfig(topic.name, one, known.get(one.key))}, one.key)
           : one.key},
-        {title: 'Value', cell: one => [code(one.value), inUnits(one) && ` (${inUnits(one)})`,
-          !one.overridden && span({class: 'faint'}, ' default')]},
+        {title: 'Value', cell: one => [withUnit(one.key, one.value), !one.overridden && span({class: 'faint'}, ' default')]},
         {title: 'Meaning', cell: one => known.get(one.key)?.description ?? '', wide: true, class: 'text'},
       ],
     });
@@ -102,27 +113,41 @@ class Configs extends Component {
   }
 }
 
-const body = (tab, topic, reload) => ({
+function records(topic) {
+  if (!servesRecords()) {
+    return div({class: 'notice'},
+      'This broker shows no records over HTTP: ', code('http.records.read'), ' and ', code('http.records.enable'), ' are false.');
+  }
+  const writable = servesAppends() && topic.may('WRITE') && !isInternal(topic);
   // A topic that is deleted and created again has other records at the same offsets.
-  records: () => servesRecords() ? h(Records, {topic, query: query(), key: topic.topic_id}) : div({class: 'notice'},
-    'This broker shows no records over HTTP: ', code('http.records.read'), ' and ', code('http.records.enable'), ' are false.'),
+  return topic.may('READ') ? h(Records, {topic, writable, query: query(), key: topic.topic_id})
+    : div({class: 'notice'}, 'You have no right to read this topic’s records.',
+      writable && button({type: 'button', onClick: () => writeRecord(topic.name)}, 'Write a record'));
+}
+
+const body = (tab, topic) => ({
+  records: () => records(topic),
   consumers: () => consumers(topic.name),
   traffic: () => h(Live, {key: 'traffic', load: measure(topic.name), show: measured => trafficChart({topic: topic.name}, measured)}),
-  partitions: () => h(Partitions, {topic, reload}),
-  configs: () => h(Configs, {topic, reload}),
+  partitions: () => h(Partitions, {topic}),
+  configs: () => h(Configs, {topic}),
 })[tab]?.() ?? p('There is no such tab.');
 
 /** Omits the partitions, because there may be thousands. */
-const describe = name => async () => (await rpc('AdminService/DescribeTopic', {name, max_partitions: 0})).topic;
+const describe = name => async () => {
+  const [found, may] = await Promise.all([rpc('AdminService/DescribeTopic', {name, max_partitions: 0}), rightsTo('TOPIC', [name])]);
+  return {...found.topic, may};
+};
 
 export const topic = (name, tab = 'records') => h(Live, {load: describe(name), every: 10,
   frame: (content, found) => div(
     header({class: 'title'}, h1(a({href: '#/topics'}, 'Topics'), ' / ', name),
-      found && serves('AdminService/DeleteTopic') && button({type: 'button', onClick: () => deleteTopic(name)}, 'Delete')),
+      found?.may('DELETE') && serves('AdminService/DeleteTopic') && !isInternal(found)
+        && button({type: 'button', onClick: () => deleteTopic(name)}, 'Delete')),
     content),
-  show: (found, reload) => div(
+  show: found => div(
     h(Live, {load: measure(name), show: figures}),
     why('', 'topic', name),
     nav({class: 'tabs', 'aria-label': 'Parts of the topic'}, ...Object.entries(TABS).map(([key, title]) =>
       a({href: link('topics', name, key), 'aria-current': key === tab ? 'page' : undefined}, title))),
-    body(tab, found, reload))});
+    body(tab, found))});

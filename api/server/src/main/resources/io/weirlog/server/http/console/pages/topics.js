@@ -4,6 +4,7 @@ import {Component, a, button, div, h, h1, header, link, span} from '../js/dom.js
 import {rpc, serves} from '../js/api.js';
 import {bytes, bytesRate, count, number, rate} from '../js/format.js';
 import {Live, nothing} from '../js/live.js';
+import {may} from '../js/rights.js';
 import {finder, pager, table} from '../js/table.js';
 import {createTopic} from './topic-actions.js';
 
@@ -23,7 +24,7 @@ const columns = [
   {title: 'Topic', order: 'NAME', ascending: true,
     cell: topic => [a({href: link('topics', topic.topic)}, topic.topic), div({class: 'narrow'}, troubles(topic).find(Boolean))]},
   {title: 'Problems', order: 'PROBLEMS', cell: troubles, wide: true},
-  {title: 'Partitions', number: true, wide: true,
+  {title: 'Partitions × replicas', number: true, wide: true,
     cell: topic => `${count(topic.partitions)} × ${count(topic.replication_factor)}`},
   {title: 'Records', number: true, wide: true, cell: topic => topic.leaderless_partitions ? '–' : count(topic.offsets)},
   {title: 'Size', order: 'SIZE', number: true, cell: topic => bytes(topic.size_bytes)},
@@ -36,16 +37,16 @@ class Topics extends Component {
   state = {name: '', order: 'NAME', skip: 0};
 
   load = () => rpc('AdminService/MeasureTopics', {
-    name_contains: this.state.name, order: 'TOPIC_ORDER_' + this.state.order, page_size: PAGE, skip: this.state.skip});
+    name_contains: this.state.name, order: 'TOPIC_ORDER_' + this.state.order, page_size: PAGE, skip: this.state.skip,
+    internal_last: this.state.order === 'NAME'});
 
-  show = ({topics = [], total = 0, silent_brokers = []}, reload) => {
-    this.reload = reload;
+  show = ({topics = [], total = 0, silent_brokers = []}) => {
     return div(
       silent_brokers.length > 0 && div({class: 'notice warn'},
         `No answer from broker ${silent_brokers.join(', ')}: sizes and rates omit the partitions that it leads.`),
       total === 0
-        ? nothing(this.state.name ? `No topic has “${this.state.name}” in its name.` : 'There are no topics yet.',
-          span(this.state.name ? '' : 'Create one here, or with `weirlog topic create`.'))
+        ? nothing(this.state.name ? `No topic has “${this.state.name}” in its name.` : may('DESCRIBE') ? 'There are no topics yet.'
+          : 'There are no topics that you may see.')
         : table({label: 'Topics', columns, rows: topics, key: topic => topic.topic, order: this.state.order,
           onOrder: order => this.setState({order, skip: 0}),
           mark: topic => topic.topic.startsWith('__') ? 'faint' : ''}),
@@ -56,8 +57,8 @@ class Topics extends Component {
     return div(
       header({class: 'title'}, h1('Topics'),
         finder(name, found => this.setState({name: found, skip: 0}), 'Find a topic'),
-        serves('AdminService/CreateTopic')
-          && button({type: 'button', class: 'main', onClick: () => createTopic(() => this.reload?.())}, 'Create a topic')),
+        serves('AdminService/CreateTopic') && (may('CREATE', 'TOPIC') || may('CREATE'))
+          && button({type: 'button', class: 'main', onClick: () => createTopic()}, 'Create a topic')),
       h(Live, {about: `${name}/${order}/${skip}`, load: this.load, show: this.show}));
   }
 }

@@ -2,8 +2,9 @@
 // @ts-nocheck
 import {Component, button, code, div, h, h1, header, p, span} from '../js/dom.js';
 import {all, explain, rpc, serves} from '../js/api.js';
-import {ago, duration, seconds, word} from '../js/format.js';
+import {ago, duration, plural, seconds, word} from '../js/format.js';
 import {Live, missing, nothing} from '../js/live.js';
+import {may, rightsTo} from '../js/rights.js';
 import {contains, finder, page, pager, table} from '../js/table.js';
 import {act} from '../js/action.js';
 import {findings} from '../js/findings.js';
@@ -13,6 +14,9 @@ const UNDER_WAY = ['open', 'committing', 'aborting'];
 
 const stateOf = one => word(one.state, 'TRANSACTION_STATE_');
 const isUnderWay = one => UNDER_WAY.includes(stateOf(one));
+
+/** The broker makes a transaction for each call of Write. These matter only while they are under way. */
+const isRoutine = one => one.transactional_id.startsWith('__write-') && !isUnderWay(one);
 
 const describe = async id => {
   const [about, {findings: list}] = await Promise.all(
@@ -24,7 +28,7 @@ const describe = async id => {
     list.length > 0 && findings(list));
 };
 
-const abort = (one, after) => act({
+const abort = one => act({
   title: `Abort the transaction of ${one.transactional_id}`,
   verb: 'Abort it',
   danger: true,
@@ -34,17 +38,17 @@ const abort = (one, after) => act({
     await rpc('TransactionService/AbortTransaction', {transactional_id: one.transactional_id});
     return 'It is being aborted.';
   },
-  after,
 });
 
-const columns = reload => [
+const columns = rights => [
   {title: 'Transactional id', cell: one => code(one.transactional_id)},
   {title: 'State', cell: one => span({class: isUnderWay(one) ? 'tag warn' : 'tag'}, stateOf(one))},
   {title: 'Since', cell: one => isUnderWay(one) && one.begin_time ? ago(one.begin_time) : '', number: true},
   {title: 'Producer', cell: one => `${one.producer_id ?? 0}, epoch ${one.producer_epoch ?? 0}`, wide: true},
   {title: 'Coordinator', cell: one => one.coordinator?.broker_id ?? 0, number: true, wide: true},
   serves('TransactionService/AbortTransaction') && {title: '', cell: one => stateOf(one) === 'open'
-    && button({type: 'button', onClick: () => abort(one, reload)}, 'Abort')},
+    && (may('ALTER') || rights('WRITE', one.transactional_id))
+    && button({type: 'button', onClick: () => abort(one)}, 'Abort')},
 ];
 
 class Transactions extends Component {
@@ -53,15 +57,19 @@ class Transactions extends Component {
   load = async () => {
     const {items, problems} = await all('TransactionService/ListTransactions', 'transactions');
     items.sort((one, other) => isUnderWay(other) - isUnderWay(one) || (one.begin_time ?? '').localeCompare(other.begin_time ?? ''));
-    return {items, problems};
+    return {items, problems, rights: await rightsTo('TRANSACTIONAL_ID', items.filter(isUnderWay).map(one => one.transactional_id))};
   };
 
-  show = ({items, problems}, reload) => {
-    const found = items.filter(one => contains(one.transactional_id, this.state.name));
+  show = ({items, problems, rights}) => {
+    const found = items.filter(one => this.state.name ? contains(one.transactional_id, this.state.name) : !isRoutine(one));
     return div(
       missing(problems),
-      found.length === 0 ? nothing(this.state.name ? 'No transactional id matches.' : 'There are no transactions yet.')
-        : table({label: 'Transactions', rows: page(found, this.state.skip, PAGE), key: one => one.transactional_id, columns: columns(reload)}),
+      found.length === 0 ? nothing(this.state.name ? 'No transactional id matches.'
+        : items.length > 0 ? 'No producer has a transactional id.' : 'There are no transactions yet.')
+        : table({label: 'Transactions', rows: page(found, this.state.skip, PAGE), key: one => one.transactional_id,
+          columns: columns(rights)}),
+      !this.state.name && found.length < items.length && p({class: 'faint'},
+        `Not shown: ${plural(items.length - found.length, 'finished transaction')} of single writes. Search for `, code('__write-'), '.'),
       pager({skip: this.state.skip, size: PAGE, total: found.length, onSkip: skip => this.setState({skip})}));
   };
 

@@ -2,15 +2,15 @@
 // @ts-nocheck
 import {a, button, code, div, h, h1, header, link, p, span, strong} from '../js/dom.js';
 import {rpc, serves} from '../js/api.js';
-import {ago, bytes, count, duration, number, plural, seconds, time, word} from '../js/format.js';
+import {ago, bytes, count, duration, number, plural, seconds, sentence, time, word} from '../js/format.js';
 import {act, choice, field} from '../js/action.js';
 import {Live, nothing} from '../js/live.js';
+import {rightsTo} from '../js/rights.js';
 import {table} from '../js/table.js';
 
 const ROWS_MAX = 500;
 const TRASH_LEVEL = 5;
 
-const sentence = text => `${text[0].toUpperCase()}${text.slice(1)}${text.endsWith('.') ? '' : '.'}`;
 const brokers = ids => `${ids.length === 1 ? 'broker' : 'brokers'} ${ids.join(', ')}`;
 const isTopic = entry => entry.kind === 'TRASH_KIND_TOPIC';
 
@@ -48,7 +48,7 @@ const gaps = ({partitions = []}) => partitions.flatMap(({partition = 0, missing 
   p({class: 'notice bad'}, `Partition ${partition} lacks the offsets ${number(range.start_offset)} to`
     + ` ${number(range.end_offset) - 1}: ${word(range.cause, 'MISSING_CAUSE_')}.`)));
 
-function restore(entry, after) {
+function restore(entry) {
   const request = values => ({
     topic: entry.id, new_name: values.name.trim(), without_offsets: values.readers === 'without',
     accept_loss: values.loss === 'accept', keep_source_configs: values.source === 'keep'});
@@ -79,12 +79,11 @@ function restore(entry, after) {
       const {topic, notes} = await runToEnd(request(values), () => open.isConnected);
       return [`${topic.name} is restored.`, ...notes.filter(note => !planned.includes(note)).map(sentence)].join(' ');
     },
-    after,
   });
 }
 
 /** Without an entry it erases all. */
-function empty(entry, after) {
+function empty(entry) {
   const target = entry ? {topic: entry.id} : {all: true};
   const list = async () => (await rpc('TrashService/EmptyTrash', {...target, validate_only: true})).entries ?? [];
   let shown = [];
@@ -108,7 +107,6 @@ function empty(entry, after) {
       return `${plural(entries.length, 'entry was', 'entries were')} erased.` + (pending.length === 0 ? ''
         : ` That is pending on ${brokers(pending)}: a broker that is away or busy finishes by itself.`);
     },
-    after,
   });
 }
 
@@ -122,15 +120,15 @@ const CONTENTS = [
 const state = entry => entry.restoring_as ? span({class: 'tag warn'}, `restoring as ${entry.restoring_as}`)
   : entry.complete ? span({class: 'tag good'}, 'complete') : span({class: 'tag warn'}, 'incomplete');
 
-const columns = reload => [
+const columns = may => [
   ...CONTENTS,
   {title: 'Since', wide: true, cell: one => one.since && span({title: time(one.since)}, ago(one.since))},
   {title: 'Expires in', wide: true,
     cell: one => one.until && span({title: time(one.until)}, duration((Date.parse(one.until) - Date.now()) / 1000))},
   {title: 'State', wide: true, cell: state},
-  serves('TrashService/RestoreTrash') && {title: 'Actions', cell: one => [
-    button({type: 'button', 'aria-label': `Restore ${one.topic}`, onClick: () => restore(one, reload)}, 'Restore'), ' ',
-    button({type: 'button', 'aria-label': `Erase ${one.topic}`, onClick: () => empty(one, reload)}, 'Erase')]},
+  serves('TrashService/RestoreTrash') && {title: 'Actions', cell: one => may('DELETE', one.topic) && [
+    may('READ', one.topic) && button({type: 'button', 'aria-label': `Restore ${one.topic}`, onClick: () => restore(one)}, 'Restore'), ' ',
+    button({type: 'button', 'aria-label': `Erase ${one.topic}`, onClick: () => empty(one)}, 'Erase')]},
 ];
 
 const none = ({keep, feature_level: level}) => level < TRASH_LEVEL
@@ -139,17 +137,21 @@ const none = ({keep, feature_level: level}) => level < TRASH_LEVEL
     ? nothing('The trash is empty.', span(`It keeps deleted topics and records for ${duration(seconds(keep))}.`))
     : nothing('The trash is off.', span('The setting ', code('trash.keep.ms'), ' switches it on for later deletions.'));
 
-function show(list, reload) {
-  const {entries = [], absent_brokers: absent = []} = list;
+function show(list) {
+  const {entries = [], absent_brokers: absent = [], may} = list;
   return div(
     absent.length > 0 && div({class: 'notice warn'}, `No answer from ${brokers(absent)}, which may hold more.`),
     entries.length === 0 ? none(list)
-      : table({label: 'Trash', rows: entries.slice(0, ROWS_MAX), key: one => one.id, columns: columns(reload)}),
+      : table({label: 'Trash', rows: entries.slice(0, ROWS_MAX), key: one => one.id, columns: columns(may)}),
     entries.length > ROWS_MAX && p({class: 'faint'}, `These are the first ${ROWS_MAX} entries. `, code('weirlog trash list'),
       ' shows all.'),
-    entries.length > 0 && serves('TrashService/EmptyTrash')
-      && p(button({type: 'button', onClick: () => empty(undefined, reload)}, 'Empty the trash')));
+    entries.some(one => may('DELETE', one.topic)) && serves('TrashService/EmptyTrash')
+      && p(button({type: 'button', onClick: () => empty()}, 'Empty the trash')));
 }
 
-export const trash = () => div(header({class: 'title'}, h1('Trash')),
-  h(Live, {load: () => rpc('TrashService/ListTrash'), every: 10, show}));
+async function load() {
+  const list = await rpc('TrashService/ListTrash');
+  return {...list, may: await rightsTo('TOPIC', (list.entries ?? []).map(one => one.topic))};
+}
+
+export const trash = () => div(header({class: 'title'}, h1('Trash')), h(Live, {load, every: 10, show}));

@@ -2,6 +2,7 @@
 import {div, p, strong} from '../js/dom.js';
 import {append, learn, masksFields, rpc} from '../js/api.js';
 import {act, area, field} from '../js/action.js';
+import {demand} from '../js/rights.js';
 import {bytesOf, isText, whole} from '../js/value.js';
 
 /** @import {Bytes, Content, Found} from './record.js' */
@@ -80,6 +81,7 @@ async function plan({topic: name, partition}, record) {
   if (isMasked(record)) {
     throw new Error(`The record has masked fields. Readers would get ${MASK} in place of their values: replace or remove them.`);
   }
+  await demand('WRITE', 'TOPIC', name);
   const {topic} = await rpc('AdminService/DescribeTopic', {name, max_partitions: 0});
   if (Number(partition) >= topic.partition_count) {
     throw new Error(`${name} has the partitions 0 to ${topic.partition_count - 1}.`);
@@ -92,10 +94,10 @@ async function plan({topic: name, partition}, record) {
 
 /**
  * @param {string} name of the topic
- * @param {() => void} after
+ * @param {() => void} [written]
  * @param {Found} [found] the record to send again
  */
-export function writeRecord(name, after, found) {
+export function writeRecord(name, written, found) {
   const original = found ?? BLANK;
   act({
     title: found ? `Send record ${found.offset} of ${name}-${found.partition} again` : `Write a record to ${name}`,
@@ -113,8 +115,8 @@ export function writeRecord(name, after, found) {
     apply: async values => {
       const {results} = await append(values.topic,
         {records: [content(values, original)], partition: values.partition ? Number(values.partition) : undefined});
+      written?.();
       return `Written to partition ${results[0].partition}, offset ${results[0].base_offset}.`;
     },
-    after,
   });
 }

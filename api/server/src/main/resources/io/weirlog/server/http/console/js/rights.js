@@ -1,0 +1,65 @@
+// Who the user is, and what the broker allows that user. Pages offer only these actions; the broker still checks each call.
+import {rpc, serves} from './api.js';
+
+/** @typedef {'CLUSTER' | 'TOPIC' | 'GROUP' | 'TRANSACTIONAL_ID'} Type */
+/** @typedef {{user: string, roles?: string[], super_user?: boolean, allowed: {operations?: string[]}[]}} Caller */
+/** @typedef {(operation: string, name?: string) => boolean} Rights without a name: to the first resource */
+
+/** @type {Type[]} */
+export const TYPES = ['TOPIC', 'GROUP', 'TRANSACTIONAL_ID', 'CLUSTER'];
+
+const RESOURCES_MAX = 1000;
+const ANONYMOUS = 'ANONYMOUS';
+
+/** @type {Caller} */
+let caller = {user: ANONYMOUS, allowed: []};
+
+/** @type {(resources: {type: Type, name?: string}[]) => Promise<Caller>} */
+const ask = resources => rpc('AccessService/WhoAmI',
+  {resources: resources.map(({type, name}) => ({type: 'ACL_RESOURCE_TYPE_' + type, name}))});
+
+/** @type {(answer: Caller, index: number, operation: string) => boolean} */
+const allows = ({allowed}, index, operation) => allowed[index]?.operations?.includes('ACL_OPERATION_' + operation) ?? false;
+
+export async function learnRights() {
+  caller = await ask(TYPES.map(type => ({type})));
+}
+
+/** Returns the user's name, or '' without a login. */
+export const userName = () => caller.user === ANONYMOUS ? '' : caller.user;
+
+export const userRoles = () => caller.roles ?? [];
+
+export const isSuperUser = () => caller.super_user ?? false;
+
+/** @type {(operation: string, type?: Type) => boolean} Tells the right to the cluster, or to some resource of a type. */
+export const may = (operation, type = 'CLUSTER') => allows(caller, TYPES.indexOf(type), operation);
+
+/** @type {(call: string, operation: string, type?: Type) => boolean} Tells whether a call is served, and allowed. */
+export const offers = (call, operation, type) => serves(call) && may(operation, type);
+
+/**
+ * Fetches the rights to single resources, which need not exist.
+ *
+ * @param {Type} type
+ * @param {string[]} names
+ * @returns {Promise<Rights>}
+ */
+export async function rightsTo(type, names) {
+  const asked = [...new Set(names)].slice(0, RESOURCES_MAX);
+  const answer = asked.length === 0 ? {...caller, allowed: []} : await ask(asked.map(name => ({type, name})));
+  return (operation, name = asked[0]) => allows(answer, asked.indexOf(name), operation);
+}
+
+/**
+ * Fails a plan whose call has no dry run, if the broker would deny that call.
+ *
+ * @param {string} operation
+ * @param {Type} type
+ * @param {string} name
+ */
+export async function demand(operation, type, name) {
+  if (!(await rightsTo(type, [name]))(operation)) {
+    throw new Error(`You have no right to ${operation} ${type.toLowerCase()} ${name}.`);
+  }
+}
