@@ -154,4 +154,13 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <!-- Code that is generated for and compiled against this version also runs with newer ones. Only .mvn/maven.config
+           activates the profile, so programs that depend on the library still get the version above. -->
+      <id>oldest-protobuf</id>
+      <properties><protobuf.version>3.25.5</protobuf.version></properties>
+    </profile>
+  </profiles>
 </project>

@@ -41,7 +41,7 @@ class StandaloneVersionsTest {
         var standalone = pom("standalone/pom.xml");
         var parent = pom("../../pom.xml");
         var expected = versions(parent);
-        var there = versions(standalone);
+        var there = versions(standalone.substring(0, standalone.indexOf("<profiles>")));
         assertTrue(there.size() > 10, there::toString);
         expected.keySet().retainAll(there.keySet());
         assertEquals(expected, there);

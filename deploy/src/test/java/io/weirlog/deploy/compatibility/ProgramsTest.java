@@ -47,7 +47,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ProgramsTest {
     private static final Path NODE_MODULES = Repository.ROOT.resolve("api/examples/node/node_modules");
-    private static final Path SOURCES = Repository.ROOT.resolve("deploy/src/test/released");
+    static final Path SOURCES = Repository.ROOT.resolve("deploy/src/test/released");
     private static final String REGISTRY_ROUTES = "/(subjects|schemas|compatibility|config|mode)\\b.*";
 
     private final List<ProgramNode> nodes = new ArrayList<>();
@@ -229,14 +229,14 @@ class ProgramsTest {
         }
     }
 
-    private static String jars(Path home) throws IOException {
+    static String jars(Path home) throws IOException {
         try (var files = Files.list(home.resolve("lib"))) {
             return files.map(Path::toString).collect(Collectors.joining(":"));
         }
     }
 
     /// Those of the JVM, which the launcher keeps away by options, and those that the client logs.
-    private static List<String> withoutWarnings(List<String> lines) {
+    static List<String> withoutWarnings(List<String> lines) {
         return lines.stream()
                 .filter(line -> !line.isBlank() && !line.startsWith("WARNING: "))
                 .filter(line -> !line.matches("\\S+Z WARN .*"))
