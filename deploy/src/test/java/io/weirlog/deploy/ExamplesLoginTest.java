@@ -2,7 +2,6 @@ package io.weirlog.deploy;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.weirlog.client.AccessOperation;
 import io.weirlog.client.AccessRule;
@@ -19,7 +18,6 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The example clients and two tools for the shell log in by a token and by a password, at a node with `auth.mode=on`.
@@ -154,16 +152,6 @@ class ExamplesLoginTest {
     @Needs(Tool.CPP_GRPC)
     void cpp() throws InterruptedException {
         tourLogsIn("cpp", "./build tour.cc");
-    }
-
-    /// Runs only on request, because Go's tools are large. They are no [Tool], which CI would have to install.
-    @Test
-    @EnabledIfSystemProperty(named = "weirlog.go", matches = "modules|debian")
-    void go() throws InterruptedException {
-        try (var probe = run("go", "command -v go && command -v protoc")) {
-            assumeTrue(probe.exitCode() == 0, "not installed: Go and protoc (golang-go, protobuf-compiler)");
-        }
-        tourLogsIn("go", "WEIRLOG_GO=" + System.getProperty("weirlog.go") + " ./build tour.go");
     }
 
     /// [ExamplesTest] builds it as its readers do.

@@ -22,6 +22,13 @@ public enum Tool {
     CPP_GRPC(
             "C++ with gRPC (g++, libgrpc++-dev, protobuf-compiler-grpc, pkg-config)",
             "pkg-config --exists grpc++ protobuf && command -v c++ protoc grpc_cpp_plugin"),
+    GO_GRPC(
+            "Go with gRPC (golang-go, protoc-gen-go, protoc-gen-go-grpc, golang-google-grpc-dev,"
+                    + " golang-github-golang-protobuf-1-5-dev)",
+            "command -v go && command -v protoc-gen-go-grpc && test -d /usr/share/gocode/src/google.golang.org/grpc"),
+    RUBY_GRPC(
+            "Ruby with gRPC (ruby, ruby-grpc, protobuf-compiler-grpc)",
+            "ruby -e 'require \"grpc\"' && command -v grpc_ruby_plugin"),
     SEAWEEDFS("SeaweedFS (conda-forge: seaweedfs)", "command -v weed"),
     KCAT("kcat (kcat)", "command -v kcat"),
     CURL("curl (curl)", "command -v curl"),

@@ -27,6 +27,7 @@ class GateTest extends StandIns {
                 "jdk/bin/gcc",
                 "weirlog",
                 "api/python/lint",
+                "api/examples/lint",
                 "deploy/librdkafka/run")) {
             checkout.program(step, "");
         }
