@@ -192,6 +192,7 @@ class Client {
         request.set_topic(topic);
         request.set_acks(v1::ACKS_ALL);
         request.set_routing(routing_);
+        request.set_fail_if_any_fails(true);
         if (options.partition) request.set_partition(*options.partition);
         if (options.expected_offset) request.set_expected_base_offset(*options.expected_offset);
         for (auto& record : records) *request.mutable_records()->add_records() = record;
@@ -218,9 +219,9 @@ class Client {
                 wait(*request.mutable_timeout(), millis);
                 check(v1::ProducerService::NewStub(channel())->Append(&context, request, &response));
                 for (auto& result : response.results()) {
-                    if (result.has_failure()) {
+                    if (result.has_failure()) {  // Brokers before 0.5.0 ignore fail_if_any_fails.
                         auto refused = explain(result.failure().problem());
-                        refused.outcome = after("APPEND_OUTCOME_", v1::AppendOutcome_Name(result.failure().outcome()));
+                        refused.outcome = "UNKNOWN";  // Other partitions may have appended their records.
                         throw refused;
                     }
                 }

@@ -60,17 +60,20 @@ from weirlog.v1 import producer_pb2, producer_pb2_grpc  # noqa: E402
 
 
 def append(channel, topic, partition):
-    """Sends the lines in order, a request at a time; a later line never overtakes an earlier one of its partition."""
+    """Sends the lines in order, a request at a time, and ends at the first failure.
+
+    A retry of Append could store records twice. A program that retries uses Write: see docs/languages.md.
+    """
     producer = producer_pb2_grpc.ProducerServiceStub(channel)
     lines = (line.rstrip(b"\n") for line in sys.stdin.buffer)
     count = 0
     while chunk := list(islice(lines, RECORDS_PER_REQUEST)):
         records = [common_pb2.Record(value=line) for line in chunk]
         response = producer.Append(producer_pb2.AppendRequest(
-            topic=topic, partition=partition, acks=common_pb2.ACKS_ALL,
+            topic=topic, partition=partition, acks=common_pb2.ACKS_ALL, fail_if_any_fails=True,
             records=common_pb2.RecordList(records=records)), timeout=TIMEOUT_SECONDS)
         for result in response.results:
-            if result.HasField("failure"):
+            if result.HasField("failure"):  # Brokers before 0.5.0 ignore fail_if_any_fails.
                 outcome = common_pb2.AppendOutcome.Name(result.failure.outcome)
                 sys.exit(f"partition {result.partition}: {result.failure.problem.message} ({outcome})")
             count += result.appended.record_count

@@ -6,14 +6,39 @@ import io.weirlog.replication.append.AppendRefusal;
 import io.weirlog.replication.append.AppendResult;
 import io.weirlog.server.QuotaProblems;
 import io.weirlog.server.ServerProblems;
+import io.weirlog.v1.AppendFailure;
+import io.weirlog.v1.AppendOutcome;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.Problem;
 import io.weirlog.wire.Problems;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /// Describes failed appends, for gRPC clients and for the reports of replicas.
 public final class AppendProblems {
     private AppendProblems() {}
+
+    /// Returns the failure of a whole request, if any of its partitions has failed. It has the first one's problem.
+    /// Clients resend a request after `NOT_APPENDED`, so that outcome must hold for all partitions.
+    public static Optional<AppendFailure> ofRequest(List<io.weirlog.v1.AppendResult> results) {
+        var failed =
+                results.stream().filter(io.weirlog.v1.AppendResult::hasFailure).toList();
+        if (failed.isEmpty()) {
+            return Optional.empty();
+        }
+        var failure = failed.getFirst().getFailure().toBuilder();
+        if (results.stream()
+                .anyMatch(result -> result.getFailure().getOutcome() != AppendOutcome.APPEND_OUTCOME_NOT_APPENDED)) {
+            failure.setOutcome(AppendOutcome.APPEND_OUTCOME_UNKNOWN);
+        }
+        if (failed.size() < results.size()) {
+            var problem = failure.getProblemBuilder();
+            problem.setMessage("%s (%d of %d partitions failed; the others have appended their records)"
+                    .formatted(problem.getMessage(), failed.size(), results.size()));
+        }
+        return Optional.of(failure.build());
+    }
 
     public static Problem of(AppendResult.Unknown unknown) {
         return switch (unknown.cause()) {

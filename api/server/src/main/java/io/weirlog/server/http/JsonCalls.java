@@ -6,9 +6,9 @@ import com.google.gson.JsonObject;
 import io.grpc.Channel;
 import io.grpc.stub.AbstractBlockingStub;
 import io.weirlog.common.SafeText;
+import io.weirlog.server.partition.AppendProblems;
 import io.weirlog.server.text.JsonRecordWriter;
 import io.weirlog.v1.AdminServiceGrpc;
-import io.weirlog.v1.AppendResult;
 import io.weirlog.v1.ConsumedRecord;
 import io.weirlog.v1.ConsumerServiceGrpc;
 import io.weirlog.v1.DescribeTopicRequest;
@@ -81,10 +81,7 @@ final class JsonCalls {
                 .append(request)
                 .getResultsList();
         var answer = new JsonObject();
-        var failed = results.stream()
-                .filter(AppendResult::hasFailure)
-                .map(AppendResult::getFailure)
-                .findFirst();
+        var failed = AppendProblems.ofRequest(results);
         failed.ifPresent(failure -> answer.add("error", HttpErrors.error(failure)));
         var list = new JsonArray();
         results.forEach(result -> list.add(RecordsJson.result(result)));

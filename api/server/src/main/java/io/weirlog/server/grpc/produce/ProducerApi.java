@@ -9,6 +9,7 @@ import io.weirlog.replication.execution.ReplicationClock;
 import io.weirlog.server.NodeFacts;
 import io.weirlog.server.grpc.OpenStreams;
 import io.weirlog.server.metrics.RequestMonitor;
+import io.weirlog.server.partition.AppendProblems;
 import io.weirlog.server.partition.BatchAppends;
 import io.weirlog.server.partition.ProducerIds;
 import io.weirlog.server.partition.TopicLookup;
@@ -118,7 +119,8 @@ public final class ProducerApi implements AutoCloseable {
 
     private void append(Appender appender, Framed<AppendRequest> request, StreamObserver<AppendResponse> responses) {
         var order = ClientAppend.of(request);
-        var collected = new CollectedResults(responses, openStreams);
+        var collected =
+                new CollectedResults(responses, openStreams, request.message().getFailIfAnyFails());
         appender.onceKnown(order, collected::add)
                 .ifPresentOrElse(
                         known -> TopicLookup.then(
@@ -138,13 +140,15 @@ public final class ProducerApi implements AutoCloseable {
         private final OpenStreams openStreams;
         private final long begunNanos = System.nanoTime();
         private final StreamObserver<AppendResponse> responses;
+        private final boolean failIfAnyFails;
         private final List<AppendResult> results = new ArrayList<>();
         private int expected = Integer.MAX_VALUE;
         private boolean answered;
 
-        CollectedResults(StreamObserver<AppendResponse> responses, OpenStreams openStreams) {
+        CollectedResults(StreamObserver<AppendResponse> responses, OpenStreams openStreams, boolean failIfAnyFails) {
             this.openStreams = openStreams;
             this.responses = responses;
+            this.failIfAnyFails = failIfAnyFails;
         }
 
         synchronized void add(AppendResult.Builder result) {
@@ -186,8 +190,9 @@ public final class ProducerApi implements AutoCloseable {
             }
             end();
             results.sort(Comparator.comparingInt(AppendResult::getPartition));
-            if (results.size() == 1 && results.get(0).hasFailure()) {
-                var failure = results.get(0).getFailure();
+            var failed = AppendProblems.ofRequest(results);
+            if (failed.isPresent() && (failIfAnyFails || results.size() == 1)) {
+                var failure = failed.get();
                 responses.onError(Problems.toStatus(failure.getProblem(), failure.getOutcome()));
             } else {
                 responses.onNext(
