@@ -9,12 +9,15 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// The production check `addresses` at a listener for another network. It has its own authority, which the command does
 /// not know, and demands a certificate, which the command lacks.
+@EnabledOnOs(value = OS.LINUX, disabledReason = "only Linux has loopback addresses beside 127.0.0.1")
 @Tag("slow")
 class FurtherListenersTest {
     private static final String PARTNER = "WEIRLOG_KAFKA_LISTENERS_PARTNER_";

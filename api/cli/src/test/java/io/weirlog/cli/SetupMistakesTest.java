@@ -34,12 +34,15 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// Makes the usual mistakes of a setup, one at a time. Each must be named with its remedy: by a node that does not
 /// start, or by `cluster health --production`, which then fails.
+@EnabledOnOs(value = OS.LINUX, disabledReason = "only Linux has loopback addresses beside 127.0.0.1")
 @Tag("slow")
 @Timeout(90)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
@@ -242,7 +245,7 @@ class SetupMistakesTest {
         assertSays(() -> cluster.run("trash list").err(), contact);
     }
 
-    /// This test is the last, because the broker stays demoted.
+    /// This test is the last, because each report of the cluster then waits for the silent broker.
     @Test
     @Order(Integer.MAX_VALUE)
     void aClosedPortForOtherNodes() throws Exception {

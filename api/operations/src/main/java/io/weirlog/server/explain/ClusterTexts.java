@@ -48,7 +48,7 @@ final class ClusterTexts {
                         "Broker " + broker + " is not fenced, but does not answer other brokers.",
                         "It hangs or is overloaded, or the network between the brokers is down"
                                 + Contact.suffix(contacts) + ".",
-                        "Check that the other brokers can connect to its internal.port, then its log and its CPU load. If it hangs,"
+                        "Check firewalls and internal.advertised.host, then its log and its CPU load. If it hangs,"
                                 + " save the output of `jcmd PID Thread.print`, and restart it.",
                         List.of(Commands.weirlog("broker describe", broker)),
                         about(broker));
