@@ -106,7 +106,7 @@ final class ShellLine {
     private static Optional<List<String>> ofImage(List<String> words) {
         for (int at = 0; words.contains("run") && at < words.size() - 1; at++) {
             if (words.get(at).startsWith("weirlog:") && !words.get(at - 1).equals("-v")) {
-                return Optional.of(words.subList(at + 1, words.size()));
+                return Optional.of(withoutRedirections(words.subList(at + 1, words.size())));
             }
         }
         return Optional.empty();

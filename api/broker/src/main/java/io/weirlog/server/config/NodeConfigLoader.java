@@ -59,6 +59,15 @@ public final class NodeConfigLoader {
 
     /// Returns one key's value and ignores all invalid settings. Commands use it to locate a running node.
     public static <T> T valueOf(ConfigSources sources, ConfigKey<T> key) {
+        return value(settingsOf(sources, key), key);
+    }
+
+    /// Like [#valueOf], for a key that has no default.
+    public static <T> Optional<T> find(ConfigSources sources, ConfigKey<T> key) {
+        return optional(settingsOf(sources, key), key);
+    }
+
+    private static Map<String, Setting> settingsOf(ConfigSources sources, ConfigKey<?> key) {
         var settings = new HashMap<String, Setting>();
         key.defaultText().ifPresent(text -> put(settings, key.name(), text, new ConfigOrigin.Default()));
         for (var given : given(sources, new ArrayList<>())) {
@@ -66,7 +75,7 @@ public final class NodeConfigLoader {
                 put(settings, given.key(), given.value(), given.origin());
             }
         }
-        return value(settings, key);
+        return settings;
     }
 
     /// Returns all explicit settings, in ascending order of precedence.

@@ -1,12 +1,16 @@
 package io.weirlog.cli.cluster;
 
 import io.weirlog.cli.change.CheckChangeCommand;
+import io.weirlog.cli.setup.ClusterInitCommand;
+import io.weirlog.cli.setup.ClusterUnpackCommand;
 import picocli.CommandLine.Command;
 
 @Command(
         name = "cluster",
-        description = "Describe the cluster, check its health, rebalance it, and upgrade it.",
+        description = "Set up a cluster, describe it, check its health, rebalance it, and upgrade it.",
         subcommands = {
+            ClusterInitCommand.class,
+            ClusterUnpackCommand.class,
             ClusterInfoCommand.class,
             ClusterHealthCommand.class,
             CheckChangeCommand.class,

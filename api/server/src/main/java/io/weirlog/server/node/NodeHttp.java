@@ -2,6 +2,7 @@ package io.weirlog.server.node;
 
 import io.weirlog.metadata.image.Endpoint;
 import io.weirlog.server.NodeStartException;
+import io.weirlog.server.config.AuthMode;
 import io.weirlog.server.config.ConfigKey;
 import io.weirlog.server.config.HttpConfig;
 import io.weirlog.server.config.NodeConfig;
@@ -83,7 +84,7 @@ final class NodeHttp implements AutoCloseable {
                 served.monitor().measure("http", api::bytesInUse);
                 port.serve(api);
             }
-            if (records) {
+            if (records && network.auth().mode() != AuthMode.ON) {
                 LOG.info("topics and records are served over HTTP too, to any client that can reach that port");
             }
             if (console) {

@@ -1,0 +1,129 @@
+package io.weirlog.cli.setup;
+
+import io.weirlog.cli.support.CommandFailed;
+import io.weirlog.server.tls.DevelopmentCa;
+import io.weirlog.tls.Pem;
+import io.weirlog.tls.TlsFileException;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.KeyPair;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// An authority and the certificates that it has issued, as the PEM files `NAME.crt` and `NAME.key`.
+public record CertificateFolder(Path path, FileOutput output) {
+    public static final String AUTHORITY = "ca";
+
+    /// Matches a host name, an IP address or a client's name. The name is also used as a file name.
+    private static final Pattern NAME = Pattern.compile("[A-Za-z0-9:*][A-Za-z0-9:._-]{0,252}");
+
+    private static final Pattern CERTIFICATE =
+            Pattern.compile("-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----");
+
+    private static final List<String> OWN_MACHINE = List.of("localhost", "127.0.0.1", "::1");
+    private static final int DAYS_MAX = 3650;
+
+    /// Splits a list of names at its commas.
+    ///
+    /// @throws IllegalArgumentException if a name is invalid
+    public static List<String> names(String text) {
+        var names = Arrays.stream(text.split(",", -1)).map(String::strip).toList();
+        for (var name : names) {
+            if (!NAME.matcher(name).matches() || name.equals(AUTHORITY)) {
+                throw new IllegalArgumentException("'" + name + "' is not a valid host or client name");
+            }
+        }
+        return names;
+    }
+
+    /// @throws IllegalArgumentException if a certificate would outlast a new authority
+    public static DevelopmentCa.Validity validFor(int days) {
+        if (days < 1 || days > DAYS_MAX) {
+            throw new IllegalArgumentException("--days must be from 1 to " + DAYS_MAX + ", not " + days);
+        }
+        return new DevelopmentCa.Validity(Instant.now(), Duration.ofDays(days));
+    }
+
+    /// Returns the folder's authority, and creates one with this name if there is none.
+    public DevelopmentCa authority(String name) throws IOException, CommandFailed {
+        if (!hasKey(AUTHORITY) && !Files.exists(certificate(AUTHORITY))) {
+            var made = DevelopmentCa.create(name, validFor(DAYS_MAX));
+            output.secret(key(AUTHORITY), made.keyPem());
+            output.plain(certificate(AUTHORITY), made.certificatePem());
+            return made;
+        }
+        try {
+            return DevelopmentCa.load(certificate(AUTHORITY), key(AUTHORITY));
+        } catch (TlsFileException e) {
+            throw new CommandFailed(String.valueOf(e.getMessage()), e);
+        }
+    }
+
+    /// Returns the certificates in `ca.crt`. Some tools put the authority's key into that file too, and it is left out.
+    byte[] authorities() throws IOException {
+        return CERTIFICATE
+                .matcher(Files.readString(certificate(AUTHORITY), StandardCharsets.ISO_8859_1))
+                .results()
+                .map(block -> block.group() + "\n")
+                .collect(Collectors.joining())
+                .getBytes(StandardCharsets.ISO_8859_1);
+    }
+
+    /// Writes a new key and a certificate for a node. The files are named after its first host.
+    public void issueNode(DevelopmentCa authority, List<String> hosts, DevelopmentCa.Validity validity)
+            throws IOException {
+        write(hosts.getFirst(), authority.node(hosts.getFirst(), withOwnMachine(hosts), validity));
+    }
+
+    /// Replaces a node's certificate, which may have expired, and keeps its key.
+    void renewNode(DevelopmentCa authority, List<String> hosts, DevelopmentCa.Validity validity)
+            throws IOException, CommandFailed {
+        var name = hosts.getFirst();
+        if (!Files.exists(certificate(name))) {
+            throw new CommandFailed(
+                    certificate(name) + " is missing: restore it, or remove " + key(name) + " to get a new key");
+        }
+        try {
+            var former = Pem.certificates(certificate(name), Files.readAllBytes(certificate(name)));
+            var keys = new KeyPair(
+                    former.getFirst().getPublicKey(), Pem.privateKey(key(name), Files.readAllBytes(key(name))));
+            output.plain(
+                    certificate(name),
+                    authority.node(name, withOwnMachine(hosts), validity, keys).certificatePem());
+        } catch (TlsFileException e) {
+            throw new CommandFailed(String.valueOf(e.getMessage()), e);
+        }
+    }
+
+    private static List<String> withOwnMachine(List<String> hosts) {
+        return Stream.concat(hosts.stream(), OWN_MACHINE.stream()).distinct().toList();
+    }
+
+    public void write(String name, DevelopmentCa.Issued issued) throws IOException {
+        output.secret(key(name), issued.keyPem());
+        output.plain(certificate(name), issued.certificatePem());
+    }
+
+    boolean hasKey(String name) {
+        return Files.exists(key(name));
+    }
+
+    public Path certificate(String name) {
+        return file(name, ".crt");
+    }
+
+    public Path key(String name) {
+        return file(name, ".key");
+    }
+
+    Path file(String name, String ending) {
+        return path.resolve(name.replace(':', '_').replace('*', '_') + ending);
+    }
+}

@@ -1,0 +1,132 @@
+package io.weirlog.cli.setup;
+
+import io.weirlog.cli.support.BaseCommand;
+import io.weirlog.cli.support.CommandFailed;
+import io.weirlog.server.config.SecurityKeys;
+import io.weirlog.tls.Pem;
+import io.weirlog.tls.TlsFileException;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.NetworkInterface;
+import java.net.UnknownHostException;
+import java.nio.file.FileSystems;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.UserPrincipalNotFoundException;
+import java.time.Instant;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "unpack",
+        description = {
+            "Write a node's weirlog.yaml, certificates and tokens from its bundle.",
+            "A bundle of another node or cluster is refused before anything is written. The tarball's install runs"
+                    + " this command; run it yourself in a container."
+        })
+public final class ClusterUnpackCommand extends BaseCommand {
+    @Parameters(paramLabel = "BUNDLE", description = "A file of cluster init, or - for standard input.")
+    private String source = "";
+
+    @Option(names = "--to", paramLabel = "DIR", description = "The directory for the files; default the current one.")
+    private Path path = Path.of(".");
+
+    @Option(
+            names = "--data-dir",
+            paramLabel = "DIR",
+            defaultValue = "${env:WEIRLOG_DATA_DIR}",
+            description = "The data directory, unless the bundle names one; default WEIRLOG_DATA_DIR, or data beside"
+                    + " the files.")
+    private Optional<Path> dataDir = Optional.empty();
+
+    @Option(names = "--owner", paramLabel = "USER", description = "The user who gets the secrets and runs the node.")
+    private Optional<String> owner = Optional.empty();
+
+    @Option(
+            names = "--any-host",
+            description =
+                    "Accept a first bundle although its node's name is no address of this machine, as behind NAT.")
+    private boolean anyHost;
+
+    @Option(names = "--dry-run", description = "Only check the bundle. Prints nothing if it fits.")
+    private boolean dryRun;
+
+    @Override
+    public Integer call() throws IOException, CommandFailed {
+        var bundle = read();
+        var folder = new NodeFolder(path, dataDir.orElseGet(() -> path.resolve("data")), bundle);
+        var expiry = expiry(bundle);
+        if (!folder.checkOwner() && !anyHost) {
+            checkHost(bundle.config().network().advertisedHost().orElseThrow(this::incomplete));
+        }
+        if (!dryRun) {
+            folder.write(output(), streams());
+            streams().out().println("unpacked " + folder.node() + "; its certificate expires at " + expiry);
+        }
+        return ExitCode.OK;
+    }
+
+    private Bundle read() throws IOException, CommandFailed {
+        if (source.equals("-")) {
+            return SetupJson.read(streams().in(), "the bundle", Bundle.FORMAT, Bundle.class);
+        }
+        try (var input = Files.newInputStream(Path.of(source))) {
+            return SetupJson.read(input, source, Bundle.FORMAT, Bundle.class);
+        }
+    }
+
+    private CommandFailed incomplete() {
+        return new CommandFailed("the bundle lacks its node's name or certificate");
+    }
+
+    /// An old bundle must not replace a valid certificate by one with which the node cannot start.
+    private Instant expiry(Bundle bundle) throws CommandFailed {
+        var key = SecurityKeys.TLS_CERTIFICATE.name();
+        var content = Optional.ofNullable(bundle.files().get(key)).orElseThrow(this::incomplete);
+        try {
+            var certificate =
+                    Pem.certificates(Path.of(key), SetupJson.decode(content)).getFirst();
+            var expiry = certificate.getNotAfter().toInstant();
+            if (expiry.isBefore(Instant.now())) {
+                throw new CommandFailed(
+                        "the bundle's certificate expired at " + expiry + ": run weirlog cluster init --renew");
+            }
+            return expiry;
+        } catch (TlsFileException e) {
+            throw new CommandFailed("the bundle's " + e.getMessage(), e);
+        }
+    }
+
+    /// A new machine has no files that show which node it is, so its addresses decide.
+    private static void checkHost(String host) throws IOException, CommandFailed {
+        var remedy = ", or use --any-host";
+        try {
+            for (var address : InetAddress.getAllByName(host)) {
+                if (address.isLoopbackAddress() || NetworkInterface.getByInetAddress(address) != null) {
+                    return;
+                }
+            }
+        } catch (UnknownHostException e) {
+            throw new CommandFailed(
+                    "the bundle is for " + host + ", which does not resolve here: add the name to DNS" + remedy, e);
+        }
+        throw new CommandFailed(
+                "the bundle is for " + host + ", which is another machine: take this machine's bundle" + remedy);
+    }
+
+    private FileOutput output() throws IOException, CommandFailed {
+        var output = FileOutput.reportingTo(streams().out());
+        if (owner.isEmpty()) {
+            return output;
+        }
+        try {
+            return output.ownedBy(
+                    FileSystems.getDefault().getUserPrincipalLookupService().lookupPrincipalByName(owner.get()));
+        } catch (UserPrincipalNotFoundException e) {
+            throw new CommandFailed("there is no user " + owner.get(), e);
+        }
+    }
+}

@@ -1,0 +1,106 @@
+package io.weirlog.cli.setup;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.FileSystems;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileAttribute;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.nio.file.attribute.UserPrincipal;
+import java.util.Arrays;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/// Replaces files atomically, so that a node that reloads one never reads a part of it. A secret has its mode and its
+/// owner before its first byte, whatever the umask. A file that is already as it should be stays untouched.
+///
+/// @param owner the owner of secrets, if that is not the caller
+/// @param written learns of each file that has changed
+public record FileOutput(Optional<UserPrincipal> owner, Consumer<Path> written) {
+    private static final String SECRET_MODE = "rw-------";
+    private static final boolean IS_POSIX =
+            FileSystems.getDefault().supportedFileAttributeViews().contains("posix");
+
+    /// Returns an output that prints the name of each file that it writes.
+    public static FileOutput reportingTo(PrintStream out) {
+        return new FileOutput(Optional.empty(), file -> out.println("wrote " + file));
+    }
+
+    FileOutput ownedBy(UserPrincipal user) {
+        return new FileOutput(Optional.of(user), written);
+    }
+
+    /// Creates a directory that only the caller can enter. An existing one keeps its mode.
+    static void createPrivateDirectory(Path directory) throws IOException {
+        if (!Files.isDirectory(directory)) {
+            Files.createDirectories(parentOf(directory));
+            Files.createDirectory(directory, mode("rwx------"));
+        }
+    }
+
+    void plain(Path file, String text) throws IOException {
+        write(file, text.getBytes(UTF_8), false);
+    }
+
+    void secret(Path file, String text) throws IOException {
+        secret(file, text.getBytes(UTF_8));
+    }
+
+    void secret(Path file, byte[] content) throws IOException {
+        write(file, content, true);
+    }
+
+    private void write(Path file, byte[] content, boolean isSecret) throws IOException {
+        if (Files.isRegularFile(file)
+                && Files.size(file) == content.length
+                && Arrays.equals(Files.readAllBytes(file), content)
+                && (!isSecret || isProtected(file))) {
+            return;
+        }
+        var temporary = file.resolveSibling(file.getFileName() + ".tmp");
+        Files.deleteIfExists(temporary);
+        var options = Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
+        try (var channel = FileChannel.open(temporary, options, mode(isSecret ? SECRET_MODE : "rw-rw-rw-"))) {
+            if (isSecret && owner.isPresent()) {
+                Files.setOwner(temporary, owner.get());
+            }
+            for (var rest = ByteBuffer.wrap(content); rest.hasRemaining(); ) {
+                channel.write(rest);
+            }
+            channel.force(true);
+        }
+        Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
+        if (IS_POSIX) {
+            try (var directory = FileChannel.open(parentOf(file))) {
+                directory.force(true);
+            }
+        }
+        written.accept(file);
+    }
+
+    private boolean isProtected(Path file) throws IOException {
+        return (owner.isEmpty() || owner.get().equals(Files.getOwner(file)))
+                && (!IS_POSIX
+                        || Files.getPosixFilePermissions(file).equals(PosixFilePermissions.fromString(SECRET_MODE)));
+    }
+
+    private static Path parentOf(Path path) {
+        return path.toAbsolutePath().resolveSibling(".");
+    }
+
+    private static FileAttribute<?>[] mode(String permissions) {
+        return IS_POSIX
+                ? new FileAttribute<?>[] {
+                    PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(permissions))
+                }
+                : new FileAttribute<?>[0];
+    }
+}

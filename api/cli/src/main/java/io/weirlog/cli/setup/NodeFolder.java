@@ -1,0 +1,159 @@
+package io.weirlog.cli.setup;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.weirlog.cli.support.CommandFailed;
+import io.weirlog.cli.support.Streams;
+import io.weirlog.common.Crc;
+import io.weirlog.server.config.ConfigSources;
+import io.weirlog.server.config.NodeConfigLoader;
+import io.weirlog.server.config.NodeKeys;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Properties;
+import java.util.SortedMap;
+import java.util.regex.Pattern;
+
+/// The place of a bundle on its node's machine.
+///
+/// ```
+/// weirlog.yaml       its first line has the checksum of the others, which shows whether somebody has edited them
+/// weirlog.yaml.new   the bundle's changed configuration, if weirlog.yaml was edited
+/// weirlog.yaml.old   the installer's example, which the first bundle has replaced
+/// secrets/KEY        the bundle's files
+/// ```
+final class NodeFolder {
+    private static final String HEADER = "# From a bundle. Later bundles replace this file until you edit it. ";
+
+    /// The `cluster.id` of the installer's example.
+    private static final String EXAMPLE_CLUSTER = "my-cluster";
+
+    private static final Pattern PLAIN_YAML = Pattern.compile("(?i)(?!null$)[\\w/][\\w/.,@-]*");
+
+    private final Path configFile;
+    private final Path secrets;
+    private final Bundle bundle;
+    private final SortedMap<String, String> settings;
+    private final Identity node;
+
+    record Identity(String nodeId, String clusterId) {
+        @Override
+        public String toString() {
+            return "node " + nodeId + (clusterId.isEmpty() ? "" : " of cluster " + clusterId);
+        }
+    }
+
+    /// @param dataDir the data directory, unless the bundle names one
+    NodeFolder(Path path, Path dataDir, Bundle bundle) {
+        this.configFile = path.resolve("weirlog.yaml").toAbsolutePath().normalize();
+        this.secrets = configFile.resolveSibling("secrets");
+        this.bundle = bundle;
+        this.settings = bundle.settingsWithFilesIn(secrets);
+        settings.putIfAbsent(
+                NodeKeys.DATA_DIR.name(), dataDir.toAbsolutePath().normalize().toString());
+        var config = bundle.config();
+        this.node = new Identity(config.nodeId().toString(), config.clusterId().orElse(""));
+    }
+
+    Identity node() {
+        return node;
+    }
+
+    /// Refuses the bundle if the configuration or the data here belong to another node.
+    ///
+    /// @return whether they show that this is the bundle's node
+    boolean checkOwner() throws IOException, CommandFailed {
+        boolean hasData = checkData(Path.of(settings.getOrDefault(NodeKeys.DATA_DIR.name(), "")));
+        if (!Files.exists(configFile)) {
+            return hasData;
+        }
+        hasData |= checkData(configFile.resolveSibling(NodeConfigLoader.valueOf(installed(), NodeKeys.DATA_DIR)));
+        if (isExample()) {
+            return hasData;
+        }
+        refuseUnless(configured(), configFile, "remove that file if its node is not needed");
+        return true;
+    }
+
+    /// The node's own reader would repair the identity file, and this check must not write.
+    private boolean checkData(Path dataDir) throws IOException, CommandFailed {
+        var file = dataDir.resolve("node.properties");
+        if (Files.notExists(file)) {
+            return false;
+        }
+        var properties = new Properties();
+        try (var input = Files.newInputStream(file)) {
+            properties.load(input);
+        }
+        var owner = new Identity(properties.getProperty("node.id", ""), properties.getProperty("cluster.id", ""));
+        refuseUnless(owner, dataDir, "give up that node with weirlog disk set-aside " + dataDir);
+        return true;
+    }
+
+    private void refuseUnless(Identity found, Path place, String remedy) throws CommandFailed {
+        if (!found.equals(node)) {
+            throw new CommandFailed("the bundle is for " + node + ", but " + place + " belongs to " + found
+                    + ": take this node's bundle, or " + remedy);
+        }
+    }
+
+    private ConfigSources installed() {
+        return new ConfigSources(Optional.of(configFile), Map.of(), List.of(), Map.of());
+    }
+
+    private Identity configured() {
+        return new Identity(
+                NodeConfigLoader.valueOf(installed(), NodeKeys.NODE_ID).toString(),
+                NodeConfigLoader.find(installed(), NodeKeys.CLUSTER_ID).orElse(""));
+    }
+
+    private boolean isExample() {
+        return configured().clusterId().equals(EXAMPLE_CLUSTER);
+    }
+
+    /// The files come first, so that a configuration never names a missing one.
+    void write(FileOutput output, Streams streams) throws IOException {
+        Files.createDirectories(secrets);
+        for (var file : bundle.files().entrySet()) {
+            output.secret(secrets.resolve(file.getKey()), SetupJson.decode(file.getValue()));
+        }
+        var body = yaml();
+        var text = header(body) + body;
+        if (!Files.exists(configFile)) {
+            output.plain(configFile, text);
+            return;
+        }
+        var former = new String(Files.readAllBytes(configFile), UTF_8);
+        if (former.contains(header(body))) {
+            return;
+        }
+        if (isExample()) {
+            output.plain(configFile.resolveSibling("weirlog.yaml.old"), former);
+            output.plain(configFile, text);
+        } else if (former.startsWith(header(former.substring(former.indexOf('\n') + 1)))) {
+            output.plain(configFile, text);
+            streams.out().println("the configuration has changed: it applies from the node's next start");
+        } else {
+            var proposal = configFile.resolveSibling("weirlog.yaml.new");
+            output.plain(proposal, text);
+            streams.report(configFile + " was edited, and stays as it is: take the changes from " + proposal);
+        }
+    }
+
+    private String yaml() {
+        var text = new StringBuilder();
+        settings.forEach((key, value) -> text.append(key)
+                .append(": ")
+                .append(PLAIN_YAML.matcher(value).matches() ? value : SetupJson.quoted(value))
+                .append('\n'));
+        return text.toString();
+    }
+
+    private static String header(String body) {
+        return HEADER + "crc32c=" + Crc.hex(body.getBytes(UTF_8)) + "\n";
+    }
+}
