@@ -1,4 +1,7 @@
 # The configuration of this node. All keys, with what they mean: weirlog server --help
+#
+# As it stands, this file runs a single node without TLS or logins. For a cluster, let weirlog cluster init write a
+# bundle for each node, and give it to the installer: see /opt/weirlog/share/doc/setup.md.
 
 # Unique in the cluster, and this node's own for ever.
 node.id: 1

@@ -152,6 +152,7 @@ class DocumentedCommandsTest {
                     .sorted(Comparator.comparing(Path::getFileName))
                     .toList());
         }
+        assertTrue(pages.remove(docs.resolve("setup.md")), "it needs several hosts: SetupPageTest has them");
         return pages;
     }
 

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.client.WeirlogClient;
+import io.weirlog.deploy.Command;
 import io.weirlog.deploy.JsonLogs;
 import io.weirlog.deploy.Needs;
 import io.weirlog.deploy.Repository;
@@ -81,6 +82,31 @@ class ContainersTest {
         for (var line : podman.run("logs", "weirlog")) {
             JsonLogs.event(line);
         }
+    }
+
+    /// The container has no network but its own loopback.
+    @Test
+    void aNodeRunsFromItsBundle(@TempDir Path cluster) throws Exception {
+        Command.run("cluster", "init", "127.0.0.1=a", "--kafka", "--schemas", "--out", cluster.toString())
+                .success();
+        var commands = Repository.shellCommands(Repository.ROOT.resolve("docs/setup.md"), "### In containers").stream()
+                .map(command -> command.replace("--network host", "--network none")
+                        .replace(
+                                "node-1.bundle",
+                                cluster.resolve("127.0.0.1.bundle").toString())
+                        .replace("node-1", "safe"))
+                .toList();
+        podman.shell(commands.get(0));
+        podman.shell(commands.get(1));
+        podman.await("the node is ready", () -> podman.succeeds("exec", "safe", "weirlog", "probe"));
+        var list = "podman exec safe weirlog schema list --tls-ca secrets/tls.ca";
+        podman.shell(list + " --token-file secrets/auth.admin.token.file");
+        podman.shell("! " + list);
+
+        Command.run("cluster", "init", "--renew", "--out", cluster.toString()).success();
+        podman.shell(commands.get(2));
+        podman.await("the certificate is renewed", () -> podman.logs("safe").contains("new TLS certificates"));
+        podman.run("rm", "--force", "--time", "0", "safe");
     }
 
     /// As on OpenShift, where each namespace has user ids of its own.

@@ -11,9 +11,12 @@ import io.weirlog.server.config.LoggingFormat;
 import io.weirlog.server.config.RequestKeys;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The service of systemd, and the configuration that comes with it.
@@ -51,6 +54,22 @@ class SystemdTest {
         var config = Settings.valid(Optional.of(FOLDER.resolve("weirlog.yaml")), Map.of());
         assertEquals(Path.of("/var/lib", setting("StateDirectory")), config.dataDir());
         assertTrue(setting("ExecStart").endsWith("weirlog server --config /etc/weirlog/weirlog.yaml"));
+    }
+
+    /// The command runs as the test's own user, with the usual umask.
+    @Test
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "the command is for a node on Linux")
+    void onlyItsOwnerCanReadTheDocumentedToken() throws Exception {
+        var command = Repository.shellCommands(Repository.ROOT.resolve("docs/security.md"), "### Switching it on")
+                .getFirst()
+                .replaceAll("sudo |-o weirlog |/etc/weirlog/", "")
+                .replace("openssl rand -hex 32", "echo token");
+        try (var run = Run.shell("umask 022; " + command, folder)) {
+            run.success();
+        }
+        var token = folder.resolve("admin-token");
+        assertEquals("token\n", Documents.text(token));
+        assertEquals("rw-------", PosixFilePermissions.toString(Files.getPosixFilePermissions(token)));
     }
 
     @Test
