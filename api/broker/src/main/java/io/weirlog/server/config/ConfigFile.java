@@ -1,7 +1,9 @@
 package io.weirlog.server.config;
 
+import com.google.common.base.Utf8;
 import io.weirlog.server.config.ConfigOrigin.File;
 import java.io.IOException;
+import java.io.StringReader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -10,6 +12,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.Yaml;
 import org.yaml.snakeyaml.constructor.SafeConstructor;
@@ -30,10 +33,13 @@ final class ConfigFile {
     private static final int FILE_BYTES_MAX = 1024 * 1024;
     private static final int ENTRIES_MAX = 10_000;
     private static final int DEPTH_MAX = 16;
+    private static final Pattern COMMENT = Pattern.compile("(?s)(^|[ \\t])#.*");
+    private static final Pattern WITHOUT_SEPARATOR = Pattern.compile(" *[a-z][\\w.-]*(:\\p{Graph}| *=)");
 
     private final String shownPath;
     private final Map<String, Entry> entries = new LinkedHashMap<>();
     private final List<ConfigProblem> problems = new ArrayList<>();
+    private String text = "";
 
     private ConfigFile(Path path) {
         this.shownPath = path.toString();
@@ -42,7 +48,10 @@ final class ConfigFile {
     record Entry(String value, File origin) {}
 
     /// The file's entries and the problems found in it.
-    record Content(Map<String, Entry> entries, List<ConfigProblem> problems) {}
+    ///
+    /// @param suspects likely causes of any problem with the file. Alone they refuse nothing, because a value may
+    ///     contain such text on purpose
+    record Content(Map<String, Entry> entries, List<ConfigProblem> problems, List<ConfigProblem> suspects) {}
 
     static Content read(Path path) {
         var file = new ConfigFile(path);
@@ -56,24 +65,57 @@ final class ConfigFile {
         } catch (IOException | YAMLException unreadable) {
             file.problem(1, file.shownPath, "cannot be read: " + unreadable.getMessage());
         }
-        return new Content(file.entries, file.problems);
+        return new Content(file.entries, file.problems, file.suspects());
+    }
+
+    /// Returns the first line with each kind of mistake that the parser misreads, or reports at another line.
+    private List<ConfigProblem> suspects() {
+        var suspects = new LinkedHashMap<String, ConfigProblem>();
+        var lines = text.replaceFirst("^\ufeff", "").lines().toList();
+        for (int index = 0; index < lines.size(); index++) {
+            var origin = new File(shownPath, index + 1);
+            var line = COMMENT.matcher(lines.get(index)).replaceFirst("");
+            for (int at = 0; at < line.length(); at++) {
+                char one = line.charAt(at);
+                if (Lookalikes.contains(one) && !suspects.containsKey(Lookalikes.remedy(one))) {
+                    var message =
+                            "has " + Lookalikes.name(one) + " at column " + (at + 1) + ": " + Lookalikes.remedy(one);
+                    suspects.put(Lookalikes.remedy(one), new ConfigProblem(shownPath, origin, message));
+                }
+            }
+            if (entries.isEmpty() && WITHOUT_SEPARATOR.matcher(line).lookingAt()) {
+                var message = "needs a colon and a space between a key and its value";
+                suspects.putIfAbsent(message, new ConfigProblem(shownPath, origin, message));
+            }
+        }
+        return List.copyOf(suspects.values());
     }
 
     private void parse(Path path) throws IOException {
-        if (Files.size(path) > FILE_BYTES_MAX) {
+        byte[] bytes;
+        try (var input = Files.newInputStream(path)) {
+            bytes = input.readNBytes(FILE_BYTES_MAX + 1);
+        }
+        if (bytes.length > FILE_BYTES_MAX) {
             problem(1, shownPath, "larger than " + Units.showBytes(FILE_BYTES_MAX));
             return;
         }
+        var decoded = new String(bytes, StandardCharsets.UTF_8);
+        if (!Utf8.isWellFormed(bytes)) {
+            long line =
+                    decoded.substring(0, decoded.indexOf('\ufffd') + 1).lines().count();
+            problem((int) line, shownPath, "is not UTF-8: save it as UTF-8, not as UTF-16 or Windows-1252");
+            return;
+        }
+        text = decoded;
         var options = new LoaderOptions();
         options.setMaxAliasesForCollections(16);
         options.setNestingDepthLimit(DEPTH_MAX);
-        try (var reader = Files.newBufferedReader(path, StandardCharsets.UTF_8)) {
-            var root = new Yaml(new SafeConstructor(options)).compose(reader);
-            if (root instanceof MappingNode mapping) {
-                flatten("", mapping);
-            } else if (root != null && !isNull(root)) {
-                problem(line(root), shownPath, "must consist of lines 'key: value'");
-            }
+        var root = new Yaml(new SafeConstructor(options)).compose(new StringReader(text));
+        if (root instanceof MappingNode mapping) {
+            flatten("", mapping);
+        } else if (root != null && !isNull(root)) {
+            problem(line(root), shownPath, "must consist of lines 'key: value'");
         }
     }
 

@@ -43,7 +43,8 @@ public final class NodeConfigLoader {
         ConfigKeys.ALL.forEach(key ->
                 key.defaultText().ifPresent(text -> put(settings, key.name(), text, new ConfigOrigin.Default())));
         sources.commandDefaults().forEach((key, text) -> put(settings, key, text, new ConfigOrigin.Default()));
-        for (var given : given(sources, problems)) {
+        var file = sources.file().map(ConfigFile::read);
+        for (var given : given(file, sources, problems)) {
             check(given).ifPresent(problems::add);
             if (applies.test(given.key())) {
                 put(settings, given.key(), given.value(), given.origin());
@@ -51,6 +52,9 @@ public final class NodeConfigLoader {
         }
         if (problems.isEmpty()) {
             problems.addAll(contradictions(settings));
+        }
+        if (problems.stream().anyMatch(problem -> problem.origin() instanceof ConfigOrigin.File)) {
+            problems.addAll(0, file.orElseThrow().suspects());
         }
         return problems.isEmpty()
                 ? new ConfigResult.Valid(config(settings), ordered(settings))
@@ -70,7 +74,7 @@ public final class NodeConfigLoader {
     private static Map<String, Setting> settingsOf(ConfigSources sources, ConfigKey<?> key) {
         var settings = new HashMap<String, Setting>();
         key.defaultText().ifPresent(text -> put(settings, key.name(), text, new ConfigOrigin.Default()));
-        for (var given : given(sources, new ArrayList<>())) {
+        for (var given : given(sources.file().map(ConfigFile::read), sources, new ArrayList<>())) {
             if (given.key().equals(key.name()) && check(given).isEmpty()) {
                 put(settings, given.key(), given.value(), given.origin());
             }
@@ -79,9 +83,10 @@ public final class NodeConfigLoader {
     }
 
     /// Returns all explicit settings, in ascending order of precedence.
-    private static List<Setting> given(ConfigSources sources, List<ConfigProblem> problems) {
+    private static List<Setting> given(
+            Optional<ConfigFile.Content> file, ConfigSources sources, List<ConfigProblem> problems) {
         var given = new ArrayList<Setting>();
-        sources.file().map(ConfigFile::read).ifPresent(content -> {
+        file.ifPresent(content -> {
             problems.addAll(content.problems());
             content.entries().forEach((key, entry) -> given.add(new Setting(key, entry.value(), entry.origin())));
         });

@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.io.StringReader;
 import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -27,10 +28,12 @@ public final class JsonInput {
     /// Gson reveals its position only in this form.
     private static final Pattern PLACE = Pattern.compile(" at line (\\d+) column (\\d+) path ");
 
+    private final String source;
     private final JsonReader reader;
     private final @Nullable LooseText loose;
 
     private JsonInput(String text, boolean isLoose) {
+        source = text;
         loose = isLoose ? new LooseText(text) : null;
         reader = new JsonReader(loose == null ? new StringReader(text) : loose);
         reader.setStrictness(isLoose ? Strictness.LENIENT : Strictness.STRICT);
@@ -76,7 +79,7 @@ public final class JsonInput {
         var _ = checked(() -> {
             reader.beginObject();
             while (reader.hasNext()) {
-                field.read(whole(reader.nextName()));
+                field.read(word(reader.nextName()));
             }
             reader.endObject();
             return this;
@@ -176,14 +179,17 @@ public final class JsonInput {
     }
 
     private String string(boolean nested) throws IOException, MalformedInput {
-        var text = whole(reader.nextString());
+        var text = word(reader.nextString());
         if (loose != null) {
             loose.checkString(text, nested);
         }
         return text;
     }
 
-    private String whole(String text) throws MalformedInput {
+    private String word(String text) throws MalformedInput {
+        if (loose != null) {
+            loose.checkEnds(text);
+        }
         for (int at = 0; at < text.length(); at++) {
             if (Character.isSurrogate(text.charAt(at)) && !Character.isSupplementaryCodePoint(text.codePointAt(at++))) {
                 throw fault("has half of a surrogate pair", AS_BASE64);
@@ -198,22 +204,24 @@ public final class JsonInput {
     }
 
     MalformedInput placed(MalformedInput fault) {
-        return placed(fault, 1);
+        return place(1).map(fault::at).orElse(fault);
     }
 
-    private MalformedInput placed(MalformedInput fault, int columnsBack) {
+    private Optional<MalformedInput.Place> place(int columnsBack) {
         var place = PLACE.matcher(reader.toString());
         return place.find()
-                ? fault.at(new MalformedInput.Place(
+                ? Optional.of(new MalformedInput.Place(
                         Integer.parseInt(place.group(1)), Math.max(1, Integer.parseInt(place.group(2)) - columnsBack)))
-                : fault;
+                : Optional.empty();
     }
 
     private <T> T checked(Step<T> step) throws MalformedInput {
         try {
             return step.take();
         } catch (IOException e) {
-            throw placed(new MalformedInput(NOT_JSON, cause(e)), 0);
+            var general = new MalformedInput(NOT_JSON, cause(e));
+            throw place(0).map(stop -> JsonFlaws.upTo(source, stop).orElse(general.at(stop)))
+                    .orElse(general);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.weirlog.server.text;
 
+import io.weirlog.server.config.Lookalikes;
 import java.io.Reader;
 import java.util.regex.Pattern;
 
@@ -30,14 +31,27 @@ final class LooseText extends Reader {
 
     /// @param nested whether the string will be stored with quotes, as a part of JSON
     void checkString(String string, boolean nested) throws MalformedInput {
-        char last = text.charAt(taken - 1);
-        if (last != '"'
-                && last != '\''
+        if (wasBare()
                 && (NOTHING.matcher(string).matches()
                         || (nested && NUMBER.matcher(string).matches()))) {
             throw new MalformedInput("has the word " + string, "JSON needs null, a number, or text in double quotes")
                     .at(place(text.lastIndexOf(string, taken - string.length())));
         }
+    }
+
+    /// Refuses a bare word with an invisible first or last character, which was meant as a space between tokens.
+    void checkEnds(String word) throws MalformedInput {
+        if (wasBare() && !word.isEmpty()) {
+            int at = Lookalikes.isInvisible(word.charAt(0)) ? 0 : word.length() - 1;
+            if (Lookalikes.isInvisible(word.charAt(at))) {
+                throw JsonFlaws.lookalike(text, text.lastIndexOf(word, taken - word.length()) + at);
+            }
+        }
+    }
+
+    private boolean wasBare() {
+        char last = text.charAt(taken - 1);
+        return last != '"' && last != '\'';
     }
 
     void checkNull() throws MalformedInput {

@@ -1,6 +1,11 @@
 package io.weirlog.server.config;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_16;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -8,6 +13,7 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -51,7 +57,9 @@ class ConfigFileTest {
     @Test
     void anEmptyFileAndCommentedOutExamplesAreFine() throws IOException {
         for (var text : List.of("", "# nothing\n", "---\n", "client:\n  # port: 1\ntopic:\n", "topic: {defaults: }")) {
-            assertEquals(new ConfigFile.Content(Map.of(), List.of()), read(text), text);
+            var content = read(text);
+            assertEquals(Map.of(), content.entries(), text);
+            assertEquals(List.of(), content.problems(), text);
         }
     }
 
@@ -74,6 +82,50 @@ class ConfigFileTest {
                 content.problems().stream()
                         .map(found -> found.toString().replace(path().toString(), "FILE"))
                         .toList());
+    }
+
+    /// `~` stands for a no-break space.
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            'shards:~1'                        | U+00A0 (no-break space) at column 8: replace it by a plain space | 1
+            'node.id: 1\nshards:~1\nraft: {}'  | U+00A0 (no-break space) at column 8                              | 2
+            '# a~b\nclient:\n~~port: 1'        | U+00A0 (no-break space) at column 1                              | 3
+            'client:\n  port:~1'               | U+00A0 (no-break space) at column 8                              | 2
+            '\ufeffshards: 1~'                 | U+00A0 (no-break space) at column 10                             | 1
+            'shards\u200b: 1'                  | U+200B (zero width space) at column 7                            | 1
+            'node.id: 1\nshards: \u001b1'      | U+001B (escape) at column 9                                      | 2
+            'shards: \u201c1\u201d'            | quotation mark) at column 9: replace it by a straight quote      | 1
+            'node.id: 1\nshards:1\nraft: {}'   | needs a colon and a space                                        | 2
+            'shards=1'                         | needs a colon and a space                                        | 1
+            """)
+    void aRefusalBeginsWithItsCause(String text, String cause, int line) throws IOException {
+        var result = load(text.replace('~', '\u00a0').getBytes(UTF_8));
+        var first =
+                assertInstanceOf(ConfigResult.Invalid.class, result).problems().getFirst();
+        assertTrue(first.message().contains(cause), first::toString);
+        assertEquals(new ConfigOrigin.File(path().toString(), line), first.origin());
+    }
+
+    @Test
+    void aValidValueMayHaveANoBreakSpace() throws IOException {
+        assertInstanceOf(ConfigResult.Valid.class, load("data.dir: a\u00a0b # \u201cc\u201d".getBytes(UTF_8)));
+    }
+
+    @Test
+    void anotherEncodingIsNamed() throws IOException {
+        for (var charset : List.of(ISO_8859_1, UTF_16)) {
+            var result = load("node.id: 1\nshards:\u00a01".getBytes(charset));
+            var problem = assertInstanceOf(ConfigResult.Invalid.class, result)
+                    .problems()
+                    .getFirst();
+            assertTrue(problem.message().startsWith("is not UTF-8"), problem::toString);
+            assertEquals(new ConfigOrigin.File(path().toString(), charset.equals(UTF_16) ? 1 : 2), problem.origin());
+        }
+    }
+
+    private ConfigResult load(byte[] content) throws IOException {
+        return NodeConfigLoader.load(
+                new ConfigSources(Optional.of(Files.write(path(), content)), Map.of(), List.of(), Map.of()));
     }
 
     @Test

@@ -17,22 +17,22 @@ record JsonLine(GivenRecord record, List<MalformedInput> doubts) {
         try {
             return parse(JsonInput.of(line), keepPartition, new ArrayList<>());
         } catch (MalformedInput fault) {
-            if (!isSyntax(fault)) {
-                throw fault;
-            }
             var doubts =
                     new ArrayList<>(List.of(fault.advising("such lines are read loosely, and --strict refuses them")));
             try {
                 return parse(JsonInput.loose(line), keepPartition, doubts);
             } catch (MalformedInput worse) {
+                if (!lacksCause(fault)) {
+                    throw fault;
+                }
                 boolean closed =
                         new String(line, StandardCharsets.UTF_8).strip().endsWith("}");
-                throw isSyntax(worse) && !closed ? worse.advising("each line must be a complete object") : worse;
+                throw lacksCause(worse) && !closed ? worse.advising("each line must be a complete object") : worse;
             }
         }
     }
 
-    private static boolean isSyntax(MalformedInput fault) {
+    private static boolean lacksCause(MalformedInput fault) {
         return fault.problem().equals(JsonInput.NOT_JSON);
     }
 

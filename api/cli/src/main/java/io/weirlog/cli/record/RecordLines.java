@@ -89,8 +89,22 @@ public final class RecordLines {
             };
             return given.isPresent() ? Optional.of(record(given.get())) : Optional.empty();
         } catch (MalformedInput fault) {
-            throw new CommandFailed(fault.inLine(number));
+            throw new CommandFailed(loneReturn(plain).orElse(fault).inLine(number));
         }
+    }
+
+    /// Returns the cause of a fault in JSON or hexadecimal lines that were joined because they end in CR alone.
+    private Optional<MalformedInput> loneReturn(byte[] line) {
+        int at = innerReturn(line);
+        return at < 0 || flags.hasHeader() || keepsAllBytes()
+                ? Optional.empty()
+                : Optional.of(new MalformedInput("has a carriage return without a line feed", LineReader.TO_LINE_FEEDS)
+                        .at(MalformedInput.Place.of(line, at)));
+    }
+
+    /// Returns the offset of the first carriage return that more than white space follows, or -1.
+    private static int innerReturn(byte[] line) {
+        return new String(line, StandardCharsets.ISO_8859_1).stripTrailing().indexOf('\r');
     }
 
     /// Checks the input as a whole, after its last line.
@@ -110,6 +124,10 @@ public final class RecordLines {
         if (flags.strict()) {
             throw new CommandFailed("--strict stops at this note: " + text);
         }
+        noteOnce(kind, text);
+    }
+
+    private void noteOnce(String kind, String text) {
         if (notedKinds.add(kind)) {
             notes.accept(text);
         }
@@ -145,6 +163,13 @@ public final class RecordLines {
                 MalformedInput.requireUtf8(line, TO_UTF_8);
             } catch (MalformedInput binary) {
                 note("encoding", "line " + number + " is not UTF-8, and is sent unchanged: " + TO_UTF_8);
+            }
+            if (record.value() == null) {
+                // `--strict` does not stop here, because CSV has no other spelling of null.
+                noteOnce(
+                        "null",
+                        "line " + number + " has an empty value, so the value is null, which deletes the key"
+                                + " in a compacted topic: give \"\" for an empty text");
             }
             return Optional.of(record);
         }
@@ -222,9 +247,13 @@ public final class RecordLines {
         if (isMarked(line)) {
             return Optional.of("the input begins with a byte order mark, which is kept; --crlf removes it");
         }
-        return endsWithReturn(line)
-                ? Optional.of("the lines end in a carriage return, which is kept; --crlf removes it")
-                : Optional.empty();
+        if (!endsWithReturn(line)) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                innerReturn(line) < 0
+                        ? "the lines end in a carriage return, which is kept; --crlf removes it"
+                        : "line 1 has several carriage returns, and becomes one record: " + LineReader.TO_LINE_FEEDS);
     }
 
     /// Applies the options that concern all records.

@@ -5,10 +5,14 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.Arrays;
 import java.util.Optional;
+import java.util.stream.IntStream;
 
 /// Splits a stream at line feeds, which it drops. Carriage returns and binary data are kept. The exception is CSV whose
 /// first line ends in a lone carriage return: there, every carriage return ends a line.
 public final class LineReader {
+    public static final String TO_LINE_FEEDS =
+            "lines must end in LF or CRLF; if they end in CR, convert them with tr '\\r' '\\n'";
+
     private static final int BUFFER_BYTES_AT_FIRST = 64 * 1024;
 
     private final InputStream input;
@@ -118,6 +122,9 @@ public final class LineReader {
     }
 
     private IOException tooLong() {
-        return new IOException("line " + (lines + 1) + " is longer than " + Units.showSize(lineBytesMax));
+        boolean hasReturn =
+                !quotes && IntStream.range(lineStart, lineStart + lineBytesMax).anyMatch(at -> buffer[at] == '\r');
+        return new IOException("line " + (lines + 1) + " is longer than " + Units.showSize(lineBytesMax)
+                + (hasReturn ? ": " + TO_LINE_FEEDS : ""));
     }
 }

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.cli.support.CommandFailed;
+import io.weirlog.cli.support.LineReader;
 import io.weirlog.cli.support.Progress;
 import io.weirlog.cli.support.Streams;
 import io.weirlog.client.Acknowledgement;
@@ -17,6 +18,7 @@ import io.weirlog.client.ProducerRecord;
 import io.weirlog.client.SendCallback;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.nio.charset.Charset;
 import java.time.Duration;
 import java.time.Instant;
@@ -29,6 +31,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
@@ -229,6 +232,59 @@ class InputFilesTest {
     void jsonThatIsNotByLinesIsToldSo() {
         assertTrue(refusal("{\r\n \"value\": \"a\"\r\n}\n", "json").contains("each line must be a complete object"));
         assertTrue(refusal("[{\"value\":\"a\"}]\n", "json").contains("each line must be one"));
+    }
+
+    @Test
+    void linesThatEndInReturnsAreNamed() throws Exception {
+        var cause = "line 1 has a carriage return without a line feed at column ";
+        assertRefused(cause + "12: lines must end in LF or CRLF", "{\"value\":1}\r{\"value\":2}\r", "json");
+        assertRefused(cause + "3", "61\r62\r", "hex");
+        assertEquals(List.of("null=1"), read("{\r\"value\":1}\r\n", "json --strict"));
+        assertRefused("line 1 has an unknown field", "{\"a\":1}\r\r\n", "json");
+        assertEquals(List.of("null=a\rb\r"), read("a\rb\r", "text"));
+        assertTrue(notes.getFirst().contains("becomes one record: lines must end in LF"), notes::toString);
+        var endless = new LineReader(new ByteArrayInputStream("{}\r".repeat(9).getBytes(UTF_8)), 8);
+        assertTrue(String.valueOf(assertThrows(IOException.class, endless::next).getMessage())
+                .contains("end in CR"));
+    }
+
+    /// `~` stands for a no-break space.
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            `// exported today`            | a comment at column 1: remove it
+            `  # it's the second part`     | a comment at column 3
+            `/* {"value":1} */`            | a comment at column 1
+            `{"value":"#\\\"//" # "key":1}` | a comment at column 18
+            `{"value":1,}`                 | a comma after the last field at column 11
+            `~{"value":1}`                 | the character U+00A0 (no-break space) at column 1: replace it
+            `{"key":"~",~"value":1}`       | the character U+00A0 (no-break space) at column 12
+            `{"value":~"a"}`               | the character U+00A0 (no-break space) at column 10
+            `{"value":12~}`                | the character U+00A0 (no-break space) at column 12
+            `{"value":1}~`                 | the character U+00A0 (no-break space) at column 12
+            `{'value':{~'a':1}}`           | the character U+00A0 (no-break space) at column 11
+            `{\u201cvalue\u201d:1}`        | the character U+201C (left double quotation mark) at column 2
+            """)
+    void refusedJsonNamesItsCause(String line, String cause) {
+        assertRefused("line 2 has " + cause, "{\"value\":0}\n" + line.replace('~', '\u00a0'), "json");
+    }
+
+    @Test
+    void aCommentBesideAnObjectIsNamedInItsNote() throws Exception {
+        assertEquals(List.of("null=1"), read("{\"value\":1} // checked", "json"));
+        assertTrue(notes.getFirst().startsWith("line 1 has a comment at column 13"), notes::toString);
+    }
+
+    @Test
+    void aMissingQuoteIsNotTakenForAComment() {
+        assertRefused("line 1 is not valid JSON", "{\"value\":\"a,\"key\":\"order #1\"}", "json");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"csv", "spreadsheet", "csv --strict"})
+    void theFirstNullValueGetsANote(String form) throws Exception {
+        assertEquals(List.of("a=", "b=null", "c=null"), read("key,value\na,\"\"\nb,\nc,\n", form));
+        assertEquals(1, notes.size(), notes::toString);
+        assertTrue(notes.getFirst().matches("line 3 .*deletes the key in a compacted topic.*"), notes::toString);
     }
 
     /// As some editors, and the `>` of some shells, write it.
