@@ -15,6 +15,9 @@ public record TlsFailure(Kind kind, String message) {
     private static final int CAUSES_MAX = 16;
     /// Matches a peer's alert in the messages of both the JDK and BoringSSL.
     private static final Pattern ALERT = Pattern.compile("(?:Received fatal alert: |(?:SSLV3|TLSV1)_ALERT_)(\\w+)");
+    /// Matches the JDK's two refusals of a client's versions. BoringSSL never gets such a client.
+    private static final Pattern OLD_VERSION =
+            Pattern.compile("Client requested protocol |The client supported protocol versions ");
 
     public enum Kind {
         /// The other side speaks no TLS.
@@ -68,6 +71,12 @@ public record TlsFailure(Kind kind, String message) {
         if (message.contains("Empty client certificate chain")
                 || message.contains("PEER_DID_NOT_RETURN_A_CERTIFICATE")) {
             return Optional.of(new TlsFailure(Kind.NO_CERTIFICATE, "the other side presented no certificate"));
+        }
+        if (OLD_VERSION.matcher(message).find()) {
+            return Optional.of(new TlsFailure(
+                    Kind.OTHER,
+                    "the other side offers only versions of TLS below tls.min.version: enable TLS 1.3 there, also in a"
+                            + " proxy's connections to the nodes (" + message + ")"));
         }
         if (type.contains("Closed") || message.contains("closed")) {
             return Optional.empty();

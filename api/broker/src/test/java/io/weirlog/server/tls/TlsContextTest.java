@@ -92,6 +92,17 @@ class TlsContextTest {
         assertEquals(failures(Kind.NO_CERTIFICATE, Kind.NO_CERTIFICATE), handshake(anonymous, server, HOST));
     }
 
+    @ParameterizedTest
+    @CsvSource({"auto", "jdk"})
+    void aPortNamesTheRemedyForAnOldVersion(String clientEngine) throws Exception {
+        protocol = "TLSv1.2";
+        var builder = SslContextBuilder.forServer(serverKeys.keyManager()).protocols("TLSv1.3");
+        var client = client(clientEngine);
+        System.setProperty(TlsContext.ENGINE_PROPERTY, "jdk");
+        var learnt = handshake(client, new TlsContext(serverKeys, builder), HOST);
+        assertTrue(learnt.getLast().contains("below tls.min.version: enable TLS 1.3"), learnt::toString);
+    }
+
     /// A resumed session would show the former certificates.
     @ParameterizedTest
     @CsvSource({

@@ -1,5 +1,6 @@
 package io.weirlog.server.http;
 
+import io.weirlog.server.ServerProblems;
 import io.weirlog.server.memory.MemoryPlan;
 import io.weirlog.server.memory.Pool;
 import io.weirlog.server.metrics.NodeMeters;
@@ -37,6 +38,7 @@ public final class HttpPort implements AutoCloseable {
     /// The size of the last scrape, or a guess, predicts that of the next.
     private volatile long scrapeBytes = 1 << 20;
 
+    private volatile boolean expectsApi;
     private volatile Optional<JsonApi> api = Optional.empty();
     private volatile Optional<ConsolePages> console = Optional.empty();
 
@@ -67,6 +69,11 @@ public final class HttpPort implements AutoCloseable {
             MemoryPlan plan)
             throws IOException {
         return new HttpPort(address, meters, readiness, logins, tls, plan);
+    }
+
+    /// Answers calls and pages with 503 instead of 404 until [#serve], because a proxy may send them during the start.
+    public void expectApi() {
+        expectsApi = true;
     }
 
     /// Starts serving the JSON API.
@@ -109,6 +116,9 @@ public final class HttpPort implements AutoCloseable {
             }
             if (scrape) {
                 return logins.scrape(head, listener.executor()).thenApply(Routes::scrapeEntry);
+            }
+            if (expectsApi && api.isEmpty() && !PROBES.contains(head.path())) {
+                return CompletableFuture.completedFuture(new Refusal(new HttpRefusal(ServerProblems.starting())));
             }
             var asked = apiAt(head.path());
             if (asked.isEmpty()) {

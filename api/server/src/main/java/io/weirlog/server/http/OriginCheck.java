@@ -12,13 +12,14 @@ import java.util.stream.Collectors;
 
 /// Keeps foreign web pages away from topics and records. A browser sends a page's requests from the user's machine,
 /// which may reach ports that others cannot. So the `Origin` header, which browsers send at least before a write, must
-/// name this node.
+/// name this node. A proxy may replace the `Host` header, and then the browser's `Sec-Fetch-Site` decides (ADR 82).
 ///
 /// A foreign site may also point its own name at this machine (DNS rebinding). So requests from this machine must use a
 /// host name that no Internet site can have, or a configured one. Requests from elsewhere may use any name, because the
 /// node does not know the names of proxies or clusters. So may requests over TLS, where the browser has compared the
 /// name with the node's certificate.
 final class OriginCheck {
+    private static final String FETCH_SITE = "Sec-Fetch-Site";
     private static final Pattern IP_ADDRESS = Pattern.compile("\\[.*]|[0-9]+(\\.[0-9]+){3}");
     /// The private domains of RFC 6761, RFC 6762, ICANN's resolution 2024.07.29.06, and Kubernetes services.
     private static final List<String> PRIVATE_DOMAINS = List.of(".localhost", ".local", ".internal", ".svc");
@@ -38,10 +39,18 @@ final class OriginCheck {
         var host = hosts.stream().findFirst();
         var origins = call.headers().getAll(HttpHeaderNames.ORIGIN);
         boolean tls = call.peer().usesTls();
-        // With TLS, refuse http origins: such pages can be forged, and browsers send client certificates for them too.
-        if (!origins.stream().allMatch(origin -> isOwn(origin, host) && (!tls || origin.startsWith("https:")))
-                || (origins.isEmpty() && isPartOfAnotherSite(call.headers()))) {
-            throw HttpRefusal.of(403, "cross-origin requests may not access topics and records");
+        for (var origin : origins) {
+            // Pages without TLS can be forged, and browsers send client certificates for them too.
+            if (tls && !origin.startsWith("https:")) {
+                throw crossOrigin(": the page " + SafeText.quoted(origin) + " lacks HTTPS, which this port uses");
+            }
+            if (!isOwn(origin, host) && !isConfirmed(origin, call.headers())) {
+                throw crossOrigin(": the page " + SafeText.quoted(origin) + " is not from the host "
+                        + SafeText.quoted(host.orElse("")) + "; a proxy must use HTTPS, or pass the Host header on");
+            }
+        }
+        if (origins.isEmpty() && isPartOfAnotherSite(call.headers())) {
+            throw crossOrigin("");
         }
         if (call.peer().fromHere()
                 && !tls
@@ -53,10 +62,23 @@ final class OriginCheck {
         }
     }
 
+    private static HttpRefusal crossOrigin(String reason) {
+        return HttpRefusal.of(403, "cross-origin requests may not access topics and records" + reason);
+    }
+
+    /// Returns whether the browser confirms that the page has called its own origin. No script can set that header.
+    /// A rebound name is its own origin too, so the origin must also have HTTPS or a private name.
+    private static boolean isConfirmed(String origin, HttpHeaders headers) {
+        var plain = "http://";
+        return headers.getAll(FETCH_SITE).equals(List.of("same-origin"))
+                && (origin.startsWith("https://")
+                        || (origin.startsWith(plain) && isPrivate(name(origin.substring(plain.length())))));
+    }
+
     /// Detects another site's images, scripts and frames, which are requested without an `Origin` header. That site
     /// cannot read the response, but could keep the node busy. Following a link from another site is allowed.
     private static boolean isPartOfAnotherSite(HttpHeaders headers) {
-        var site = headers.get("Sec-Fetch-Site", "none");
+        var site = headers.get(FETCH_SITE, "none");
         return !site.equals("none")
                 && !site.equals("same-origin")
                 && !headers.get("Sec-Fetch-Dest", "").equals("document");

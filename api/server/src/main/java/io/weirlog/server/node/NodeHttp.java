@@ -78,20 +78,23 @@ final class NodeHttp implements AutoCloseable {
             LOG.info("the schema registry is at {}", schemasAddress().orElseThrow());
         });
         http.ifPresent(port -> {
-            boolean records = network.http().records() != HttpConfig.Records.NONE;
-            if (records || console) {
-                var api = new JsonApi(served.localClients(), served.schemas(), names, network.http(), plan);
-                served.monitor().measure("http", api::bytesInUse);
-                port.serve(api);
-            }
-            if (records && network.auth().mode() != AuthMode.ON) {
-                LOG.info("topics and records are served over HTTP too, to any client that can reach that port");
-            }
             if (console) {
                 port.serveConsole();
                 LOG.info("the console is at {}", consoleAddress().orElseThrow());
             }
+            if (servesRecords() || console) {
+                var api = new JsonApi(served.localClients(), served.schemas(), names, network.http(), plan);
+                served.monitor().measure("http", api::bytesInUse);
+                port.serve(api);
+            }
+            if (servesRecords() && network.auth().mode() != AuthMode.ON) {
+                LOG.info("topics and records are served over HTTP too, to any client that can reach that port");
+            }
         });
+    }
+
+    private boolean servesRecords() {
+        return config.is(Role.BROKER) && config.network().http().records() != HttpConfig.Records.NONE;
     }
 
     /// Whether this node serves the console. A cluster that requires TLS does not serve it over plain HTTP.
@@ -121,6 +124,9 @@ final class NodeHttp implements AutoCloseable {
                     logins,
                     config.network().http().tls() ? tls.httpPort() : Optional.empty(),
                     plan));
+            if (servesRecords() || servesConsole()) {
+                opened.expectApi();
+            }
             LOG.info("metrics and probes are at {}", httpAddress(host, opened));
             return Optional.of(opened);
         } catch (IOException e) {

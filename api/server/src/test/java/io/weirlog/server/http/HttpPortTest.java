@@ -83,6 +83,16 @@ class HttpPortTest {
     }
 
     @Test
+    void callsAndPagesAreUnavailableWhileTheBrokerStarts() throws Exception {
+        port.expectApi();
+        for (var path : new String[] {"/", "/console/", "/v1/topics"}) {
+            assertEquals(503, ask("GET", path).statusCode(), path);
+        }
+        assertEquals(200, ask("GET", "/healthz").statusCode());
+        assertEquals(200, ask("GET", "/metrics").statusCode());
+    }
+
+    @Test
     void showsTheMetersOfTheJvmAndOfTheNode() throws Exception {
         meters.registry().counter("weirlog.test").increment();
         var metrics = ask("GET", "/metrics");

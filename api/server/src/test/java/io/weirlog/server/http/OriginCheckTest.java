@@ -94,6 +94,35 @@ class OriginCheckTest {
                 "each of several counts");
     }
 
+    @Test
+    void aProxyMayReplaceTheHostIfTheBrowserConfirmsTheOrigin() {
+        var host = "Host: 127.0.0.1:7180";
+        var same = "Sec-Fetch-Site: same-origin";
+        var page = "Origin: https://console.example.org";
+        for (var listener : List.of("http", ClientIdentity.HTTPS)) {
+            for (var fromHere : List.of(true, false)) {
+                assertEquals(200, status(listener, fromHere, host, page, same));
+                assertEquals(403, status(listener, fromHere, host, page));
+                for (var site : List.of("same-site", "cross-site", "none")) {
+                    assertEquals(403, status(listener, fromHere, host, page, "Sec-Fetch-Site: " + site), site);
+                }
+                assertEquals(403, status(listener, fromHere, host, page, same, "Sec-Fetch-Site: cross-site"));
+                assertEquals(403, status(listener, fromHere, host, "Origin: null", same));
+            }
+        }
+        assertEquals(200, status(true, host, "Origin: http://localhost:8080", same));
+        assertEquals(403, status(ClientIdentity.HTTPS, true, host, "Origin: http://localhost:8080", same));
+    }
+
+    @Test
+    void aReboundNameStaysOutAlthoughItIsItsOwnOrigin() {
+        var same = "Sec-Fetch-Site: same-origin";
+        var page = "Origin: http://strangers.example:8080";
+        assertEquals(403, status(true, "Host: 127.0.0.1:7180", page, same));
+        assertEquals(403, status(true, "Host: strangers.example:8080", page, same));
+        assertEquals(403, status(true, "Host: strangers.example:8080", same));
+    }
+
     /// What a browser sends to open a WebSocket: that asks nobody first, whatever page it is from.
     @Test
     void pagesThatAskToUpgradeAreNoExceptions() {
