@@ -1,5 +1,6 @@
 // A headless Chromium that reaches nothing but the broker, and what tests do with it.
-import {mkdtempSync, rmSync} from 'node:fs';
+import {X509Certificate, createHash} from 'node:crypto';
+import {mkdtempSync, readFileSync, rmSync} from 'node:fs';
 import {execFileSync} from 'node:child_process';
 import {tmpdir} from 'node:os';
 import {join} from 'node:path';
@@ -10,6 +11,12 @@ const ARGUMENTS = ['--disable-gpu', '--disable-quic', '--no-first-run', '--disab
 
 export const WIDE = {width: 1280, height: 860};
 export const PHONE = {width: 390, height: 844};
+
+/** Returns the arguments that make Chromium accept the public key of this certificate, and no other that it does not trust. */
+export function trusting(file) {
+  const key = new X509Certificate(readFileSync(file)).publicKey.export({type: 'spki', format: 'der'});
+  return ['--ignore-certificate-errors-spki-list=' + createHash('sha256').update(key).digest('base64')];
+}
 
 /**
  * Runs a test in a browser; gives what it gives. Whatever a page complains about fails the test.

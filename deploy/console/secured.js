@@ -1,25 +1,17 @@
-// Does the README's five minutes over HTTPS, after a login: node secured.js ADDRESS SCREENSHOTS CERTIFICATES
+// Does the README's five minutes over HTTPS, after a login: node secured.js ADDRESS SCREENSHOTS CERTIFICATE
 //
-// The node is new, and shows localhost.crt of that folder. The user ann may use the topic orders and the group shipping.
+// The node is new, and the address shows that certificate. The user ann may use the topic orders and the group shipping.
 import assert from 'node:assert/strict';
-import {X509Certificate, createHash} from 'node:crypto';
-import {mkdirSync, readFileSync} from 'node:fs';
-import {join} from 'node:path';
-import {browse} from './browser.js';
+import {mkdirSync} from 'node:fs';
+import {browse, trusting} from './browser.js';
 import {fiveMinutes} from './five-minutes.js';
 import {person} from './person.js';
 
-const [address, folder, certificates] = process.argv.slice(2);
+const [address, folder, certificate] = process.argv.slice(2);
 mkdirSync(folder, {recursive: true});
 
-/** Makes Chromium accept the public key of this certificate, and no other that it does not trust. */
-function pinning(name) {
-  const key = new X509Certificate(readFileSync(join(certificates, name))).publicKey.export({type: 'spki', format: 'der'});
-  return ['--ignore-certificate-errors-spki-list=' + createHash('sha256').update(key).digest('base64')];
-}
-
 assert.match(address, /^https:/);
-await browse(address, page => assert.rejects(page.goto(address), /ERR_CERT_AUTHORITY_INVALID/), pinning('client.crt'));
+await browse(address, page => assert.rejects(page.goto(address), /ERR_CERT_AUTHORITY_INVALID/));
 
 await browse(address, async (page, complaints) => {
   const {dialog, fill, go, photo, press} = person(page, address, folder);
@@ -47,5 +39,5 @@ await browse(address, async (page, complaints) => {
   await dialog.getByText(/'ann' has no right to CREATE topic salaries/).waitFor();
 
   assert.deepEqual(complaints, []);
-}, pinning('localhost.crt'));
+}, trusting(certificate));
 console.log('the first five minutes work over HTTPS');

@@ -2,7 +2,9 @@ package io.weirlog.deploy;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.weirlog.deploy.proxy.Proxy;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -46,18 +48,20 @@ class SecuredConsoleTest {
     }
 
     /// Returns the last line that the script prints.
-    private String browse(String script, Run node, String argument) throws Exception {
+    private String browse(String script, String address, String argument) throws Exception {
         var pictures = folder.resolve("pictures").toString();
-        var command = String.join(" ", "node", script, printed(node, "console "), pictures, argument);
+        var command = String.join(" ", "node", script, address, pictures, argument);
         try (var browser = Run.shell(command, Repository.ROOT.resolve("deploy/console"))) {
             return browser.success(200).getLast();
         }
     }
 
     @Test
-    void theFirstFiveMinutesWorkOverHttpsForAUserWithOneRole() throws Exception {
+    @Needs({Tool.BROWSER, Tool.NGINX})
+    void theFirstFiveMinutesWorkBehindNginxForAUserWithOneRole() throws Exception {
         var tls = folder.resolve("tls");
-        Command.run("tls", "init", tls.toString(), "--node", "localhost").success();
+        Command.run("tls", "init", tls.toString(), "--node", "localhost," + Proxy.NAME)
+                .success();
         try (var node = start(
                 "tls.mode=on",
                 "http.tls=true",
@@ -75,14 +79,22 @@ class SecuredConsoleTest {
                     "",
                     "acl add --role shop --operation create:topic:orders --write orders --read orders --group shipping");
             admin("", "role grant shop ann");
-            assertEquals("the first five minutes work over HTTPS", browse("secured.js", node, tls.toString()));
+            var console = URI.create(printed(node, "console "));
+            try (var nginx = Proxy.nginx(folder.resolve("nginx"), tls.resolve("ca.crt"), console)) {
+                assertEquals(
+                        "the first five minutes work over HTTPS",
+                        browse(
+                                "secured.js",
+                                nginx.console().toString(),
+                                nginx.certificate().toString()));
+            }
         }
     }
 
     @Test
     void anAdministratorSetsUpATeamWhoseMemberWorks() throws Exception {
         try (var node = start("schemas.port=0", "metrics.group.lag.interval=2s")) {
-            assertEquals("a team is set up and works", browse("team.js", node, ADMIN_TOKEN));
+            assertEquals("a team is set up and works", browse("team.js", printed(node, "console "), ADMIN_TOKEN));
         }
         ConsolePictures.assertTaken(folder.resolve("pictures"), ConsolePictures.OF_THE_TEAM);
     }
@@ -93,7 +105,9 @@ class SecuredConsoleTest {
             connection.addAll(List.of("-b", printed(node, "ready ")));
             admin("", "topic create orders");
             admin("hello\n", "produce orders");
-            assertEquals("nothing is offered that does not work", browse("plain.js", node, ADMIN_TOKEN));
+            assertEquals(
+                    "nothing is offered that does not work",
+                    browse("plain.js", printed(node, "console "), ADMIN_TOKEN));
         }
     }
 }

@@ -31,6 +31,7 @@ public enum Tool {
             "ruby -e 'require \"grpc\"' && command -v grpc_ruby_plugin"),
     SEAWEEDFS("SeaweedFS (conda-forge: seaweedfs)", "command -v weed"),
     KCAT("kcat (kcat)", "command -v kcat"),
+    NGINX("nginx (nginx-light)", "PATH=$PATH:/usr/sbin; command -v nginx"),
     CURL("curl (curl)", "command -v curl"),
     GRPCURL("grpcurl (conda-forge: grpcurl)", "command -v grpcurl"),
     KAFKA_JS("KafkaJS (npm ci in deploy/programs)", "command -v node && test -e deploy/programs/node_modules/kafkajs"),
