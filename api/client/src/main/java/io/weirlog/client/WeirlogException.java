@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -28,6 +29,11 @@ public class WeirlogException extends RuntimeException {
     private static final String PROXY_LIMIT = "HTTP status code 413";
 
     private static final String MESSAGE_LIMIT = "gRPC message exceeds maximum size";
+
+    /// Matches gRPC's messages for a response that was reset or cut short. A proxy does that when it loses its broker.
+    private static final Pattern CUT_SHORT =
+            Pattern.compile("RST_STREAM closed stream.*: (NO_ERROR|INTERNAL_ERROR|CANCEL)|Received unexpected EOS"
+                    + "|Encountered end-of-stream mid-frame|missing GRPC status in response");
 
     private final Problem problem;
     private @Nullable AppendOutcome outcome;
@@ -159,6 +165,10 @@ public class WeirlogException extends RuntimeException {
                     .setMessage(what + ": it does not know this call: use the port for clients, by default 7171, and a"
                             + " broker that is no older than the client")
                     .build();
+        }
+        if (CUT_SHORT.matcher(problem.getMessage()).lookingAt()) {
+            problem =
+                    problem.toBuilder().setCode(Status.Code.UNAVAILABLE.value()).build();
         }
         var message = new StringBuilder(what).append(": ").append(problem.getMessage());
         var cause = failure.getCause();

@@ -29,6 +29,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Holds the client to the table that classifies failures for all libraries.
@@ -86,6 +87,20 @@ class FailureTableTest {
         check(
                 table().getAsJsonObject("situations").getAsJsonObject(name),
                 assertThrows(StatusRuntimeException.class, () -> provoke(name)));
+    }
+
+    /// nginx and HAProxy end a call in these ways when its broker dies after the response has begun.
+    @ParameterizedTest
+    @CsvSource({
+        "INTERNAL, RST_STREAM closed stream. HTTP/2 error code: INTERNAL_ERROR",
+        "CANCELLED, RST_STREAM closed stream. HTTP/2 error code: CANCEL",
+        "INTERNAL, Received unexpected EOS on empty DATA frame from server",
+        "INTERNAL, Encountered end-of-stream mid-frame"
+    })
+    void aResponseThatIsCutShortCountsAsABrokenConnection(Status.Code code, String text) throws IOException {
+        check(
+                table().getAsJsonObject("situations").getAsJsonObject("connection-broken"),
+                code.toStatus().withDescription(text).asRuntimeException());
     }
 
     @Test
