@@ -12,9 +12,9 @@ import java.util.UUID;
 /// How a node takes part in the metadata quorum.
 ///
 /// @param directory used only by the quorum; created if missing
-/// @param voters the initial voters and their addresses, identical on each of them. Use stable host names, because a
-///     voter's address never changes. After the first start the Raft log defines the voters and overrides this list. A
-///     node that is not listed starts empty and waits to be added.
+/// @param voters the initial voters and their addresses, identical on each of them. After the first start the Raft log
+///     defines the voters, and this list only says where they are called ([VoterAddresses]). A node that is not listed
+///     starts empty and waits to be added.
 /// @param bind where to listen for the other voters; port 0 takes any free one, which only a single voter can do
 /// @param tls the TLS settings for connections between voters; empty for plain text
 public record QuorumConfig(

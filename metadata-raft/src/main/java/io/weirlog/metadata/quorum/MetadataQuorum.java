@@ -15,6 +15,7 @@ import io.weirlog.metadata.QuorumRole;
 import io.weirlog.metadata.QuorumRoleListener;
 import io.weirlog.metadata.QuorumStartException;
 import io.weirlog.metadata.Submission;
+import io.weirlog.metadata.VoterAddresses;
 import io.weirlog.metadata.VoterHistory;
 import io.weirlog.metadata.VoterRules;
 import io.weirlog.metadata.codec.SnapshotCodec;
@@ -29,6 +30,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -62,7 +64,7 @@ public final class MetadataQuorum implements AutoCloseable {
         this.folder = QuorumDirectory.open(config);
         try {
             this.node = RatisNode.start(config, folder.raftDirectory(), folder.joined(), registry, new Listener());
-            this.changes = new VoterChanges(node, executor);
+            this.changes = new VoterChanges(node, new VoterAddresses(config.voters(), !folder.joined()), executor);
         } catch (QuorumStartException | RuntimeException e) {
             closeAround();
             throw e;
@@ -95,6 +97,16 @@ public final class MetadataQuorum implements AutoCloseable {
     /// Returns the state that an earlier run left in the directory, without opening it.
     public static PreviousVoterState formerState(Path directory) throws IOException {
         return QuorumDirectory.formerState(directory);
+    }
+
+    /// Returns whether the directory proves that its member has neither voted nor stored an entry.
+    public static boolean isUnused(Path directory) throws IOException {
+        return QuorumDirectory.isUnused(directory);
+    }
+
+    /// Returns whether the directory was made for another node or cluster.
+    public static boolean belongsToAnother(Path directory, UUID clusterId, BrokerId nodeId) throws IOException {
+        return QuorumDirectory.belongsToAnother(directory, clusterId, nodeId);
     }
 
     /// Returns the id of the node that owns the directory, without opening it. Empty if no owner is recorded.
@@ -196,7 +208,7 @@ public final class MetadataQuorum implements AutoCloseable {
     /// Adds a node that is waiting to join as a voter. Completes once it has caught up and votes, or at once if it is
     /// already a voter. Call this on the active controller.
     ///
-    /// @param endpoint where the others reach it; it keeps this address for as long as it votes
+    /// @param endpoint where the others reach it, unless their configuration says otherwise ([VoterAddresses])
     public CompletableFuture<MembershipResult> addVoter(BrokerId id, Endpoint endpoint) {
         return changes.add(id, endpoint);
     }
@@ -268,6 +280,7 @@ public final class MetadataQuorum implements AutoCloseable {
     @Override
     public void close() {
         meters.close();
+        changes.close();
         node.close();
         client.close();
         closeAround();

@@ -78,6 +78,20 @@ final class QuorumDirectory implements AutoCloseable {
         };
     }
 
+    static boolean isUnused(Path directory) throws IOException {
+        var identity = identityIn(directory);
+        return formerState(directory) == PreviousVoterState.NONE
+                || (identity.isPresent()
+                        && hasSeenNoTerm(votesFile(directory, identity.get().clusterId())));
+    }
+
+    static boolean belongsToAnother(Path directory, UUID clusterId, BrokerId nodeId) throws IOException {
+        return identityIn(directory)
+                .filter(owner ->
+                        !owner.clusterId().equals(clusterId) || !owner.nodeId().equals(nodeId))
+                .isPresent();
+    }
+
     /// Term 0 proves that the node was never added: it must store its leader's term and entries before it is.
     private static boolean hasSeenNoTerm(Path votes) throws IOException {
         return new VotesFile(votes.resolveSibling("")).term().equals(OptionalLong.of(0));
@@ -88,10 +102,12 @@ final class QuorumDirectory implements AutoCloseable {
     }
 
     static Optional<BrokerId> formerVoter(Path directory) throws IOException {
+        return identityIn(directory).map(VoterIdentity::nodeId);
+    }
+
+    private static Optional<VoterIdentity> identityIn(Path directory) throws IOException {
         var file = directory.resolve("identity");
-        return Files.exists(file)
-                ? VoterIdentity.decode(Files.readAllBytes(file)).map(VoterIdentity::nodeId)
-                : Optional.empty();
+        return Files.exists(file) ? VoterIdentity.decode(Files.readAllBytes(file)) : Optional.empty();
     }
 
     Path raftDirectory() {

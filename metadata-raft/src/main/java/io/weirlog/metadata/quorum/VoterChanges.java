@@ -3,35 +3,74 @@ package io.weirlog.metadata.quorum;
 import io.weirlog.common.BrokerId;
 import io.weirlog.metadata.MembershipResult;
 import io.weirlog.metadata.MembershipResult.Reason;
+import io.weirlog.metadata.MetadataUnavailableException;
 import io.weirlog.metadata.QuorumConfig;
 import io.weirlog.metadata.QuorumDescription;
 import io.weirlog.metadata.QuorumRole;
+import io.weirlog.metadata.VoterAddresses;
 import io.weirlog.metadata.VoterRules;
 import io.weirlog.metadata.VoterRules.Result;
 import io.weirlog.metadata.image.Endpoint;
 import io.weirlog.metadata.ratis.RatisNode;
 import io.weirlog.metadata.ratis.VoteChange;
+import io.weirlog.scheduler.Scheduler;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/// Carries out the changes that [VoterRules] allow, one at a time.
-final class VoterChanges {
+/// Carries out the changes that [VoterRules] allow and the corrections of [VoterAddresses], one at a time.
+final class VoterChanges implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(VoterChanges.class);
+    private static final Duration CORRECTION_INTERVAL = Duration.ofSeconds(1);
     private static final Duration HAND_OVER_MAX = Duration.ofSeconds(5);
     private static final long LOOK_MILLIS = 50;
 
     private final RatisNode node;
+    private final VoterAddresses addresses;
     private final Executor executor;
+    private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(
+            Thread.ofVirtual().name("metadata-addresses").factory());
     private final AtomicBoolean underWay = new AtomicBoolean();
 
-    VoterChanges(RatisNode node, Executor executor) {
+    VoterChanges(RatisNode node, VoterAddresses addresses, Executor executor) {
         this.node = node;
+        this.addresses = addresses;
         this.executor = executor;
+        var _ = Scheduler.every(CORRECTION_INTERVAL, timer, "voter-addresses", this::correctAddresses);
+    }
+
+    /// A correction that fails is still due at the next check.
+    private void correctAddresses() {
+        try {
+            if (node.role() instanceof QuorumRole.Active
+                    && !addresses.due(node.describe()).isEmpty()) {
+                var _ = alone(this::correctAddresses, 0);
+            }
+        } catch (MetadataUnavailableException | IllegalStateException e) {
+            LOG.debug("no address is corrected: the quorum member has closed", e);
+        }
+    }
+
+    private CompletableFuture<MembershipResult> correctAddresses(QuorumDescription quorum) {
+        return node.setAddresses(addresses.corrected(quorum)).whenComplete((result, _) -> {
+            if (result instanceof MembershipResult.Done) {
+                addresses
+                        .due(quorum)
+                        .forEach(voter -> LOG.info(
+                                "controller {} now has the address {}, as controller.quorum says",
+                                voter.id(),
+                                voter.address()));
+            }
+        });
     }
 
     CompletableFuture<MembershipResult> add(BrokerId id, Endpoint endpoint) {
@@ -39,7 +78,7 @@ final class VoterChanges {
             case Result.Already() -> done(quorum);
             case Result.Forbidden(var reason, var message) -> refused(reason, message);
             case Result.Allowed() -> {
-                var next = new ArrayList<>(voters(quorum));
+                var next = new ArrayList<>(addresses.corrected(quorum));
                 next.add(new QuorumConfig.Voter(id, endpoint));
                 yield node.setVoters(voters(quorum), next);
             }
@@ -142,5 +181,10 @@ final class VoterChanges {
 
     private static CompletableFuture<MembershipResult> refused(Reason reason, String message) {
         return CompletableFuture.completedFuture(new MembershipResult.Refused(reason, message));
+    }
+
+    @Override
+    public void close() {
+        timer.shutdown();
     }
 }

@@ -32,10 +32,12 @@ final class EarlyElection {
 
     private final RaftServer.Division division;
     private final LeaderContact contact;
+    private final VoterRoutes routes;
     private final BooleanSupplier isFit;
 
     /// @param isFit whether this voter's disk allows it to lead
-    EarlyElection(RaftServer.Division division, LeaderContact contact, BooleanSupplier isFit) {
+    EarlyElection(RaftServer.Division division, LeaderContact contact, VoterRoutes routes, BooleanSupplier isFit) {
+        this.routes = routes;
         this.division = division;
         this.contact = contact;
         this.isFit = isFit;
@@ -49,7 +51,7 @@ final class EarlyElection {
                     RatisMembership.voters(division).stream()
                             .filter(voter -> voter.id().equals(sender))
                             .findAny()
-                            .ifPresent(leader -> probe(sender, leader.endpoint()));
+                            .ifPresent(leader -> probe(sender, routes.to(leader)));
                 }
             });
         }

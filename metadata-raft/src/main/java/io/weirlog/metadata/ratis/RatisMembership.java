@@ -78,7 +78,7 @@ final class RatisMembership {
                 .build();
     }
 
-    private static Endpoint endpoint(String address) {
+    static Endpoint endpoint(String address) {
         int colon = address.lastIndexOf(':');
         var host = address.substring(0, colon);
         boolean bracketed = host.startsWith("[") && host.endsWith("]");
@@ -92,6 +92,15 @@ final class RatisMembership {
         return division.getRaftConf().getAllPeers(RaftPeerRole.FOLLOWER).stream()
                 .map(peer -> member(peer.getId(), peer.getAddress(), Map.of()))
                 .toList();
+    }
+
+    /// Returns the voters and the nodes that this leader is adding. It does not read the log, which may be closed.
+    List<Member> members(RaftServer.Division division) {
+        var members = new HashMap<BrokerId, Member>();
+        progress(division, 0)
+                .forEach((id, follower) -> members.put(brokerId(id), member(id, follower.address(), Map.of())));
+        voters(division).forEach(voter -> members.put(voter.id(), voter));
+        return List.copyOf(members.values());
     }
 
     QuorumDescription describe(RaftServer.Division division) {
@@ -187,10 +196,30 @@ final class RatisMembership {
 
     /// Changes the voters from exactly `current` to `next`.
     CompletableFuture<MembershipResult> set(List<Voter> current, List<Voter> next) {
+        return set(current, next, 0);
+    }
+
+    /// Stores new addresses for the same voters. Ratis skips a change unless an id or a priority differs, so this
+    /// raises all priorities and lowers them again. Equal priorities have no effect, so the second step may be
+    /// interrupted.
+    CompletableFuture<MembershipResult> readdress(List<Voter> voters) {
+        return set(voters, voters, 1)
+                .thenComposeAsync(
+                        raised -> raised instanceof MembershipResult.Done
+                                ? set(voters, voters, 0)
+                                : CompletableFuture.completedFuture(raised),
+                        Thread::startVirtualThread);
+    }
+
+    private CompletableFuture<MembershipResult> set(List<Voter> current, List<Voter> next, int priority) {
         var arguments = SetConfigurationRequest.Arguments.newBuilder()
                 .setServersInCurrentConf(
                         current.stream().map(RatisMembership::peer).toList())
-                .setServersInNewConf(next.stream().map(RatisMembership::peer).toList())
+                .setServersInNewConf(next.stream()
+                        .map(voter -> RaftPeer.newBuilder(peer(voter))
+                                .setPriority(priority)
+                                .build())
+                        .toList())
                 .setMode(SetConfigurationRequest.Mode.COMPARE_AND_SET)
                 .build();
         var request = new SetConfigurationRequest(clientId, ownId, groupId, callIds.incrementAndGet(), arguments);

@@ -14,6 +14,7 @@ import io.weirlog.metadata.QuorumStartException.Reason;
 import io.weirlog.metadata.QuorumTls;
 import io.weirlog.metadata.StateDivergedException;
 import io.weirlog.metadata.Submission;
+import io.weirlog.metadata.VoterAddresses;
 import io.weirlog.metadata.codec.MalformedRecordException;
 import io.weirlog.metadata.codec.ReplyCodec;
 import io.weirlog.metadata.core.MetadataState;
@@ -68,6 +69,7 @@ public final class RatisNode implements AutoCloseable {
     private final Timer commits;
     private final RaftServer server;
     private final RatisMembership membership;
+    private final VoterRoutes routes;
     private final VoterConnections connections;
     private final VoterRequests requests;
     private final VoterWatch watch;
@@ -134,7 +136,9 @@ public final class RatisNode implements AutoCloseable {
                 .setParameters(parameters)
                 .build();
         this.membership = new RatisMembership(server, group.getGroupId(), ownId, answers);
-        this.connections = VoterConnections.watch(server, group.getGroupId());
+        this.routes = new VoterRoutes(new VoterAddresses(config.voters(), !joins));
+        routes.install(server);
+        this.connections = VoterConnections.watch(server, group.getGroupId(), membership, routes);
         this.watch = new VoterWatch(membership, config.tuning().timeouts(), contact);
     }
 
@@ -174,6 +178,7 @@ public final class RatisNode implements AutoCloseable {
         var election = new EarlyElection(
                 division,
                 contact,
+                routes,
                 () -> flushWaitMillis() < config.tuning().timeouts().flushMillis());
         requests.onBrokenStream(election::streamBroke);
     }
@@ -316,6 +321,11 @@ public final class RatisNode implements AutoCloseable {
     public CompletableFuture<MembershipResult> setVoters(
             List<QuorumConfig.Voter> current, List<QuorumConfig.Voter> next) {
         return membership.set(current, next);
+    }
+
+    /// Stores new addresses for exactly the current voters. The future never fails.
+    public CompletableFuture<MembershipResult> setAddresses(List<QuorumConfig.Voter> voters) {
+        return membership.readdress(voters);
     }
 
     /// Transfers leadership from this node to `heir`.

@@ -21,27 +21,32 @@ import org.apache.ratis.server.RaftServer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Replaces connections to voters that are silent, as [SilentVoters] says. Ratis itself waits for a connection to
-/// break.
+/// Replaces connections to voters that have another address ([VoterRoutes]) or are silent ([SilentVoters]). Ratis
+/// itself waits for a connection to break.
 final class VoterConnections implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(VoterConnections.class);
     private static final long LOOK_MILLIS = 250;
 
     private final RaftServer server;
     private final RaftGroupId groupId;
+    private final RatisMembership membership;
+    private final VoterRoutes routes;
     private final SilentVoters decision = new SilentVoters();
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(
             Thread.ofPlatform().daemon().name("metadata-connections").factory());
     /// The voters whose silence has been logged.
     private final Set<BrokerId> told = new HashSet<>();
 
-    private VoterConnections(RaftServer server, RaftGroupId groupId) {
+    private VoterConnections(RaftServer server, RaftGroupId groupId, RatisMembership membership, VoterRoutes routes) {
+        this.membership = membership;
+        this.routes = routes;
         this.server = server;
         this.groupId = groupId;
     }
 
-    static VoterConnections watch(RaftServer server, RaftGroupId groupId) {
-        var connections = new VoterConnections(server, groupId);
+    static VoterConnections watch(
+            RaftServer server, RaftGroupId groupId, RatisMembership membership, VoterRoutes routes) {
+        var connections = new VoterConnections(server, groupId, membership, routes);
         var _ = Scheduler.every(
                 Duration.ofMillis(LOOK_MILLIS), connections.timer, "voter-connections", connections::look);
         return connections;
@@ -49,7 +54,9 @@ final class VoterConnections implements AutoCloseable {
 
     private void look() {
         try {
-            var sight = sight(server.getDivision(groupId));
+            var division = server.getDivision(groupId);
+            membership.members(division).stream().filter(routes::hasMoved).forEach(member -> replace(member.id()));
+            var sight = sight(division);
             tell(sight);
             decision.step(TimeUnit.NANOSECONDS.toMillis(System.nanoTime()), sight)
                     .forEach(this::replace);

@@ -83,6 +83,11 @@ final class QuorumCluster implements AutoCloseable {
         return endpoints.computeIfAbsent(id, _ -> new Endpoint("localhost", FreePorts.next()));
     }
 
+    /// Sets the address of a member that has not started yet.
+    void place(int id, Endpoint endpoint) {
+        endpoints.put(id, endpoint);
+    }
+
     Path folder(int id) {
         return directory.resolve("node-" + id);
     }
@@ -95,13 +100,17 @@ final class QuorumCluster implements AutoCloseable {
         return new QuorumConfig(folder(id), CLUSTER, new BrokerId(id), formers, endpoint(id), tuning);
     }
 
-    /// A former member that took longer to stop than it is waited for may still hold the files or the port.
     MetadataQuorum start(int id) throws QuorumStartException {
+        return start(id, formers);
+    }
+
+    /// A former member that took longer to stop than it is waited for may still hold the files or the port.
+    MetadataQuorum start(int id, List<QuorumConfig.Voter> listed) throws QuorumStartException {
         long deadline = System.nanoTime() + WAIT_MAX.toNanos();
         while (true) {
             try {
                 var quorum = MetadataQuorum.start(
-                        config(id),
+                        new QuorumConfig(folder(id), CLUSTER, new BrokerId(id), listed, endpoint(id), tuning),
                         new CompositeMeterRegistry(),
                         other -> cuts.contains(List.of(id, other.value())),
                         () -> 0);

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import io.weirlog.common.BrokerId;
 import io.weirlog.metadata.QuorumConfigs;
+import io.weirlog.metadata.VoterAddresses;
 import io.weirlog.metadata.image.Endpoint;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -29,7 +30,8 @@ class EarlyElectionTest {
         try (var server = ElectionBackoffTest.server(config, directory)) {
             server.start();
             var division = server.getDivision(RaftGroupId.valueOf(config.clusterId()));
-            election = new EarlyElection(division, contact, () -> true);
+            var routes = new VoterRoutes(new VoterAddresses(config.voters(), true));
+            election = new EarlyElection(division, contact, routes, () -> true);
         }
 
         // A port that is bound without listening refuses connections, like that of a dead leader.

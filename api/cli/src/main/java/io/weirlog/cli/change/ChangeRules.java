@@ -62,10 +62,7 @@ final class ChangeRules {
         if (change.clusterId().filter(id -> !id.equals(cluster.clusterId())).isPresent()) {
             add(Kind.PERMANENT, "the data belong to the cluster " + cluster.clusterId() + ": set cluster.id back");
         }
-        if (!change.quorum().isEmpty()
-                && cluster.voters().stream()
-                        .noneMatch(
-                                voter -> voter.address().equals(change.quorum().get(voter.id())))) {
+        if (!change.quorum().isEmpty() && cluster.voters().stream().noneMatch(this::isListed)) {
             add(
                     Kind.PERMANENT,
                     "controller.quorum names no current voter, and voters keep their addresses: name "
@@ -73,6 +70,13 @@ final class ChangeRules {
                                     .map(voter -> voter.id() + "@" + voter.address())
                                     .toList()));
         }
+    }
+
+    /// A node that began without `controller.quorum` has the address `localhost`, and takes its name from the new list.
+    private boolean isListed(Voter voter) {
+        var listed = change.quorum().get(voter.id());
+        return listed != null
+                && (listed.equals(voter.address()) || voter.address().startsWith("localhost:"));
     }
 
     private void checkBroker(Broker broker) {

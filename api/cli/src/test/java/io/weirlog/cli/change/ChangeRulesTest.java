@@ -97,6 +97,17 @@ class ChangeRulesTest {
     }
 
     @Test
+    void aNodeThatBeganWithoutAListMayGetItsName() {
+        var alone =
+                new LiveCluster("shop", 4, true, List.of(), List.of(new Voter(0, "localhost:7173", true)), List.of());
+        for (var id : List.of(0, 1)) {
+            var list = Map.of(id, "n0:7173");
+            var change = new Change(Set.of(), Set.of(), Optional.empty(), List.of(), 4, Optional.empty(), list);
+            assertVerdict(id == 0 ? "" : "PERMANENT controller.quorum names no current voter.*", change, alone);
+        }
+    }
+
+    @Test
     void incompleteFactsAreReported() {
         var whole = cluster("012", "012", 2, "");
         assertVerdict(
