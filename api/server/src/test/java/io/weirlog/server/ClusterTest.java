@@ -160,6 +160,7 @@ class ClusterTest {
             var refused = assertThrows(
                     NodeStartException.class, () -> Node.start(impostor).close());
             assertTrue(String.valueOf(refused.getMessage()).contains("another process is in service as broker 2"));
+            assertTrue(String.valueOf(refused.getMessage()).endsWith("give this node its own node.id"));
             assertTrue(!isFenced(cluster.node(1), 2));
         }
     }

@@ -122,7 +122,7 @@ class QuorumGuardsTest {
             var start = new FutureTask<>(() -> Node.start(mistaken));
             var waiting = Thread.ofPlatform().start(start);
             Await.await(
-                    "3 waits", () -> Arrays.toString(waiting.getStackTrace()).contains("NodeMetadata.awaitReady"));
+                    "3 waits", () -> Arrays.toString(waiting.getStackTrace()).contains("ControllerJoin.awaitReady"));
             waiting.interrupt();
             assertThrows(ExecutionException.class, start::get);
 

@@ -90,7 +90,7 @@ class ReturningVotersTest {
 
         var first = new FutureTask<>(() -> Node.start(cluster.config(1)));
         var waiting = Thread.ofPlatform().start(first);
-        await("1 waits", () -> Arrays.toString(waiting.getStackTrace()).contains("NodeMetadata.awaitReady"));
+        await("1 waits", () -> Arrays.toString(waiting.getStackTrace()).contains("ControllerJoin.awaitReady"));
         cluster.start(2, 3);
         var refusal = assertThrows(ExecutionException.class, () -> first.get(30, TimeUnit.SECONDS));
         assertTrue(refusal.toString().contains("metadata went back"), refusal::toString);

@@ -4,7 +4,9 @@ import io.weirlog.common.BrokerId;
 import io.weirlog.v1.Controller;
 import io.weirlog.v1.DescribeQuorumResponse;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -19,9 +21,11 @@ import java.util.stream.Collectors;
 /// every other founder says that it has no metadata either -> forms the quorum with them
 /// ... but this node has partitions                        -> waits: a quorum must have created them
 /// there is a quorum, in which this node does not vote     -> joins
+/// ... in which a running voter has its id                 -> waits: the id is a copy
 /// ... in which it votes, and it was never in service      -> takes its place: the others began without it
 /// ... in which it votes, and it was in service            -> waits to be removed: its log and its votes are lost
 /// ... and it was missed for the configured delay, if any  -> has itself removed
+/// there are quorums without a common voter                -> waits: only an operator knows which one to join
 /// a founder does not answer                               -> waits: that founder may know of a quorum
 /// ```
 public final class BootstrapDecision {
@@ -91,12 +95,37 @@ public final class BootstrapDecision {
                             + " controller (to start over, move the partitions away)"))
                     .orElseGet(Result.Forms::new);
         }
+        var separate = separate(quorum);
+        if (!separate.isEmpty()) {
+            return new Result.Waits("the controllers " + names(separate) + " belong to separate clusters: stop the"
+                    + " nodes of those that you give up, and this node joins the remaining one");
+        }
         return quorum.stream()
                 .filter(answer -> knowsAll(answer, answers.keySet()))
                 .findFirst()
                 .map(answer -> judge(answer, nowMillis))
                 .orElseGet(() -> new Result.Waits(
                         "waiting for a majority of the controllers, to learn whether this one" + " has run before"));
+    }
+
+    /// Returns the active controllers that share no voter with another active one.
+    private static Set<BrokerId> separate(List<DescribeQuorumResponse> answers) {
+        var active = answers.stream()
+                .filter(answer -> answer.hasActiveNodeId() && answer.getActiveNodeId() == answer.getNodeId())
+                .toList();
+        return active.stream()
+                .filter(one -> active.stream()
+                        .anyMatch(other -> other.getNodeId() != one.getNodeId()
+                                && Collections.disjoint(voters(one), voters(other))))
+                .map(one -> new BrokerId(one.getNodeId()))
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    private static List<Integer> voters(DescribeQuorumResponse answer) {
+        return answer.getControllersList().stream()
+                .filter(controller -> !controller.getJoining())
+                .map(Controller::getNodeId)
+                .toList();
     }
 
     private static boolean hasQuorum(DescribeQuorumResponse answer) {
@@ -123,6 +152,10 @@ public final class BootstrapDecision {
                 .findFirst();
         if (own.isEmpty()) {
             return new Result.Joins();
+        }
+        if (own.get().getInSync() || answer.getActiveNodeId() == self.value()) {
+            return new Result.Waits("another node runs as controller %s, at %s: give this node its own node.id"
+                    .formatted(self, own.get().getAddress()));
         }
         if (own.get().hasRegistered() && !own.get().getRegistered()) {
             return new Result.Forms();

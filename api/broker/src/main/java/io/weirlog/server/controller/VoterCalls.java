@@ -1,7 +1,9 @@
 package io.weirlog.server.controller;
 
+import io.grpc.BindableService;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
+import io.grpc.stub.StreamObserver;
 import io.weirlog.common.BrokerId;
 import io.weirlog.internal.v1.DescribeVoterRequest;
 import io.weirlog.internal.v1.DescribeVoterResponse;
@@ -43,6 +45,18 @@ public record VoterCalls(NodeIdentity identity, NodeConnections connections) {
                     return confirmed.thenApply(isConfirmed -> encoded(history(own, isConfirmed)));
                 })
                 .build();
+    }
+
+    /// Returns the service of a controller that has no history yet. It only refuses calls for another node or cluster.
+    public BindableService withoutMetadata() {
+        return new VoterServiceGrpc.VoterServiceImplBase() {
+            @Override
+            public void describeVoter(DescribeVoterRequest request, StreamObserver<DescribeVoterResponse> response) {
+                response.onError(identity.check(request.getCaller())
+                        .map(Problems::toStatus)
+                        .orElseGet(Status.UNIMPLEMENTED::asRuntimeException));
+            }
+        };
     }
 
     private static VoterHistory history(MetadataQuorum own, boolean confirmed) {

@@ -9,6 +9,7 @@ import io.weirlog.server.controller.BootstrapDecision.Result;
 import io.weirlog.v1.Controller;
 import io.weirlog.v1.DescribeQuorumResponse;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -110,6 +111,30 @@ class BootstrapDecisionTest {
                 .addControllers(
                         Controller.newBuilder().setNodeId(3).setRegistered(true).setInSync(thirdIsInSync));
         return Map.of(ONE, answer.build());
+    }
+
+    /// The advice for a lost disk would remove the running controller, or form a second quorum beside it.
+    @Test
+    void aCopiedIdIsNotMistakenForALostDisk() {
+        var justAdded = quorum(ONE, ONE, Map.of(ONE, true)).toBuilder()
+                .addControllers(Controller.newBuilder()
+                        .setNodeId(3)
+                        .setRegistered(false)
+                        .setInSync(true));
+        var followsIt = quorum(ONE, THREE, Map.of(ONE, true, THREE, true));
+        for (var answers : List.of(active(true), Map.of(ONE, justAdded.build()), Map.of(ONE, followsIt))) {
+            var waits = assertInstanceOf(Result.Waits.class, start.judge(answers, 0));
+            assertTrue(waits.why().startsWith("another node runs as controller 3"), waits::why);
+        }
+    }
+
+    @Test
+    void noneOfSeveralClustersIsJoinedByChance() {
+        var first = quorum(ONE, ONE, Map.of(ONE, true));
+        var second = quorum(TWO, TWO, Map.of(TWO, true));
+        var waits = assertInstanceOf(Result.Waits.class, start.judge(Map.of(ONE, first, TWO, second), 0));
+        assertTrue(waits.why().contains("1, 2 belong to separate clusters"), waits::why);
+        assertEquals(new Result.Joins(), start.judge(Map.of(TWO, second), 0));
     }
 
     @Test

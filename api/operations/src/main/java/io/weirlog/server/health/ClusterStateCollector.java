@@ -27,6 +27,7 @@ import java.util.function.Supplier;
 public record ClusterStateCollector(
         TopicLookup topics,
         Controllers controllers,
+        SeparateClusters separate,
         Supplier<CompletableFuture<Optional<Voters>>> voters,
         BrokerReports reports,
         NodeReports nodes,

@@ -83,8 +83,11 @@ record BrokerRegistration(
                         logged = message;
                     }
                 }
-                case MetadataReply.Rejected(var _, var message) ->
-                    throw new NodeStartException("the cluster refuses this broker: " + message);
+                case MetadataReply.Rejected(var reason, var message) ->
+                    throw new NodeStartException("the cluster refuses this broker: " + message
+                            + (reason == RejectReason.BROKER_IN_SERVICE
+                                    ? ". Stop that process, or give this node its own node.id"
+                                    : ""));
                 case MetadataReply other -> throw new IllegalStateException("an answer to a registration: " + other);
             }
             if (stopping.await(RETRY_MILLIS, TimeUnit.MILLISECONDS)) {

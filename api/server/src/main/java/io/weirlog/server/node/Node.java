@@ -13,7 +13,6 @@ import io.weirlog.server.config.AdvertisedHosts;
 import io.weirlog.server.config.LiveConfig;
 import io.weirlog.server.config.NodeConfig;
 import io.weirlog.server.config.Role;
-import io.weirlog.server.controller.Controllers;
 import io.weirlog.server.grpc.auth.AccessControl;
 import io.weirlog.server.http.Readiness;
 import io.weirlog.server.listener.ClientPort;
@@ -203,10 +202,8 @@ public final class Node implements AutoCloseable {
     private void joinMetadata() throws NodeStartException {
         var raftPort = metadata.raftPort();
         if (raftPort.isPresent()) {
-            var raft = new Endpoint(internalName(), raftPort.getAsInt());
-            metadata.awaitReady(raft);
-            metadata.register(
-                    Map.of(Controllers.INTERNAL_LISTENER, new Endpoint(internalName(), internal.port()), "raft", raft));
+            metadata.join(
+                    new Endpoint(internalName(), internal.port()), new Endpoint(internalName(), raftPort.getAsInt()));
         }
     }
 

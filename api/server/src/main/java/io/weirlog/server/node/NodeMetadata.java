@@ -7,20 +7,15 @@ import io.weirlog.metadata.LocalFeed;
 import io.weirlog.metadata.MetadataClient;
 import io.weirlog.metadata.MetadataFeed;
 import io.weirlog.metadata.MetadataImage;
-import io.weirlog.metadata.MetadataUnavailableException;
 import io.weirlog.metadata.QuorumRole;
 import io.weirlog.metadata.Submitter;
-import io.weirlog.metadata.command.MetadataCommand;
-import io.weirlog.metadata.command.MetadataReply;
 import io.weirlog.metadata.controller.BrokerLiveness;
 import io.weirlog.metadata.image.Endpoint;
-import io.weirlog.metadata.image.FeatureRange;
 import io.weirlog.metadata.quorum.MetadataQuorum;
 import io.weirlog.metadata.quorum.ProposingClient;
 import io.weirlog.replication.execution.ReplicationClock;
 import io.weirlog.server.ClusterClock;
 import io.weirlog.server.NodeStartException;
-import io.weirlog.server.Uuids;
 import io.weirlog.server.balance.BalanceCalls;
 import io.weirlog.server.balance.Rebalancer;
 import io.weirlog.server.config.LiveConfig;
@@ -66,7 +61,6 @@ import java.util.OptionalInt;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -78,9 +72,6 @@ import org.slf4j.LoggerFactory;
 /// Gives a node access to the metadata, either as a voter of the quorum or through the voters.
 final class NodeMetadata implements BrokerMetadata, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(NodeMetadata.class);
-    private static final Duration READY_MAX = Duration.ofSeconds(60);
-    private static final Duration READY_REPORT_INTERVAL = Duration.ofSeconds(10);
-    private static final Duration ADDITION_INTERVAL = Duration.ofSeconds(2);
     private static final Duration DISPENSABLE_LOOK_INTERVAL = Duration.ofMillis(200);
     private static final Duration HAND_OVER_MAX = Duration.ofSeconds(2);
     static final Duration PROPOSAL_MAX = Duration.ofSeconds(10);
@@ -215,13 +206,6 @@ final class NodeMetadata implements BrokerMetadata, AutoCloseable {
         resources.opened(new HistoryWatch(own, controllers, calls, findings));
     }
 
-    private void checkNotFailed() throws NodeStartException {
-        if (failure().isDone()) {
-            var cause = failure().join();
-            throw new NodeStartException("the metadata quorum's member has failed: " + cause.getMessage(), cause);
-        }
-    }
-
     static boolean hearsFromActive(QuorumRole role) {
         return role instanceof QuorumRole.Active || role instanceof QuorumRole.Following;
     }
@@ -268,89 +252,16 @@ final class NodeMetadata implements BrokerMetadata, AutoCloseable {
         return List.copyOf(services);
     }
 
-    /// Waits until an active controller is known. In a quorum of several voters, the wait has no time limit.
+    /// Waits until this node, which must be a controller, knows an active one and has registered.
     ///
-    /// @param raft where the other controllers reach this one
-    void awaitReady(Endpoint raft) throws NodeStartException {
-        if (quorum.isEmpty()) {
-            return;
-        }
-        boolean alone = !config.joinsOthers();
-        boolean listed = config.cluster().controller(config.nodeId()).isPresent();
-        while (true) {
-            checkNotRemoved(quorum.get());
-            boolean joins = quorum.get().role() instanceof QuorumRole.NotVoter;
-            try {
-                if (listed && joins) {
-                    new VoterAutoJoin(config, connections).attempt();
-                    quorum.get().awaitReady(ADDITION_INTERVAL);
-                } else {
-                    quorum.get().awaitReady(alone ? READY_MAX : READY_REPORT_INTERVAL);
-                }
-                return;
-            } catch (MetadataUnavailableException e) {
-                checkNotFailed();
-                if (alone || Thread.currentThread().isInterrupted()) {
-                    throw new NodeStartException("the metadata quorum did not become ready: " + e.getMessage(), e);
-                }
-                if (joins && listed) {
-                    LOG.info("joins the controllers, and tries again");
-                } else if (joins) {
-                    LOG.warn(
-                            "this node has the role controller, but is not in controller.quorum. To add only a broker,"
-                                    + " set 'roles: broker' and restart it. Until then it serves nothing and is"
-                                    + " waiting to be added to the controllers: weirlog controller add {} --address {}",
-                            config.nodeId(),
-                            raft);
-                } else {
-                    LOG.warn(
-                            "waiting for a majority of the controllers {}",
-                            config.cluster().controllers());
-                }
-            }
-        }
-    }
-
-    /// Fails if the member learned of its removal while requesting votes. It has then stopped, and cannot rejoin with
-    /// its current metadata.
-    private void checkNotRemoved(MetadataQuorum member) throws NodeStartException {
-        if (member.removed().isDone()) {
-            throw new NodeStartException("this node was removed from the controllers while it was down: move "
-                    + config.dataDir().resolve("metadata")
-                    + " away, and start it again. It becomes a controller again if its roles and controller.quorum say"
-                    + " so");
-        }
-    }
-
-    /// Registers this controller even if the local metadata already list it. A controller that rejoins replays the
-    /// log from before its removal, so that entry may be stale.
-    ///
-    /// @param endpoints the controller's addresses for other nodes
-    void register(Map<String, Endpoint> endpoints) throws NodeStartException {
-        while (true) {
-            var command = new MetadataCommand.RegisterController(
-                    Uuids.newRequestId(), config.nodeId(), incarnation, endpoints, FeatureRange.SUPPORTED);
-            try {
-                switch (client.propose(command).join()) {
-                    case MetadataReply.Done _ -> {
-                        new InitialFeatureLevel(config, feed, client).agree(startsEmpty);
-                        // A new cluster has the setting before its first topic.
-                        defaults.ifPresent(DefaultsProposer::check);
-                        return;
-                    }
-                    case MetadataReply.Rejected(var _, var message) ->
-                        throw new NodeStartException("the cluster refuses this controller: " + message);
-                    case MetadataReply other ->
-                        throw new IllegalStateException("an answer to a registration: " + other);
-                }
-            } catch (CompletionException e) {
-                if (!(e.getCause() instanceof MetadataUnavailableException unavailable) || !config.joinsOthers()) {
-                    throw new NodeStartException("the controller could not register: " + e.getCause(), e);
-                }
-                checkNotFailed();
-                LOG.warn("waiting to register as a controller: {}", unavailable.getMessage());
-            }
-        }
+    /// @param internal where other nodes reach this one
+    void join(Endpoint internal, Endpoint raft) throws NodeStartException {
+        var join = new ControllerJoin(config, quorum.orElseThrow(), connections, client);
+        join.awaitReady(raft);
+        join.register(incarnation, Map.of(Controllers.INTERNAL_LISTENER, internal, "raft", raft));
+        new InitialFeatureLevel(config, feed, client).agree(startsEmpty);
+        // A new cluster has the setting before its first topic.
+        defaults.ifPresent(DefaultsProposer::check);
     }
 
     private boolean isRegisteredIn(MetadataImage image) {

@@ -1,26 +1,21 @@
 package io.weirlog.server.node;
 
-import com.google.common.util.concurrent.ListenableFuture;
 import io.grpc.stub.StreamObserver;
 import io.weirlog.common.BrokerId;
 import io.weirlog.metadata.image.Endpoint;
 import io.weirlog.server.NodeStartException;
 import io.weirlog.server.config.NodeConfig;
 import io.weirlog.server.controller.BootstrapDecision;
+import io.weirlog.server.controller.VoterCalls;
 import io.weirlog.server.memory.MemoryPlan;
-import io.weirlog.server.peer.NodeConnections;
 import io.weirlog.server.tls.NodeTls;
 import io.weirlog.v1.DescribeQuorumRequest;
 import io.weirlog.v1.DescribeQuorumResponse;
 import io.weirlog.v1.QuorumServiceGrpc;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.TreeMap;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -31,7 +26,6 @@ import org.slf4j.LoggerFactory;
 /// ([BootstrapDecision]). Meanwhile it answers them that it has none.
 final class QuorumBootstrap {
     private static final Logger LOG = LoggerFactory.getLogger(QuorumBootstrap.class);
-    private static final Duration ANSWER_MAX = Duration.ofSeconds(1);
     private static final Duration PAUSE = Duration.ofMillis(100);
     private static final Duration REPORT_INTERVAL = Duration.ofSeconds(10);
 
@@ -49,7 +43,7 @@ final class QuorumBootstrap {
     ///
     /// @param leave asks the quorum to remove this node's lost vote, and returns whether it has done so
     /// @return whether this node forms the quorum with the others; it joins them otherwise
-    boolean awaitForms(NodeConnections connections, BooleanSupplier leave) throws NodeStartException {
+    boolean awaitForms(VoterCalls calls, BooleanSupplier leave) throws NodeStartException {
         var others = new TreeMap<BrokerId, Endpoint>();
         config.cluster()
                 .controllers()
@@ -60,11 +54,12 @@ final class QuorumBootstrap {
                 QuorumIdentityCheck.anyPartition(config).map(Path::toString),
                 config.cluster().liveness().replaceDelay());
         others.remove(config.nodeId());
-        try (var _ =
-                Node.listen(config, new MemoryPlan(config), tls, List.of(new NothingYet(config.nodeId())), executor)) {
+        var founders = new FounderCalls(calls, others);
+        var services = List.of(new NothingYet(config.nodeId()), calls.withoutMetadata());
+        try (var _ = Node.listen(config, new MemoryPlan(config), tls, services, executor)) {
             long reportedNanos = System.nanoTime();
             while (true) {
-                var answers = ask(others, connections);
+                var answers = founders.ask();
                 switch (decision.judge(answers, TimeUnit.NANOSECONDS.toMillis(System.nanoTime()))) {
                     case BootstrapDecision.Result.Forms() -> {
                         return true;
@@ -88,7 +83,7 @@ final class QuorumBootstrap {
                     case BootstrapDecision.Result.Waits(var why) -> {
                         if (System.nanoTime() - reportedNanos >= REPORT_INTERVAL.toNanos()) {
                             reportedNanos = System.nanoTime();
-                            LOG.warn("{}", why);
+                            LOG.warn("{}{}", why, founders.troubles());
                         }
                     }
                 }
@@ -98,33 +93,6 @@ final class QuorumBootstrap {
             Thread.currentThread().interrupt();
             throw new NodeStartException("interrupted while waiting for the other controllers", e);
         }
-    }
-
-    private static Map<BrokerId, DescribeQuorumResponse> ask(
-            Map<BrokerId, Endpoint> others, NodeConnections connections) throws InterruptedException {
-        var calls = new HashMap<BrokerId, ListenableFuture<DescribeQuorumResponse>>();
-        others.forEach((id, address) -> {
-            connections.retryNow(address);
-            calls.put(
-                    id,
-                    QuorumServiceGrpc.newFutureStub(connections.channel(address))
-                            .withDeadlineAfter(ANSWER_MAX.toMillis(), TimeUnit.MILLISECONDS)
-                            .describeQuorum(DescribeQuorumRequest.getDefaultInstance()));
-        });
-        var answers = new HashMap<BrokerId, DescribeQuorumResponse>();
-        for (var call : calls.entrySet()) {
-            try {
-                var answer = call.getValue().get();
-                if (answer.getNodeId() == call.getKey().value()) {
-                    answers.put(call.getKey(), answer);
-                } else {
-                    connections.connectAnew(Objects.requireNonNull(others.get(call.getKey())));
-                }
-            } catch (ExecutionException e) {
-                LOG.debug("controller {} does not answer", call.getKey(), e);
-            }
-        }
-        return answers;
     }
 
     /// The quorum service of a node that has no metadata yet. It reports only the node id.

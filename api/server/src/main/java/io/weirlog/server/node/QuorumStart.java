@@ -35,6 +35,7 @@ record QuorumStart(NodeConfig config, NodeIdentity identity, NodeTls tls, Path d
     /// @param meters the registry for metadata metrics
     /// @param findings gets the answers of the other voters, by which the member refuses messages
     Optional<MetadataQuorum> start(MeterRegistry meters, VoterFindings findings) throws NodeStartException {
+        putAsideUnusedOfAnother();
         if (formerState() == PreviousVoterState.VOTER) {
             cutUnfinishedWrite();
             compareHistories(findings);
@@ -69,6 +70,18 @@ record QuorumStart(NodeConfig config, NodeIdentity identity, NodeTls tls, Path d
         }
     }
 
+    private void putAsideUnusedOfAnother() throws NodeStartException {
+        try {
+            var clusterId = QuorumConfig.idOfCluster(identity.clusterId());
+            if (MetadataQuorum.belongsToAnother(directory, clusterId, config.nodeId())
+                    && MetadataQuorum.isUnused(directory)) {
+                LOG.info("the unused metadata directory of another node.id or cluster.id was moved to {}", putAside());
+            }
+        } catch (IOException e) {
+            throw new NodeStartException("cannot read the metadata directory " + directory + ": " + e, e);
+        }
+    }
+
     private void cutUnfinishedWrite() throws NodeStartException {
         try {
             if (MetadataQuorum.formerVoter(directory).equals(Optional.of(config.nodeId()))
@@ -89,7 +102,7 @@ record QuorumStart(NodeConfig config, NodeIdentity identity, NodeTls tls, Path d
     private boolean awaitForms() throws NodeStartException {
         try (var connections = new NodeConnections(tls, executor)) {
             var voter = new ReturningVoter(new VoterCalls(identity, connections), directory, others());
-            return new QuorumBootstrap(config, tls, executor).awaitForms(connections, voter::tryToLeave);
+            return new QuorumBootstrap(config, tls, executor).awaitForms(voter.calls(), voter::tryToLeave);
         }
     }
 

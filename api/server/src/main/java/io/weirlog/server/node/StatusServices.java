@@ -19,6 +19,7 @@ import io.weirlog.server.grpc.group.GroupServices;
 import io.weirlog.server.grpc.queue.QueueApi;
 import io.weirlog.server.health.ClusterStateCollector;
 import io.weirlog.server.health.FlappingReplicas;
+import io.weirlog.server.health.SeparateClusters;
 import io.weirlog.server.memory.Pool;
 import io.weirlog.server.metrics.TopicRates;
 import io.weirlog.server.network.ClientConnections;
@@ -96,6 +97,7 @@ final class StatusServices implements BrokerPart {
         var collector = new ClusterStateCollector(
                 broker.topics,
                 metadata.controllers(),
+                new SeparateClusters(metadata.controllers(), metadata.connections()),
                 quorum::voters,
                 reports,
                 nodes,

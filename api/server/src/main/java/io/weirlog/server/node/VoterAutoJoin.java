@@ -17,7 +17,9 @@ record VoterAutoJoin(NodeConfig config, NodeConnections connections) {
     private static final long ANSWER_SECONDS_MAX = 30;
 
     /// Asks the other controllers in turn until one adds this node. The caller retries until the node is a voter.
-    void attempt() {
+    ///
+    /// @return whether the quorum now has a voter with this node's id and address
+    boolean attempt() {
         var own = config.cluster().controller(config.nodeId()).orElseThrow();
         var request = AddControllerRequest.newBuilder()
                 .setNodeId(config.nodeId().value())
@@ -34,7 +36,7 @@ record VoterAutoJoin(NodeConfig config, NodeConnections connections) {
                         .withDeadlineAfter(ANSWER_SECONDS_MAX, TimeUnit.SECONDS)
                         .addController(request);
                 LOG.info("this node was added to the controllers: {}", added.getVoterNodeIdsList());
-                return;
+                return true;
             } catch (StatusRuntimeException e) {
                 LOG.info(
                         "controller {} does not add this one: {}",
@@ -42,5 +44,6 @@ record VoterAutoJoin(NodeConfig config, NodeConnections connections) {
                         Problems.fromThrowable(e).getMessage());
             }
         }
+        return false;
     }
 }

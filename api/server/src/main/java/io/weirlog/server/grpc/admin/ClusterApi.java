@@ -234,8 +234,11 @@ public final class ClusterApi {
                                 .addAllNotices(ExpiryNotices.of(snapshot, rights::seesTopic))
                                 .addAllNotices(rights.seesSettings() ? SetupChecks.notices(snapshot) : List.of())
                                 .addAllProductionChecks(
-                                        request.getProduction() ? productionChecks(snapshot, rights) : List.of())
-                                .build());
+                                        request.getProduction() ? productionChecks(snapshot, rights) : List.of()))
+                .thenCombine(collector.separate().find(topics.image()), (answer, separate) -> {
+                    separate.ifPresent(problem -> answer.addProblems(0, problem));
+                    return answer.build();
+                });
     }
 
     private static List<ProductionCheck> productionChecks(Snapshot snapshot, CallRights rights) {

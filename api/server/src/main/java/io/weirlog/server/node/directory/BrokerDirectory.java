@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Properties;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// One data directory of a broker. It is locked while the node runs, and belongs to one node of one cluster for good.
@@ -71,6 +72,17 @@ public final class BrokerDirectory implements AutoCloseable {
         return isIdentified(root)
                 ? DirectoryFiles.properties(root.resolve(PROPERTIES)).getProperty("directory.id", "")
                 : "";
+    }
+
+    /// @param owner the `cluster.id` and `node.id` of a node
+    static boolean hasOtherOwner(Path root, Properties owner) throws IOException {
+        var found = isIdentified(root) ? DirectoryFiles.properties(root.resolve(PROPERTIES)) : owner;
+        return Stream.of("cluster.id", "node.id")
+                .anyMatch(key -> !found.getProperty(key, "").equals(owner.getProperty(key)));
+    }
+
+    static void forgetOwner(Path root) throws IOException {
+        DirectoryFiles.delete(root.resolve(PROPERTIES));
     }
 
     private static UUID identify(Path root, NodeIdentity owner) throws IOException, NodeStartException {

@@ -5,6 +5,7 @@ import io.weirlog.log.storage.SmallFiles;
 import io.weirlog.log.storage.Storage;
 import java.io.IOException;
 import java.io.StringReader;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Properties;
@@ -17,6 +18,13 @@ final class DirectoryFiles {
 
     static void write(Path file, String text) throws IOException {
         SmallFiles.replace(STORAGE, file.toAbsolutePath(), text);
+    }
+
+    /// Deletes a file and its copy, if they exist.
+    static void delete(Path file) throws IOException {
+        Files.deleteIfExists(SmallFiles.temporary(file));
+        Files.deleteIfExists(file);
+        STORAGE.syncDirectory(SmallFiles.directoryOf(file.toAbsolutePath()));
     }
 
     /// Returns no lines if there is no file.

@@ -65,6 +65,14 @@ public final class KnownDirectories {
         return entries.isEmpty();
     }
 
+    List<Path> roots() {
+        return entries.stream().map(Known::root).toList();
+    }
+
+    void delete() throws IOException {
+        DirectoryFiles.delete(file);
+    }
+
     /// Adds directories of which only the ids are known.
     void recall(Collection<UUID> ids) {
         ids.stream()

@@ -9,8 +9,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.UUID;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/// A node's directory. It is locked while the node runs, and belongs to one node of one cluster for good.
+/// A node's directory. It is locked while the node runs, and belongs to one node of one cluster for good once
+/// that has stored a partition or voted ([UnusedDirectories]).
 ///
 /// ```
 /// node.properties   cluster.id, node.id, format.version
@@ -22,6 +25,7 @@ import java.util.UUID;
 /// ```
 /// It also holds the partitions ([BrokerDirectory]), unless `data.dirs` names other places.
 public final class NodeDirectory implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(NodeDirectory.class);
     private static final String FORMAT_VERSION = "1";
     private static final String PROPERTIES = "node.properties";
 
@@ -97,16 +101,28 @@ public final class NodeDirectory implements AutoCloseable {
                     + "', this program knows " + FORMAT_VERSION + ": use the program version that wrote it");
         }
         var ownerId = properties.getProperty("node.id", "");
-        if (!ownerId.equals(nodeId.toString())) {
-            throw new NodeStartException("data directory " + root + " belongs to node " + ownerId + ", this is node "
-                    + nodeId + ": set node.id to " + ownerId + ", or give another with --data-dir");
-        }
         var clusterId = properties.getProperty("cluster.id", "");
-        if (wantedClusterId.isPresent() && !wantedClusterId.get().equals(clusterId)) {
-            throw new NodeStartException("data directory " + root + " belongs to cluster " + clusterId + ", not to "
-                    + wantedClusterId.get() + ": correct cluster.id, or give another with --data-dir");
+        var wanted = wantedClusterId.orElse(clusterId);
+        boolean isOwner = ownerId.equals(nodeId.toString());
+        if (isOwner && wanted.equals(clusterId)) {
+            return clusterId;
         }
-        return clusterId;
+        if (UnusedDirectories.areAll(root, properties)) {
+            UnusedDirectories.release(root);
+            write(root, nodeId, wanted);
+            LOG.info(
+                    "data directory {} was made for node {} of cluster {}, which stored nothing: this node takes it",
+                    root,
+                    ownerId,
+                    clusterId);
+            return wanted;
+        }
+        var conflict = isOwner
+                ? "cluster " + clusterId + ", not to " + wanted + ": correct cluster.id"
+                : "node " + ownerId + ", this is node " + nodeId + ": set node.id to " + ownerId;
+        throw new NodeStartException("data directory " + root + " belongs to " + conflict
+                + ", or give another with --data-dir. If its first start was a mistake, keep its data aside and begin"
+                + " anew: weirlog disk set-aside " + root);
     }
 
     private static void write(Path root, BrokerId nodeId, String clusterId) throws IOException {

@@ -1,0 +1,87 @@
+package io.weirlog.server.node.directory;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.weirlog.common.BrokerId;
+import io.weirlog.server.NodeStartException;
+import io.weirlog.server.peer.NodeIdentity;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// The directories of node 2 of the cluster `shop` are opened with other ids.
+class UnusedDirectoriesTest {
+    private final Path folder;
+    private final List<UUID> ids;
+
+    UnusedDirectoriesTest(@TempDir Path folder) throws NodeStartException {
+        this.folder = folder;
+        ids = open(2, "shop");
+    }
+
+    @Test
+    void emptyDirectoriesTakeOtherIds() throws Exception {
+        var marker = Files.createFile(folder.resolve("disk/partitions/generation.7"));
+        var own = Files.createFile(folder.resolve("home/weirlog.yaml"));
+
+        assertNotEquals(ids, open(3, "shop"));
+        assertEquals(open(3, "bank"), open(3, "bank"));
+        assertFalse(Files.exists(marker));
+        assertTrue(Files.exists(own));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"home/partitions/orders-0", "disk/partitions/trash", "home/metadata/raft"})
+    void anyDataBindsAllOfThem(String data) throws Exception {
+        Files.createDirectory(folder.resolve(data));
+
+        assertBound();
+        assertEquals(ids, open(2, "shop"));
+    }
+
+    @Test
+    void aDiskThatIsNotMountedMayHaveData() throws Exception {
+        var away = Files.move(folder.resolve("disk"), folder.resolve("away"));
+        Files.createDirectory(folder.resolve("disk"));
+
+        assertBound();
+        Files.delete(folder.resolve("disk"));
+        Files.move(away, folder.resolve("disk"));
+        assertEquals(ids, open(2, "shop"));
+    }
+
+    @Test
+    void theDiskOfAnotherNodeIsNotTaken() throws IOException {
+        var file = folder.resolve("disk/data.properties");
+        DirectoryFiles.write(file, Files.readString(file).replace("node.id=2", "node.id=5"));
+
+        assertBound();
+    }
+
+    private void assertBound() {
+        var node = assertThrows(NodeStartException.class, () -> open(3, "shop"));
+        assertTrue(node.toString().contains("belongs to node 2, this is node 3"), node::toString);
+        var cluster = assertThrows(NodeStartException.class, () -> open(2, "bank"));
+        assertTrue(cluster.toString().contains("belongs to cluster shop, not to bank"), cluster::toString);
+    }
+
+    private List<UUID> open(int node, String cluster) throws NodeStartException {
+        var home = folder.resolve("home");
+        var owner = new NodeIdentity(cluster, new BrokerId(node));
+        try (var _ = NodeDirectory.open(home, owner.nodeId(), Optional.of(cluster), false);
+                var directories = BrokerDirectories.open(List.of(home, folder.resolve("disk")), home, owner)) {
+            return directories.ids();
+        }
+    }
+}
