@@ -36,9 +36,9 @@ class ReleasedUsageTest {
             "weirlog produce -H: 1 values, repeatable, default {}",
             "as for --header");
 
-    /// Commands whose argument USER has become optional: a role, or the user who has logged in, can take its place.
-    private static final List<String> OPTIONAL_USER =
-            List.of("acl add", "acl explain", "acl remove", "explain user", "token create", "user password");
+    /// Commands whose argument has become optional: a role, the user who has logged in, or `--all` can take its place.
+    private static final List<String> OPTIONAL_ARGUMENT = List.of(
+            "acl add", "acl explain", "acl remove", "explain user", "token create", "topic alter", "user password");
 
     private final String version;
 
@@ -51,7 +51,7 @@ class ReleasedUsageTest {
         var missing = new TreeSet<>(released("usage.txt"));
         var present = Usage.lines();
         missing.removeAll(present);
-        for (var command : OPTIONAL_USER) {
+        for (var command : OPTIONAL_ARGUMENT) {
             var argument = "weirlog " + command + " argument 0: ";
             if (present.stream().anyMatch(line -> line.startsWith(argument + "0..1 values"))) {
                 missing.remove(argument + "1 values, default ");

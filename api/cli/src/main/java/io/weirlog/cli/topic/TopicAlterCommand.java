@@ -8,8 +8,11 @@ import io.weirlog.cli.support.Json;
 import io.weirlog.cli.support.Quantities;
 import io.weirlog.client.Admin;
 import io.weirlog.client.DeletionEstimate;
+import io.weirlog.client.ReplicaMove;
 import io.weirlog.client.TopicDescription;
+import io.weirlog.client.WeirlogClient;
 import io.weirlog.client.WeirlogException;
+import io.weirlog.metadata.access.ReservedTopics;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -36,8 +39,11 @@ final class TopicAlterCommand extends ClientCommand {
     private static final Set<Status.Code> REFUSALS =
             Set.of(Status.Code.NOT_FOUND, Status.Code.INVALID_ARGUMENT, Status.Code.FAILED_PRECONDITION);
 
-    @Parameters(paramLabel = "NAME", description = "The name of the topic.")
+    @Parameters(paramLabel = "NAME", arity = "0..1", description = "The name of the topic.")
     private String name = "";
+
+    @Option(names = "--all", description = "With -r, instead of NAME: add replicas to every topic that has fewer.")
+    private boolean all;
 
     @Option(
             names = {"-c", "--config"},
@@ -68,10 +74,19 @@ final class TopicAlterCommand extends ClientCommand {
 
     @Override
     public Integer call() throws CommandFailed {
+        if (all && (!name.isEmpty() || replicas.isEmpty())) {
+            throw usageError("--all needs -r, and takes no NAME");
+        }
+        if (!all && name.isEmpty()) {
+            throw usageError("Missing required parameter: 'NAME'");
+        }
         boolean configure = !configs.isEmpty() || !deleted.isEmpty();
         if (replicas.isPresent()) {
             if (configure || partitions.isPresent()) {
                 throw new CommandFailed("-r moves data, and cannot be combined with other changes");
+            }
+            if (all && replicas.get() < 1) {
+                throw usageError("-r must be at least 1, not " + replicas.get());
             }
             return resize(replicas.get());
         }
@@ -163,11 +178,20 @@ final class TopicAlterCommand extends ClientCommand {
     private int resize(int factor) throws CommandFailed {
         try (var client = bootstrap.client()) {
             var moves = new Reassigner(streams(), output, client, options);
-            var plan = client.reassignments().planReplicationFactor(name, factor);
+            var plan = all ? planGrowth(client, factor) : client.reassignments().planReplicationFactor(name, factor);
             // An earlier call may already have started all the reassignments.
             return plan.isEmpty() && options.waits() && !options.dryRun()
-                    ? moves.attach(partition -> partition.topic().equals(name))
+                    ? moves.attach(partition -> all || partition.topic().equals(name))
                     : moves.run(plan);
         }
+    }
+
+    /// Leaves the internal topics to the active controller, whose own moves would collide with the plan.
+    private static List<ReplicaMove> planGrowth(WeirlogClient client, int factor) {
+        return client.admin().listTopics().stream()
+                .filter(topic -> topic.replicationFactor() <= factor && !ReservedTopics.contains(topic.name()))
+                .flatMap(topic -> client.reassignments().planReplicationFactor(topic.name(), factor).stream())
+                .filter(move -> move.target().size() > move.current().size())
+                .toList();
     }
 }
