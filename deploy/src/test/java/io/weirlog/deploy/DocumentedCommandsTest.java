@@ -53,6 +53,7 @@ class DocumentedCommandsTest {
             new Elsewhere(
                     " (broker|disk) (cordon|uncordon|move) | alter \\w+ -r ",
                     "DiskCommandsTest has the disks and nodes"),
+            new Elsewhere(" alter --all | disk (set-aside|copy) /var/", "FirstStartDrillsTest has the nodes"),
             new Elsewhere(" disk give-up ", "needs a lost directory: LastCopyTest runs it"),
             new Elsewhere(" metadata (repair|force-single|hash .*--at) ", "needs a stopped or damaged controller"),
             new Elsewhere(

@@ -75,7 +75,7 @@ public final class ServerProcesses implements AutoCloseable {
     }
 
     /// Starts a node that knows of these controllers. It forms the quorum with them if it is one of them itself, and
-    /// waits to be added to them otherwise.
+    /// waits to be added to them otherwise. Without controllers it has no `controller.quorum`.
     Run launchKnowing(int id, int... controllers) {
         return launch(id, IntStream.of(controllers));
     }
@@ -116,8 +116,10 @@ public final class ServerProcesses implements AutoCloseable {
                 "data.dir=" + dataDir(id),
                 "client.host=" + hosts.apply(id),
                 "client.port=" + CLIENT_PORT,
-                "internal.host=" + hosts.apply(id),
-                "controller.quorum=" + quorum));
+                "internal.host=" + hosts.apply(id)));
+        if (!quorum.isEmpty()) {
+            all.add("controller.quorum=" + quorum);
+        }
         all.addAll(settings);
         all.addAll(List.of(more));
         var builder = Run.serverBuilder(all);

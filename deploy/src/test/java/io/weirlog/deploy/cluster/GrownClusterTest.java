@@ -1,0 +1,140 @@
+package io.weirlog.deploy.cluster;
+
+import static io.weirlog.deploy.Retries.eventually;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.weirlog.deploy.Command;
+import io.weirlog.deploy.Needs;
+import io.weirlog.deploy.Networks;
+import io.weirlog.deploy.Released;
+import io.weirlog.deploy.Tool;
+import io.weirlog.testing.FreePorts;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/// A node without `controller.quorum` grows to three as docs/scaling.md says, and then each node restarts. The nodes
+/// listen on addresses of their own, so `localhost` leads to none of them.
+@Timeout(1_500)
+@Tag("long")
+@Tag("side-by-side")
+class GrownClusterTest {
+    private final String network = "127.71." + Networks.claim() + ".";
+    private final int raftPort = FreePorts.next();
+    private final List<String> written = new ArrayList<>();
+
+    /// The words before the command of each node that starts from now on.
+    private List<String> version = List.of();
+
+    @AutoClose
+    private final ServerProcesses servers;
+
+    GrownClusterTest(@TempDir Path folder) {
+        var settings = List.of("http.port=off", "raft.port=" + raftPort, "shutdown.grace=2s");
+        servers = new ServerProcesses(folder, 3, id -> network + id, _ -> version, settings);
+    }
+
+    @Test
+    void survivesARestartOfEachNode() throws Exception {
+        grow();
+        awaitAddressOfFirst(servers.host(1));
+
+        restartEach();
+    }
+
+    @Test
+    @Needs(Tool.RELEASED_VERSION)
+    void oneThatTheFormerVersionGrewIsRepairedAndCanGoBack() throws Exception {
+        var former = Released.V0_4_0.prefix();
+        version = former;
+        grow();
+        awaitAddressOfFirst("localhost");
+        servers.run(1).stop();
+        servers.launch(1).line(line -> line.contains("waiting for a majority of the controllers"));
+
+        version = List.of();
+        restart(2);
+        restart(3);
+        servers.awaitReady(1);
+        awaitAddressOfFirst(servers.host(1));
+        awaitHealthy();
+
+        restartEach();
+        version = former;
+        restartEach();
+    }
+
+    private void grow() throws InterruptedException {
+        servers.launchKnowing(1).awaitReady();
+        command("", "topic", "create", "orders", "-p", "1").success();
+        write();
+        command("", "consume", "orders", "--group", "billing", "--max-records", "1")
+                .success();
+        restart(1);
+        servers.startEach(servers::launch, 2, 3);
+        command("", "topic", "alter", "--all", "-r", "3", "--yes").success();
+        awaitHealthy();
+    }
+
+    /// Each node must be back in the quorum and in sync before the next one stops, or the write fails.
+    private void restartEach() throws InterruptedException {
+        for (int id = 1; id <= 3; id++) {
+            servers.run(id).stop();
+            command("", "topic", "create", "during-" + written.size(), "-r", "2")
+                    .success();
+            write();
+            servers.start(id);
+            awaitHealthy();
+        }
+        var count = Integer.toString(written.size());
+        assertEquals(
+                written,
+                command("", "consume", "orders", "--max-records", count).success());
+    }
+
+    private void restart(int id) throws InterruptedException {
+        servers.run(id).stop();
+        servers.start(id);
+    }
+
+    private void write() {
+        written.add("record " + written.size());
+        command(written.getLast() + "\n", "produce", "orders").success();
+    }
+
+    /// Replicas count as flapping for ten minutes if their broker restarts several times.
+    private void awaitHealthy() {
+        try (var client = servers.client()) {
+            eventually(
+                    () -> client.admin().checkHealth(),
+                    problems -> problems.stream().allMatch(one -> one.kind().equals("FLAPPING_REPLICAS")));
+            assertTrue(servers.areInSync(client, "orders", "__offsets"));
+        }
+        assertEquals(List.of(1, 2, 3), servers.voters());
+    }
+
+    private void awaitAddressOfFirst(String host) {
+        try (var client = servers.client()) {
+            eventually(
+                    () -> client.controllers()
+                            .describe()
+                            .controllers()
+                            .getFirst()
+                            .address(),
+                    (host + ":" + raftPort)::equals);
+        }
+    }
+
+    private Command command(String input, String... words) {
+        var brokers = Stream.of("-b", String.join(",", servers.addresses()));
+        return Command.runWithInput(
+                input, Stream.concat(Stream.of(words), brokers).toArray(String[]::new));
+    }
+}
