@@ -1,11 +1,12 @@
 package io.weirlog.server.node;
 
-import com.google.common.base.Throwables;
 import com.google.common.util.concurrent.ListenableFuture;
+import io.grpc.Status;
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.SafeText;
 import io.weirlog.metadata.image.Endpoint;
 import io.weirlog.server.controller.VoterCalls;
+import io.weirlog.server.peer.BrokerLinks;
 import io.weirlog.v1.DescribeQuorumRequest;
 import io.weirlog.v1.DescribeQuorumResponse;
 import io.weirlog.v1.ErrorReason;
@@ -68,12 +69,16 @@ final class FounderCalls {
                 }
             } catch (ExecutionException e) {
                 compared.remove(id);
-                troubles.put(
-                        id,
-                        name + " does not answer (" + Throwables.getRootCause(e).getMessage() + ")");
+                troubles.put(id, name + " does not answer (" + describe(e) + ")");
             }
         }
         return answers;
+    }
+
+    private static String describe(Throwable failure) {
+        return Status.fromThrowable(failure).getCode() == Status.Code.DEADLINE_EXCEEDED
+                ? "waited " + ANSWER_MAX.toSeconds() + " s"
+                : BrokerLinks.describe(failure);
     }
 
     private Optional<String> mistake(BrokerId id, Endpoint address, DescribeQuorumResponse answer)
