@@ -16,14 +16,14 @@ from google.protobuf import timestamp_pb2 as google_dot_protobuf_dot_timestamp__
 from weirlog._proto import common_pb2 as weirlog_dot___proto_dot_common__pb2
 
 
-DESCRIPTOR = _descriptor_pool.Default().AddSerializedFile(b'\n\x1dweirlog/_proto/producer.proto\x12\x0eweirlog.python\x1a\x1egoogle/protobuf/duration.proto\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1bweirlog/_proto/common.proto\"i\n\x10ProducerSequence\x12\x13\n\x0bproducer_id\x18\x01 \x01(\x03\x12\x16\n\x0eproducer_epoch\x18\x02 \x01(\x05\x12\x15\n\rbase_sequence\x18\x03 \x01(\x05\x12\x11\n\tclient_id\x18\x04 \x01(\t\"o\n\x13InitProducerRequest\x12\x18\n\x0bproducer_id\x18\x01 \x01(\x03H\x00\x88\x01\x01\x12\x1b\n\x0eproducer_epoch\x18\x02 \x01(\x05H\x01\x88\x01\x01\x42\x0e\n\x0c_producer_idB\x11\n\x0f_producer_epoch\"C\n\x14InitProducerResponse\x12\x13\n\x0bproducer_id\x18\x01 \x01(\x03\x12\x16\n\x0eproducer_epoch\x18\x02 \x01(\x05\"\xfb\x03\n\rAppendRequest\x12\r\n\x05topic\x18\x01 \x01(\t\x12\x15\n\x08topic_id\x18\x02 \x01(\x0cH\x01\x88\x01\x01\x12\x16\n\tpartition\x18\x03 \x01(\x05H\x02\x88\x01\x01\x12\"\n\x04\x61\x63ks\x18\x04 \x01(\x0e\x32\x14.weirlog.python.Acks\x12*\n\x07timeout\x18\x05 \x01(\x0b\x32\x19.google.protobuf.Duration\x12(\n\x07routing\x18\x06 \x01(\x0e\x32\x17.weirlog.python.Routing\x12\x32\n\x08producer\x18\x07 \x01(\x0b\x32 .weirlog.python.ProducerSequence\x12!\n\x14\x65xpected_base_offset\x18\x08 \x01(\x03H\x03\x88\x01\x01\x12\x30\n\x0b\x63ompression\x18\t \x01(\x0e\x32\x1b.weirlog.python.Compression\x12\x10\n\x08imported\x18\n \x01(\x08\x12\x18\n\x10transactional_id\x18\x0c \x01(\t\x12-\n\x07records\x18\x0e \x01(\x0b\x32\x1a.weirlog.python.RecordListH\x00\x12\x0f\n\x05\x62\x61tch\x18\x0f \x01(\x0cH\x00\x42\t\n\x07payloadB\x0b\n\t_topic_idB\x0c\n\n_partitionB\x17\n\x15_expected_base_offset\"?\n\x0e\x41ppendResponse\x12-\n\x07results\x18\x01 \x03(\x0b\x32\x1c.weirlog.python.AppendResult\"\xe4\x01\n\x0c\x41ppendResult\x12\x16\n\x0e\x63orrelation_id\x18\x01 \x01(\x04\x12\x11\n\tpartition\x18\x02 \x01(\x05\x12\x16\n\x0erecord_indexes\x18\x03 \x03(\x05\x12&\n\x06leader\x18\x04 \x01(\x0b\x32\x16.weirlog.python.Leader\x12,\n\x08\x61ppended\x18\x05 \x01(\x0b\x32\x18.weirlog.python.AppendedH\x00\x12\x30\n\x07\x66\x61ilure\x18\x06 \x01(\x0b\x32\x1d.weirlog.python.AppendFailureH\x00\x42\t\n\x07outcome\"\xfd\x01\n\x08\x41ppended\x12\x18\n\x0b\x62\x61se_offset\x18\x01 \x01(\x03H\x00\x88\x01\x01\x12\x14\n\x0crecord_count\x18\x02 \x01(\x05\x12\x14\n\x0cleader_epoch\x18\x03 \x01(\x05\x12/\n\x0b\x61ppend_time\x18\x04 \x01(\x0b\x32\x1a.google.protobuf.Timestamp\x12\x17\n\x0f\x61\x63knowledged_by\x18\x05 \x01(\x05\x12.\n\ndurability\x18\x06 \x01(\x0e\x32\x1a.weirlog.python.Durability\x12\x10\n\x08repeated\x18\x07 \x01(\x08\x12\x0f\n\x07warning\x18\x08 \x01(\tB\x0e\n\x0c_base_offset\"i\n\rAppendFailure\x12(\n\x07problem\x18\x01 \x01(\x0b\x32\x17.weirlog.python.Problem\x12.\n\x07outcome\x18\x02 \x01(\x0e\x32\x1d.weirlog.python.AppendOutcome\"\x7f\n\x0eProduceRequest\x12\x31\n\x07initial\x18\x01 \x01(\x0b\x32\x1e.weirlog.python.ProduceInitialH\x00\x12/\n\x06\x61ppend\x18\x02 \x01(\x0b\x32\x1d.weirlog.python.ProduceAppendH\x00\x42\t\n\x07request\"\xb1\x01\n\x0eProduceInitial\x12\x11\n\tclient_id\x18\x01 \x01(\t\x12\x12\n\ncluster_id\x18\x02 \x01(\t\x12\"\n\x04\x61\x63ks\x18\x03 \x01(\x0e\x32\x14.weirlog.python.Acks\x12*\n\x07timeout\x18\x04 \x01(\x0b\x32\x19.google.protobuf.Duration\x12(\n\x07routing\x18\x05 \x01(\x0e\x32\x17.weirlog.python.Routing\"\xa8\x04\n\rProduceAppend\x12\x16\n\x0e\x63orrelation_id\x18\x01 \x01(\x04\x12\r\n\x05topic\x18\x02 \x01(\t\x12\x13\n\x0btopic_alias\x18\x03 \x01(\r\x12\x15\n\x08topic_id\x18\x04 \x01(\x0cH\x01\x88\x01\x01\x12\x16\n\tpartition\x18\x05 \x01(\x05H\x02\x88\x01\x01\x12\"\n\x04\x61\x63ks\x18\x06 \x01(\x0e\x32\x14.weirlog.python.Acks\x12*\n\x07timeout\x18\x07 \x01(\x0b\x32\x19.google.protobuf.Duration\x12(\n\x07routing\x18\x08 \x01(\x0e\x32\x17.weirlog.python.Routing\x12\x32\n\x08producer\x18\t \x01(\x0b\x32 .weirlog.python.ProducerSequence\x12!\n\x14\x65xpected_base_offset\x18\n \x01(\x03H\x03\x88\x01\x01\x12\x30\n\x0b\x63ompression\x18\x0b \x01(\x0e\x32\x1b.weirlog.python.Compression\x12\x10\n\x08imported\x18\x0c \x01(\x08\x12\x18\n\x10transactional_id\x18\r \x01(\t\x12-\n\x07records\x18\x0e \x01(\x0b\x32\x1a.weirlog.python.RecordListH\x00\x12\x0f\n\x05\x62\x61tch\x18\x0f \x01(\x0cH\x00\x42\t\n\x07payloadB\x0b\n\t_topic_idB\x0c\n\n_partitionB\x17\n\x15_expected_base_offset\"\x92\x02\n\x0fProduceResponse\x12\x35\n\x07initial\x18\x01 \x01(\x0b\x32\".weirlog.python.ProduceInitializedH\x00\x12.\n\x06result\x18\x02 \x01(\x0b\x32\x1c.weirlog.python.AppendResultH\x00\x12,\n\x08\x64raining\x18\x03 \x01(\x0b\x32\x18.weirlog.python.DrainingH\x00\x12.\n\theartbeat\x18\x04 \x01(\x0b\x32\x19.weirlog.python.HeartbeatH\x00\x12.\n\tthrottled\x18\x05 \x01(\x0b\x32\x19.weirlog.python.ThrottledH\x00\x42\n\n\x08response\"\x92\x01\n\x12ProduceInitialized\x12\x12\n\ncluster_id\x18\x01 \x01(\t\x12\x11\n\tbroker_id\x18\x02 \x01(\x05\x12\x1d\n\x15max_in_flight_appends\x18\x03 \x01(\x05\x12\x1b\n\x13max_in_flight_bytes\x18\x04 \x01(\x03\x12\x19\n\x11max_request_bytes\x18\x05 \x01(\x05\"4\n\x08\x44raining\x12(\n\x05grace\x18\x01 \x01(\x0b\x32\x19.google.protobuf.Duration\"5\n\tThrottled\x12(\n\x05\x64\x65lay\x18\x01 \x01(\x0b\x32\x19.google.protobuf.Duration\"\x0b\n\tHeartbeat2\x85\x02\n\x0fProducerService\x12G\n\x06\x41ppend\x12\x1d.weirlog.python.AppendRequest\x1a\x1e.weirlog.python.AppendResponse\x12N\n\x07Produce\x12\x1e.weirlog.python.ProduceRequest\x1a\x1f.weirlog.python.ProduceResponse(\x01\x30\x01\x12Y\n\x0cInitProducer\x12#.weirlog.python.InitProducerRequest\x1a$.weirlog.python.InitProducerResponseB\x11\n\rio.weirlog.v1P\x01\x62\x06proto3')
+DESCRIPTOR = _descriptor_pool.Default().AddSerializedFile(b'\n\x1dweirlog/_proto/producer.proto\x12\x0eweirlog.python\x1a\x1egoogle/protobuf/duration.proto\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1bweirlog/_proto/common.proto\"i\n\x10ProducerSequence\x12\x13\n\x0bproducer_id\x18\x01 \x01(\x03\x12\x16\n\x0eproducer_epoch\x18\x02 \x01(\x05\x12\x15\n\rbase_sequence\x18\x03 \x01(\x05\x12\x11\n\tclient_id\x18\x04 \x01(\t\"o\n\x13InitProducerRequest\x12\x18\n\x0bproducer_id\x18\x01 \x01(\x03H\x00\x88\x01\x01\x12\x1b\n\x0eproducer_epoch\x18\x02 \x01(\x05H\x01\x88\x01\x01\x42\x0e\n\x0c_producer_idB\x11\n\x0f_producer_epoch\"C\n\x14InitProducerResponse\x12\x13\n\x0bproducer_id\x18\x01 \x01(\x03\x12\x16\n\x0eproducer_epoch\x18\x02 \x01(\x05\"\x96\x04\n\rAppendRequest\x12\r\n\x05topic\x18\x01 \x01(\t\x12\x15\n\x08topic_id\x18\x02 \x01(\x0cH\x01\x88\x01\x01\x12\x16\n\tpartition\x18\x03 \x01(\x05H\x02\x88\x01\x01\x12\"\n\x04\x61\x63ks\x18\x04 \x01(\x0e\x32\x14.weirlog.python.Acks\x12*\n\x07timeout\x18\x05 \x01(\x0b\x32\x19.google.protobuf.Duration\x12(\n\x07routing\x18\x06 \x01(\x0e\x32\x17.weirlog.python.Routing\x12\x32\n\x08producer\x18\x07 \x01(\x0b\x32 .weirlog.python.ProducerSequence\x12!\n\x14\x65xpected_base_offset\x18\x08 \x01(\x03H\x03\x88\x01\x01\x12\x30\n\x0b\x63ompression\x18\t \x01(\x0e\x32\x1b.weirlog.python.Compression\x12\x10\n\x08imported\x18\n \x01(\x08\x12\x19\n\x11\x66\x61il_if_any_fails\x18\x0b \x01(\x08\x12\x18\n\x10transactional_id\x18\x0c \x01(\t\x12-\n\x07records\x18\x0e \x01(\x0b\x32\x1a.weirlog.python.RecordListH\x00\x12\x0f\n\x05\x62\x61tch\x18\x0f \x01(\x0cH\x00\x42\t\n\x07payloadB\x0b\n\t_topic_idB\x0c\n\n_partitionB\x17\n\x15_expected_base_offset\"?\n\x0e\x41ppendResponse\x12-\n\x07results\x18\x01 \x03(\x0b\x32\x1c.weirlog.python.AppendResult\"\xe4\x01\n\x0c\x41ppendResult\x12\x16\n\x0e\x63orrelation_id\x18\x01 \x01(\x04\x12\x11\n\tpartition\x18\x02 \x01(\x05\x12\x16\n\x0erecord_indexes\x18\x03 \x03(\x05\x12&\n\x06leader\x18\x04 \x01(\x0b\x32\x16.weirlog.python.Leader\x12,\n\x08\x61ppended\x18\x05 \x01(\x0b\x32\x18.weirlog.python.AppendedH\x00\x12\x30\n\x07\x66\x61ilure\x18\x06 \x01(\x0b\x32\x1d.weirlog.python.AppendFailureH\x00\x42\t\n\x07outcome\"\xfd\x01\n\x08\x41ppended\x12\x18\n\x0b\x62\x61se_offset\x18\x01 \x01(\x03H\x00\x88\x01\x01\x12\x14\n\x0crecord_count\x18\x02 \x01(\x05\x12\x14\n\x0cleader_epoch\x18\x03 \x01(\x05\x12/\n\x0b\x61ppend_time\x18\x04 \x01(\x0b\x32\x1a.google.protobuf.Timestamp\x12\x17\n\x0f\x61\x63knowledged_by\x18\x05 \x01(\x05\x12.\n\ndurability\x18\x06 \x01(\x0e\x32\x1a.weirlog.python.Durability\x12\x10\n\x08repeated\x18\x07 \x01(\x08\x12\x0f\n\x07warning\x18\x08 \x01(\tB\x0e\n\x0c_base_offset\"i\n\rAppendFailure\x12(\n\x07problem\x18\x01 \x01(\x0b\x32\x17.weirlog.python.Problem\x12.\n\x07outcome\x18\x02 \x01(\x0e\x32\x1d.weirlog.python.AppendOutcome\"\x7f\n\x0eProduceRequest\x12\x31\n\x07initial\x18\x01 \x01(\x0b\x32\x1e.weirlog.python.ProduceInitialH\x00\x12/\n\x06\x61ppend\x18\x02 \x01(\x0b\x32\x1d.weirlog.python.ProduceAppendH\x00\x42\t\n\x07request\"\xb1\x01\n\x0eProduceInitial\x12\x11\n\tclient_id\x18\x01 \x01(\t\x12\x12\n\ncluster_id\x18\x02 \x01(\t\x12\"\n\x04\x61\x63ks\x18\x03 \x01(\x0e\x32\x14.weirlog.python.Acks\x12*\n\x07timeout\x18\x04 \x01(\x0b\x32\x19.google.protobuf.Duration\x12(\n\x07routing\x18\x05 \x01(\x0e\x32\x17.weirlog.python.Routing\"\xa8\x04\n\rProduceAppend\x12\x16\n\x0e\x63orrelation_id\x18\x01 \x01(\x04\x12\r\n\x05topic\x18\x02 \x01(\t\x12\x13\n\x0btopic_alias\x18\x03 \x01(\r\x12\x15\n\x08topic_id\x18\x04 \x01(\x0cH\x01\x88\x01\x01\x12\x16\n\tpartition\x18\x05 \x01(\x05H\x02\x88\x01\x01\x12\"\n\x04\x61\x63ks\x18\x06 \x01(\x0e\x32\x14.weirlog.python.Acks\x12*\n\x07timeout\x18\x07 \x01(\x0b\x32\x19.google.protobuf.Duration\x12(\n\x07routing\x18\x08 \x01(\x0e\x32\x17.weirlog.python.Routing\x12\x32\n\x08producer\x18\t \x01(\x0b\x32 .weirlog.python.ProducerSequence\x12!\n\x14\x65xpected_base_offset\x18\n \x01(\x03H\x03\x88\x01\x01\x12\x30\n\x0b\x63ompression\x18\x0b \x01(\x0e\x32\x1b.weirlog.python.Compression\x12\x10\n\x08imported\x18\x0c \x01(\x08\x12\x18\n\x10transactional_id\x18\r \x01(\t\x12-\n\x07records\x18\x0e \x01(\x0b\x32\x1a.weirlog.python.RecordListH\x00\x12\x0f\n\x05\x62\x61tch\x18\x0f \x01(\x0cH\x00\x42\t\n\x07payloadB\x0b\n\t_topic_idB\x0c\n\n_partitionB\x17\n\x15_expected_base_offset\"\x92\x02\n\x0fProduceResponse\x12\x35\n\x07initial\x18\x01 \x01(\x0b\x32\".weirlog.python.ProduceInitializedH\x00\x12.\n\x06result\x18\x02 \x01(\x0b\x32\x1c.weirlog.python.AppendResultH\x00\x12,\n\x08\x64raining\x18\x03 \x01(\x0b\x32\x18.weirlog.python.DrainingH\x00\x12.\n\theartbeat\x18\x04 \x01(\x0b\x32\x19.weirlog.python.HeartbeatH\x00\x12.\n\tthrottled\x18\x05 \x01(\x0b\x32\x19.weirlog.python.ThrottledH\x00\x42\n\n\x08response\"\x92\x01\n\x12ProduceInitialized\x12\x12\n\ncluster_id\x18\x01 \x01(\t\x12\x11\n\tbroker_id\x18\x02 \x01(\x05\x12\x1d\n\x15max_in_flight_appends\x18\x03 \x01(\x05\x12\x1b\n\x13max_in_flight_bytes\x18\x04 \x01(\x03\x12\x19\n\x11max_request_bytes\x18\x05 \x01(\x05\"4\n\x08\x44raining\x12(\n\x05grace\x18\x01 \x01(\x0b\x32\x19.google.protobuf.Duration\"5\n\tThrottled\x12(\n\x05\x64\x65lay\x18\x01 \x01(\x0b\x32\x19.google.protobuf.Duration\"\x0b\n\tHeartbeat2\x85\x02\n\x0fProducerService\x12G\n\x06\x41ppend\x12\x1d.weirlog.python.AppendRequest\x1a\x1e.weirlog.python.AppendResponse\x12N\n\x07Produce\x12\x1e.weirlog.python.ProduceRequest\x1a\x1f.weirlog.python.ProduceResponse(\x01\x30\x01\x12Y\n\x0cInitProducer\x12#.weirlog.python.InitProducerRequest\x1a$.weirlog.python.InitProducerResponseB\x1d\n\rio.weirlog.v1P\x01Z\nweirlog/v1b\x06proto3')
 
 _builder.BuildMessageAndEnumDescriptors(DESCRIPTOR, globals())
 _builder.BuildTopDescriptorsAndMessages(DESCRIPTOR, 'weirlog._proto.producer_pb2', globals())
 if _descriptor._USE_C_DESCRIPTORS == False:
 
   DESCRIPTOR._options = None
-  DESCRIPTOR._serialized_options = b'\n\rio.weirlog.v1P\001'
+  DESCRIPTOR._serialized_options = b'\n\rio.weirlog.v1P\001Z\nweirlog/v1'
   _PRODUCERSEQUENCE._serialized_start=143
   _PRODUCERSEQUENCE._serialized_end=248
   _INITPRODUCERREQUEST._serialized_start=250
@@ -31,31 +31,31 @@ if _descriptor._USE_C_DESCRIPTORS == False:
   _INITPRODUCERRESPONSE._serialized_start=363
   _INITPRODUCERRESPONSE._serialized_end=430
   _APPENDREQUEST._serialized_start=433
-  _APPENDREQUEST._serialized_end=940
-  _APPENDRESPONSE._serialized_start=942
-  _APPENDRESPONSE._serialized_end=1005
-  _APPENDRESULT._serialized_start=1008
-  _APPENDRESULT._serialized_end=1236
-  _APPENDED._serialized_start=1239
-  _APPENDED._serialized_end=1492
-  _APPENDFAILURE._serialized_start=1494
-  _APPENDFAILURE._serialized_end=1599
-  _PRODUCEREQUEST._serialized_start=1601
-  _PRODUCEREQUEST._serialized_end=1728
-  _PRODUCEINITIAL._serialized_start=1731
-  _PRODUCEINITIAL._serialized_end=1908
-  _PRODUCEAPPEND._serialized_start=1911
-  _PRODUCEAPPEND._serialized_end=2463
-  _PRODUCERESPONSE._serialized_start=2466
-  _PRODUCERESPONSE._serialized_end=2740
-  _PRODUCEINITIALIZED._serialized_start=2743
-  _PRODUCEINITIALIZED._serialized_end=2889
-  _DRAINING._serialized_start=2891
-  _DRAINING._serialized_end=2943
-  _THROTTLED._serialized_start=2945
-  _THROTTLED._serialized_end=2998
-  _HEARTBEAT._serialized_start=3000
-  _HEARTBEAT._serialized_end=3011
-  _PRODUCERSERVICE._serialized_start=3014
-  _PRODUCERSERVICE._serialized_end=3275
+  _APPENDREQUEST._serialized_end=967
+  _APPENDRESPONSE._serialized_start=969
+  _APPENDRESPONSE._serialized_end=1032
+  _APPENDRESULT._serialized_start=1035
+  _APPENDRESULT._serialized_end=1263
+  _APPENDED._serialized_start=1266
+  _APPENDED._serialized_end=1519
+  _APPENDFAILURE._serialized_start=1521
+  _APPENDFAILURE._serialized_end=1626
+  _PRODUCEREQUEST._serialized_start=1628
+  _PRODUCEREQUEST._serialized_end=1755
+  _PRODUCEINITIAL._serialized_start=1758
+  _PRODUCEINITIAL._serialized_end=1935
+  _PRODUCEAPPEND._serialized_start=1938
+  _PRODUCEAPPEND._serialized_end=2490
+  _PRODUCERESPONSE._serialized_start=2493
+  _PRODUCERESPONSE._serialized_end=2767
+  _PRODUCEINITIALIZED._serialized_start=2770
+  _PRODUCEINITIALIZED._serialized_end=2916
+  _DRAINING._serialized_start=2918
+  _DRAINING._serialized_end=2970
+  _THROTTLED._serialized_start=2972
+  _THROTTLED._serialized_end=3025
+  _HEARTBEAT._serialized_start=3027
+  _HEARTBEAT._serialized_end=3038
+  _PRODUCERSERVICE._serialized_start=3041
+  _PRODUCERSERVICE._serialized_end=3302
 # @@protoc_insertion_point(module_scope)
