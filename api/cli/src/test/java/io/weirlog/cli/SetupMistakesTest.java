@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.weirlog.server.ListenerNames;
 import io.weirlog.server.NodeStartException;
+import io.weirlog.server.config.ArchiveKeys;
 import io.weirlog.server.config.ConfigKey;
 import io.weirlog.server.config.ControllerKeys;
 import io.weirlog.server.config.NodeKeys;
@@ -122,6 +123,50 @@ class SetupMistakesTest {
                 "openssl rand -hex 32");
     }
 
+    @Test
+    void aCopiedNodeId() throws Exception {
+        var fourth = cluster.restartFourth(UnaryOperator.identity());
+        var copy = cluster.node(data)
+                .with(NodeKeys.NODE_ID, "4")
+                .with(NodeKeys.ROLES, "broker")
+                .with(NodeKeys.CLUSTER_ID, fourth.node.clusterId())
+                .with(ControllerKeys.CONTROLLER_QUORUM, cluster.quorum())
+                .with(ControllerKeys.BROKER_SESSION_TIMEOUT_MS, "500");
+        assertRefused(copy, "the cluster refuses this broker", "give this node its own node.id");
+    }
+
+    @Test
+    void theBundleOfAnotherNode() {
+        var bundles = initBundles();
+        var home = data.resolve("home").toString();
+        assertEquals(
+                0,
+                Console.run("cluster", "unpack", bundles + "/127.0.0.1.bundle", "--to", home)
+                        .code());
+        assertFailsWith(
+                Console.run("cluster", "unpack", bundles + "/127.0.0.2.bundle", "--to", home),
+                "the bundle is for node 2",
+                "take this node's bundle");
+    }
+
+    @Test
+    void aFolderOfBundlesWithoutItsAuthority() throws IOException {
+        var bundles = initBundles();
+        Files.delete(bundles.resolve("ca.key"));
+        assertFailsWith(
+                Console.run("cluster", "init", "--out", bundles.toString(), "127.0.0.4=a"),
+                "ca.key is missing",
+                "restore it from your backup");
+    }
+
+    private Path initBundles() {
+        var folder = data.resolve("bundles");
+        var init =
+                Console.run("cluster", "init", "--out", folder.toString(), "127.0.0.1=a", "127.0.0.2=b", "127.0.0.3=c");
+        assertEquals(0, init.code(), init.err());
+        return folder;
+    }
+
     // Only clients meet these mistakes, so the command must connect as they do.
 
     @Test
@@ -231,7 +276,39 @@ class SetupMistakesTest {
         awaitFaults(Set.of());
     }
 
+    @Test
+    void aTopicThatKeepsTheOneReplicaOfTheFirstNode() throws Exception {
+        cluster.restartFourth(UnaryOperator.identity());
+        assertEquals(0, cluster.run("topic create early -r 1").code());
+        try {
+            awaitFaults(
+                    Set.of("replicas", "min.insync.replicas"),
+                    "Topics with fewer than three replicas: early.",
+                    "Run `weirlog topic alter --all -r 3`");
+        } finally {
+            assertEquals(0, cluster.run("topic delete early").code());
+        }
+    }
+
     // These mistakes are problems of the plain command too.
+
+    @Test
+    void aQuorumThatIsListedOnlyAfterTheFirstStart() throws Exception {
+        var ports = FreePorts.next(2);
+        var alone = cluster.node(data.resolve("node"))
+                .with(NodeKeys.NODE_ID, "5")
+                .with(NodeKeys.RAFT_PORT, ports.getFirst().toString())
+                .with(NodeKeys.INTERNAL_PORT, ports.getLast().toString())
+                .with(ArchiveKeys.ARCHIVE_URL, data.resolve("archive").toString());
+        alone.start().close();
+        try (var node = alone.with(ControllerKeys.CONTROLLER_QUORUM, cluster.quorum() + ",5@127.0.0.1")
+                .start()) {
+            assertSays(
+                    () -> problems(cluster.run("cluster health", node)),
+                    "3 nodes of controller.quorum belong to separate clusters",
+                    "weirlog disk set-aside");
+        }
+    }
 
     @Test
     void aNodeThatWasNotStartedAgain() throws Exception {
@@ -269,6 +346,10 @@ class SetupMistakesTest {
         assertTrue(Stream.of(parts).allMatch(message::contains), message);
     }
 
+    private static void assertFailsWith(Console command, String... parts) {
+        assertTrue(command.code() != 0 && Stream.of(parts).allMatch(command.err()::contains), command::toString);
+    }
+
     /// Waits until this check fails with these texts, and nothing else is wrong.
     private static void assertFails(String check, String... parts) {
         awaitFaults(
@@ -297,12 +378,11 @@ class SetupMistakesTest {
     }
 
     private static void assertProblem(String... parts) {
-        assertSays(
-                () -> {
-                    var health = cluster.run("cluster health");
-                    return health.code() == 1 ? health.out() : "exit code " + health.code();
-                },
-                parts);
+        assertSays(() -> problems(cluster.run("cluster health")), parts);
+    }
+
+    private static String problems(Console health) {
+        return health.code() == 1 ? health.out() : "exit code " + health.code();
     }
 
     /// Repeats the command, because a node may miss an answer on a busy machine.

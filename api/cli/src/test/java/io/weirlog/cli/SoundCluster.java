@@ -107,7 +107,11 @@ final class SoundCluster implements AutoCloseable {
     }
 
     Console run(String line) {
-        var connection = " -b " + nodes.node(1).clientAddress() + " --tls-ca " + tls.ca() + " --token-file " + token;
+        return run(line, nodes.node(1));
+    }
+
+    Console run(String line, TestNode node) {
+        var connection = " -b " + node.clientAddress() + " --tls-ca " + tls.ca() + " --token-file " + token;
         return Console.run((line + connection).split(" ", -1));
     }
 

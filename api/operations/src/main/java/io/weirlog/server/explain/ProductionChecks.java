@@ -148,7 +148,7 @@ public final class ProductionChecks {
                 .failFor(
                         topicsWith((_, partition) -> partition.settledReplicas().size() < COPIES_MIN),
                         "Topics with fewer than three replicas",
-                        "Run `weirlog topic alter NAME -r 3`.")
+                        "Run `weirlog topic alter --all -r 3`.")
                 .orPass("Each topic has at least three replicas.");
     }
 
