@@ -79,11 +79,6 @@ these have their defaults here too.
 {{- end }}
 {{- end -}}
 
-{{/* The mode of mounted tokens. Without an fsGroup they belong to root's group, and the node could not read 0440. */}}
-{{- define "weirlog.secretMode" -}}
-{{- if or .Values.openshift (default dict .Values.podSecurityContext).fsGroup -}}0440{{- else -}}0644{{- end -}}
-{{- end -}}
-
 {{/* Given: root, optional. */}}
 {{- define "weirlog.tlsVolumes" -}}
 - name: tls

@@ -214,14 +214,12 @@ spec:
           secret:
             secretName: {{ include "weirlog.authSecret" $root }}
             items: [{key: token, path: token}]
-            defaultMode: {{ include "weirlog.secretMode" $root }}
         {{- end }}
         {{- with include "weirlog.metricsSecret" $root }}
         - name: metrics-token
           secret:
             secretName: {{ . }}
             items: [{key: token, path: token}]
-            defaultMode: {{ include "weirlog.secretMode" $root }}
             {{- if and (not $auth.existingMetricsSecret) (include "weirlog.hasTokenJob" $root) }}
             # Nodes do not wait for the job, which may be unable to reach Kubernetes.
             optional: true
@@ -232,7 +230,6 @@ spec:
           secret:
             secretName: {{ . | quote }}
             items: [{key: credentials, path: credentials}]
-            defaultMode: {{ include "weirlog.secretMode" $root }}
         {{- end }}
         {{- if not $values.persistence.enabled }}
         - name: data

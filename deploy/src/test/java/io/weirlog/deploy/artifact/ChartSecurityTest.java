@@ -41,17 +41,6 @@ class ChartSecurityTest {
         return chart.get("StatefulSet", "weirlog");
     }
 
-    /// The production checklist refuses secrets that all users can read. Without an fsGroup the node needs that mode.
-    @ParameterizedTest
-    @CsvSource({"openshift=false, 288", "openshift=true, 288", "podSecurityContext.fsGroup=null, 420"})
-    void onlyTheNodesGroupReadsItsTokens(String value, int mode) {
-        var tokens = Documents.objects(Chart.pod(brokers(render(MONITORED + value))), "volumes").stream()
-                .filter(volume -> List.of("auth", "metrics-token").contains(Documents.string(volume, "name")))
-                .map(volume -> Documents.at(volume, "secret.defaultMode").getAsInt())
-                .toList();
-        assertEquals(List.of(mode, mode), tokens);
-    }
-
     private static JsonObject endpoint(Chart chart) {
         return Documents.objects(chart.get("ServiceMonitor", "weirlog"), "spec.endpoints")
                 .getFirst();

@@ -12,9 +12,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /// Finds the node's secret files that every user of the machine can read. A file's group may read it, because systemd
-/// and Kubernetes give a service its secrets that way.
+/// gives a service its secrets that way.
 public final class SecretFiles {
-    /// `auth.oidc.token.file` is absent: Kubernetes chooses its mode, and the node uses it only to fetch public keys.
+    /// `auth.oidc.token.file` is absent, because the node uses it only to fetch public keys.
     private static final Set<String> KEYS = Set.of(
             SecurityKeys.TLS_KEY.name(),
             SecurityKeys.AUTH_ADMIN_TOKEN_FILE.name(),
@@ -35,11 +35,17 @@ public final class SecretFiles {
         return files;
     }
 
-    private static boolean isReadableByAll(Path file) {
+    /// Kubernetes keeps the files of a secret's volume behind a link `..data`. Only their pod sees them, at any mode.
+    private static boolean isVolumeOfPod(Path folder) {
+        return Files.isSymbolicLink(folder.resolve("..data"));
+    }
+
+    static boolean isReadableByAll(Path file) {
         try {
             var real = file.toRealPath();
             for (var folder = real.getParent(); folder != null; folder = folder.getParent()) {
-                if (!Files.getPosixFilePermissions(folder).contains(PosixFilePermission.OTHERS_EXECUTE)) {
+                if (isVolumeOfPod(folder)
+                        || !Files.getPosixFilePermissions(folder).contains(PosixFilePermission.OTHERS_EXECUTE)) {
                     return false;
                 }
             }
