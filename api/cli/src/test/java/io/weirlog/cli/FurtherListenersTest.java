@@ -15,13 +15,25 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// The production check `addresses` at a listener for another network. It has its own authority, which the command does
-/// not know, and demands a certificate, which the command lacks.
+/// The production check `addresses` at listeners for other networks.
 @EnabledOnOs(value = OS.LINUX, disabledReason = "only Linux has loopback addresses beside 127.0.0.1")
 @Tag("slow")
 class FurtherListenersTest {
     private static final String PARTNER = "WEIRLOG_KAFKA_LISTENERS_PARTNER_";
 
+    /// Here `localhost` stands for a load balancer, because the broker does not have that name.
+    @ParameterizedTest
+    @CsvSource({"localhost, pass", "127.0.0.1, fail"})
+    void aMachineThatReachesOnlyABalancerPasses(String host, String status, @TempDir Path folder) throws Exception {
+        var setup = NodeSetup.in(folder)
+                .with(NodeKeys.INTERNAL_ADVERTISED_HOST, "127.0.0.1")
+                .with(NodeKeys.CLIENT_ADVERTISED_HOST, "127.0.0.9");
+        try (var node = setup.start()) {
+            awaitCheck(host + ":" + node.clientPort(), status, "for gRPC: Connection refused.");
+        }
+    }
+
+    /// The listener has its own authority, which the command does not know, and demands a certificate, which it lacks.
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             127.0.0.1 | pass | reaches 3 advertised addresses.
@@ -43,13 +55,16 @@ class FurtherListenersTest {
                 .withVariable(PARTNER + "TLS_CERTIFICATE", own.certificate().toString())
                 .withVariable(PARTNER + "TLS_KEY", own.key().toString());
         try (var node = setup.start()) {
-            Supplier<String> output = () -> Console.run("cluster", "health", "--production", "-b", node.clientAddress())
-                    .out();
-            await(
-                    output,
-                    () -> output.get()
-                            .lines()
-                            .anyMatch(line -> line.matches(status + " +addresses: .*") && line.contains(text)));
+            awaitCheck(node.clientAddress(), status, text);
         }
+    }
+
+    private static void awaitCheck(String bootstrap, String status, String text) {
+        Supplier<String> output = () -> Console.run("cluster", "health", "--production", "-b", bootstrap).out();
+        await(
+                output,
+                () -> output.get()
+                        .lines()
+                        .anyMatch(line -> line.matches(status + " +addresses: .*") && line.contains(text)));
     }
 }

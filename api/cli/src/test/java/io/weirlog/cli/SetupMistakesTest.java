@@ -182,6 +182,10 @@ class SetupMistakesTest {
         // Behind a load balancer this setup is sound, and scripts run the plain command from anywhere.
         await(() -> cluster.faults(" --bootstrap-only").isEmpty());
         await(() -> cluster.run("cluster health").code() == 0);
+        assertSays(
+                () -> cluster.runAtTerminal("cluster health").err(),
+                "Broker 4 advertises " + node.clientAddress() + " for gRPC: Connection refused.",
+                "Correct client.advertised.host");
     }
 
     @Test

@@ -111,8 +111,16 @@ final class SoundCluster implements AutoCloseable {
     }
 
     Console run(String line, TestNode node) {
+        return Console.run(words(line, node));
+    }
+
+    Console runAtTerminal(String line) {
+        return Console.runAtTerminal("", words(line, nodes.node(1)));
+    }
+
+    private String[] words(String line, TestNode node) {
         var connection = " -b " + node.clientAddress() + " --tls-ca " + tls.ca() + " --token-file " + token;
-        return Console.run((line + connection).split(" ", -1));
+        return (line + connection).split(" ", -1);
     }
 
     /// Returns the texts of the health problems by kind, and of the failed production checks by name.

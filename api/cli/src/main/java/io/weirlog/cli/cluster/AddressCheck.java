@@ -21,8 +21,11 @@ import java.io.IOException;
 import java.security.cert.CertificateException;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Semaphore;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -30,13 +33,20 @@ import java.util.stream.Stream;
 /// The production check `addresses`, which connects to each address that the brokers advertise to clients. The command
 /// runs it, because only a client's machine has the names, routes and authorities of clients.
 final class AddressCheck {
-    private static final int PARALLEL_MAX = 16;
+    /// An address that drops packets holds a thread until the deadline, so a large cluster needs many.
+    private static final int PROBES_MAX = 256;
+    /// A call needs a client and a login, which cost more than a probe.
+    private static final int CALLS_MAX = 16;
+
     private static final int NAMED_MAX = 10;
 
     private final BootstrapOption bootstrap;
     private final Optional<TlsKeys> keys;
     private final String cluster;
     private final List<Broker> brokers;
+    private final Semaphore calls = new Semaphore(CALLS_MAX);
+    /// The names of the listeners at which at least one broker has accepted a connection.
+    private final Set<String> reachedListeners = ConcurrentHashMap.newKeySet();
 
     private record Target(int broker, BrokerListener listener) {
         boolean is(String name) {
@@ -57,9 +67,7 @@ final class AddressCheck {
         }
 
         Optional<Fault> fault(String error, String remedy) {
-            return Optional.of(new Fault(
-                    "Broker %d advertises %s for %s: %s.".formatted(broker, listener.getAddress(), use(), error),
-                    remedy));
+            return Optional.of(new Fault(this, error, remedy, false));
         }
 
         private String use() {
@@ -73,7 +81,13 @@ final class AddressCheck {
     }
 
     /// @param remedy empty if the fault may be intended, and so does not fail the check
-    private record Fault(String message, String remedy) {}
+    /// @param isUnreached whether the connection itself has failed, which may be due to this machine's network
+    private record Fault(Target target, String error, String remedy, boolean isUnreached) {
+        String message() {
+            return "Broker %d advertises %s for %s: %s."
+                    .formatted(target.broker(), target.listener().getAddress(), target.use(), error);
+        }
+    }
 
     private AddressCheck(BootstrapOption bootstrap, Admin admin) throws TlsFileException {
         var files = bootstrap.tlsFiles();
@@ -103,7 +117,7 @@ final class AddressCheck {
                 .flatMap(AddressCheck::targets)
                 .toList();
         var faults = faults(targets);
-        var failures = faults.stream().filter(one -> !one.remedy().isEmpty()).toList();
+        var failures = faults.stream().filter(one -> !one.remedy().isEmpty() && !isOutside(one)).toList();
         if (!failures.isEmpty()) {
             return result(
                     ProductionStatus.PRODUCTION_STATUS_FAIL,
@@ -126,6 +140,14 @@ final class AddressCheck {
         return result(ProductionStatus.PRODUCTION_STATUS_PASS, reached + rest, "");
     }
 
+    /// Returns whether this machine seems to be outside a listener's network: it reaches that listener at no broker, and
+    /// has come through a load balancer or a port forward. The addresses may then be right for the clients.
+    private boolean isOutside(Fault fault) {
+        return fault.isUnreached()
+                && !reachedListeners.contains(fault.target().listener().getName())
+                && brokers.stream().map(Broker::getInternalAddress).noneMatch(bootstrap::namesHostOf);
+    }
+
     private static Stream<Target> targets(Broker broker) {
         var grpc = BrokerListener.newBuilder()
                 .setName(ListenerNames.CLIENT)
@@ -136,7 +158,7 @@ final class AddressCheck {
     }
 
     private List<Fault> faults(List<Target> targets) {
-        try (var pool = Executors.newFixedThreadPool(PARALLEL_MAX)) {
+        try (var pool = Executors.newFixedThreadPool(PROBES_MAX)) {
             var tries = targets.stream()
                     .map(target -> CompletableFuture.supplyAsync(
                             () -> misnamed(target, targets).or(() -> connect(target)), pool))
@@ -167,8 +189,11 @@ final class AddressCheck {
     private Optional<Fault> connect(Target target) {
         var listener = target.listener();
         var trusted = keys.filter(_ -> !listener.getOwnTls());
+        boolean isReached = false;
         try (var probe = new PortProbe(HostAndPort.fromString(listener.getAddress()))) {
             probe.connect();
+            isReached = true;
+            reachedListeners.add(listener.getName());
             if (target.is(ListenerNames.CLIENT) && keys.isPresent()) {
                 probe.secure(keys, "h2");
             } else if (listener.getTls()) {
@@ -179,7 +204,7 @@ final class AddressCheck {
                 probe.askKafka();
             }
         } catch (IOException e) {
-            return target.fault(ErrorLines.oneLine(BrokerLinks.describe(e)), remedy(target, e));
+            return Optional.of(new Fault(target, BrokerLinks.describe(e), remedy(target, e), !isReached));
         }
         return target.is(ListenerNames.CLIENT) ? call(target) : Optional.empty();
     }
@@ -198,6 +223,7 @@ final class AddressCheck {
     }
 
     private Optional<Fault> call(Target target) {
+        calls.acquireUninterruptibly();
         try (var client = bootstrap.clientOnlyAt(target.listener().getAddress(), PortProbe.STEP_MAX)) {
             if (!identity(client.admin()).equals(cluster)) {
                 return target.fault("a broker of another cluster answers there", ownName(target));
@@ -210,6 +236,8 @@ final class AddressCheck {
             return target.fault(
                     ErrorLines.oneLine(String.valueOf(e.getMessage())),
                     "Let that address lead to the broker, and give all brokers the same TLS and logins.");
+        } finally {
+            calls.release();
         }
     }
 

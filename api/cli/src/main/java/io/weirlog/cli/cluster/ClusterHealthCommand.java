@@ -4,8 +4,10 @@ import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import io.weirlog.cli.support.ClientCommand;
 import io.weirlog.cli.support.Json;
+import io.weirlog.client.Admin;
 import io.weirlog.client.ClusterHealth;
 import io.weirlog.client.HealthProblem;
+import io.weirlog.common.SafeText;
 import io.weirlog.v1.ProductionCheck;
 import io.weirlog.v1.ProductionStatus;
 import java.util.ArrayList;
@@ -32,7 +34,7 @@ final class ClusterHealthCommand extends ClientCommand {
             var health = client.admin().health();
             var problems = health.problems();
             if (!output.json()) {
-                health.notices().forEach(notice -> streams().err().println("notice: " + notice));
+                health.notices().forEach(this::notice);
             }
             if (production) {
                 var checks = new ArrayList<>(client.admin().checkProduction());
@@ -40,8 +42,24 @@ final class ClusterHealthCommand extends ClientCommand {
                 return printChecklist(health, checks);
             }
             print(() -> text(problems), () -> json(health));
+            if (problems.isEmpty() && !output.json() && streams().isInteractive()) {
+                noticeWrongAddresses(client.admin());
+            }
             return problems.isEmpty() ? ExitCode.OK : ExitCode.SOFTWARE;
         }
+    }
+
+    /// Only a person gets this check, because it can take seconds, and scripts call the command in loops.
+    private void noticeWrongAddresses(Admin admin) {
+        streams().out().flush();
+        var check = AddressCheck.run(bootstrap, admin);
+        if (check.getStatus() == ProductionStatus.PRODUCTION_STATUS_FAIL) {
+            notice(check.getMessage() + " " + check.getRemedy());
+        }
+    }
+
+    private void notice(String text) {
+        streams().err().println("notice: " + SafeText.ofLines(text));
     }
 
     private int printChecklist(ClusterHealth health, List<ProductionCheck> checks) {

@@ -1,10 +1,12 @@
 package io.weirlog.cli.support;
 
+import com.google.common.net.HostAndPort;
 import io.weirlog.client.TlsOptions;
 import io.weirlog.client.WeirlogClient;
 import io.weirlog.tls.TlsFiles;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 import picocli.CommandLine.Mixin;
@@ -74,6 +76,14 @@ public final class BootstrapOption {
                 .bootstrapOnly(true)
                 .requestTimeout(requestTimeout)
                 .build();
+    }
+
+    /// Returns whether a bootstrap address has the host of this address.
+    public boolean namesHostOf(String address) {
+        var host = HostAndPort.fromString(address).getHost();
+        return !host.isEmpty()
+                && Arrays.stream(addresses.split(",", -1))
+                        .anyMatch(one -> HostAndPort.fromString(one.strip()).getHost().equalsIgnoreCase(host));
     }
 
     public boolean isBootstrapOnly() {
