@@ -22,7 +22,7 @@ public final class SharedSettings {
     public static final String UNSET = "no value";
 
     private static final String HASH_PREFIX = "#";
-    /// A hash of 32 bits shows a difference, and confirms no guess of a secret.
+    /// A hash of 32 bits shows a difference. It would also confirm a guess of a secret, so only nodes may receive it.
     private static final int HASH_CHARS = 8;
 
     private static final List<ConfigKey<?>> OF_BROKERS = List.of(

@@ -8,6 +8,7 @@ import io.grpc.stub.StreamObserver;
 import io.netty.channel.ConnectTimeoutException;
 import io.weirlog.common.BrokerEpoch;
 import io.weirlog.common.BrokerId;
+import io.weirlog.common.SafeText;
 import io.weirlog.internal.v1.LinkServiceGrpc;
 import io.weirlog.internal.v1.LinkVitals;
 import io.weirlog.internal.v1.ProbeRequest;
@@ -217,7 +218,12 @@ public final class BrokerLinks implements MetadataListener, AutoCloseable {
         var message = TlsFailure.of(failure)
                 .map(TlsFailure::message)
                 .orElseGet(() -> Objects.toString(cause.getMessage(), cause.toString()));
-        return Ascii.truncate(message, ERROR_CHARS_MAX, "...");
+        return shown(message);
+    }
+
+    /// Shortens an error and removes its control characters, because a peer chooses parts such as a certificate's names.
+    static String shown(String error) {
+        return SafeText.of(Ascii.truncate(error, ERROR_CHARS_MAX, "..."));
     }
 
     /// Returns the part of a heartbeat that is about links; empty while they are not measured.

@@ -65,7 +65,7 @@ final class CallErrors implements ClientInterceptor {
             var problem = Problems.fromThrowable(status.asRuntimeException(trailers));
             if (problem.getReason() == ErrorReason.ERROR_REASON_NODE_MISMATCH
                     || problem.getReason() == ErrorReason.ERROR_REASON_CLUSTER_MISMATCH) {
-                last = Optional.of(problem.getMessage());
+                last = Optional.of(BrokerLinks.shown(problem.getMessage()));
                 misdirected.run();
             }
         }

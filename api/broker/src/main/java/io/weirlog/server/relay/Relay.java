@@ -5,6 +5,7 @@ import io.grpc.Channel;
 import io.grpc.ClientCall;
 import io.grpc.Context;
 import io.grpc.MethodDescriptor;
+import io.grpc.Status;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -14,6 +15,7 @@ import io.weirlog.metadata.MetadataFeed;
 import io.weirlog.metadata.image.Endpoint;
 import io.weirlog.server.ServerProblems;
 import io.weirlog.server.Timers;
+import io.weirlog.server.peer.Contact;
 import io.weirlog.server.peer.NodeConnections;
 import io.weirlog.server.peer.NodeIdentity;
 import io.weirlog.server.request.ProblemException;
@@ -148,6 +150,16 @@ public final class Relay implements AutoCloseable {
         addresses.apply(broker).ifPresent(connections::retryNow);
     }
 
+    /// Returns the error with the broker's address, and the last error of the calls to it, at the end of its message.
+    public Problem withContact(BrokerId broker, Problem problem) {
+        var contacts = addresses.apply(broker).stream()
+                .map(address -> connections.contact(broker, address))
+                .toList();
+        return problem.toBuilder()
+                .setMessage(problem.getMessage() + Contact.suffix(contacts))
+                .build();
+    }
+
     /// Translates a failed call to `broker` into an error for the client: either that broker's own error, or one saying
     /// that it did not respond.
     public static Problem problem(BrokerId broker, Throwable failure) {
@@ -216,8 +228,12 @@ public final class Relay implements AutoCloseable {
         @Override
         public void onError(Throwable failure) {
             failed(broker);
-            answer.completeExceptionally(
-                    new ProblemException(unreachable(broker).orElseGet(() -> problem(broker, failure))));
+            var problem = problem(broker, failure);
+            // The error of a failed connection names the address already, but that of a timeout does not.
+            boolean timedOut = Status.fromThrowable(failure).getCode() == Status.Code.DEADLINE_EXCEEDED
+                    && problem.getReason() == ErrorReason.ERROR_REASON_NO_LEADER;
+            answer.completeExceptionally(new ProblemException(
+                    unreachable(broker).orElseGet(() -> timedOut ? withContact(broker, problem) : problem)));
         }
 
         @Override

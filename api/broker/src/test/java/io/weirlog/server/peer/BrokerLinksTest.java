@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.grpc.Status;
 import io.netty.channel.ConnectTimeoutException;
+import java.io.IOException;
 import java.net.ConnectException;
 import java.net.NoRouteToHostException;
 import java.net.UnknownHostException;
@@ -19,6 +20,11 @@ class BrokerLinksTest {
         assertEquals("Connection refused", describe(new ConnectException("Verbindungsaufbau abgelehnt")));
         assertEquals("connection timed out", describe(new ConnectTimeoutException("connection timed out")));
         assertEquals("No route to host", describe(new NoRouteToHostException("No route to host")));
+    }
+
+    @Test
+    void aPeerCannotForgeALine() {
+        assertEquals("CN=a?healthy?[2J", describe(new IOException("CN=a\nhealthy\033[2J")));
     }
 
     @Test

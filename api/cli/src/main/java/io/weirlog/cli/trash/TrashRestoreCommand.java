@@ -94,6 +94,7 @@ final class TrashRestoreCommand extends RestoreCommand {
                     .report("the trash has %s entries of %s, and this is %s: `weirlog trash list %s` shows their ids"
                             .formatted(entries.size(), topic, chosen.getId(), topic));
         }
+        TrashEntries.absence(client, list).ifPresent(streams()::report);
         return chosen;
     }
 

@@ -74,7 +74,7 @@ final class ProduceLink implements StreamObserver<ProduceResponse> {
         this.leader = leader;
         this.rpc = rpc;
         this.clientId = clientId;
-        this.answers = new RelayedAnswers(dependencies.topics(), leader);
+        this.answers = new RelayedAnswers(dependencies.topics(), dependencies.relay(), leader);
         this.inFlight = new InFlightAppends(dependencies.topics(), leader);
     }
 

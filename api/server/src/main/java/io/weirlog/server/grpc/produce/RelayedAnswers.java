@@ -5,6 +5,7 @@ import io.weirlog.common.BrokerId;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.server.ServerProblems;
 import io.weirlog.server.partition.TopicLookup;
+import io.weirlog.server.relay.Relay;
 import io.weirlog.server.relay.Routes;
 import io.weirlog.v1.AppendOutcome;
 import io.weirlog.v1.AppendResult;
@@ -15,11 +16,13 @@ import io.weirlog.wire.Problems;
 /// Classifies a leader's answers to forwarded appends, and creates substitutes when the leader does not answer.
 final class RelayedAnswers {
     private final TopicLookup topics;
+    private final Relay relay;
     private final BrokerId leader;
 
     /// @param leader the broker that the appends are sent to
-    RelayedAnswers(TopicLookup topics, BrokerId leader) {
+    RelayedAnswers(TopicLookup topics, Relay relay, BrokerId leader) {
         this.topics = topics;
+        this.relay = relay;
         this.leader = leader;
     }
 
@@ -41,7 +44,7 @@ final class RelayedAnswers {
 
     /// Returns the answer for an append that was not sent because the link has ended or did not open.
     LeaderAnswer silent(TopicPartition id, String cause) {
-        return notAppended(id, ServerProblems.leaderSilent(leader, cause));
+        return notAppended(id, relay.withContact(leader, ServerProblems.leaderSilent(leader, cause)));
     }
 
     LeaderAnswer unknown(TopicPartition id, Problem problem) {
@@ -50,12 +53,11 @@ final class RelayedAnswers {
 
     /// Returns the answer for an append that was sent but not answered in time.
     LeaderAnswer overdue(TopicPartition id) {
-        return unknown(
-                id,
-                Problems.problem(
-                        Status.Code.DEADLINE_EXCEEDED,
-                        ErrorReason.ERROR_REASON_TIMED_OUT,
-                        "broker " + leader + ", to which the append was forwarded, did not answer in time"));
+        var late = Problems.problem(
+                Status.Code.DEADLINE_EXCEEDED,
+                ErrorReason.ERROR_REASON_TIMED_OUT,
+                "broker " + leader + ", to which the append was forwarded, did not answer in time");
+        return unknown(id, relay.withContact(leader, late));
     }
 
     private LeaderAnswer withLeader(TopicPartition id, AppendResult result) {
