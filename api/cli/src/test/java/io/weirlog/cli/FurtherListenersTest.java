@@ -60,7 +60,8 @@ class FurtherListenersTest {
     }
 
     private static void awaitCheck(String bootstrap, String status, String text) {
-        Supplier<String> output = () -> Console.run("cluster", "health", "--production", "-b", bootstrap).out();
+        Supplier<String> output = () -> Console.run("cluster", "health", "--production", "-b", bootstrap)
+                .out();
         await(
                 output,
                 () -> output.get()

@@ -221,7 +221,7 @@ public final class BrokerLinks implements MetadataListener, AutoCloseable {
         return shown(message);
     }
 
-    /// Shortens an error and removes its control characters, because a peer chooses parts such as a certificate's names.
+    /// Shortens an error and removes control characters, because a peer chooses parts such as a certificate's names.
     static String shown(String error) {
         return SafeText.of(Ascii.truncate(error, ERROR_CHARS_MAX, "..."));
     }

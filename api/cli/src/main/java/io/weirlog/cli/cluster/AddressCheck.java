@@ -113,11 +113,13 @@ final class AddressCheck {
 
     private ProductionCheck run() {
         var targets = brokers.stream()
-                .filter(broker -> !broker.getFenced())
+                .filter(broker -> !isAbsent(broker))
                 .flatMap(AddressCheck::targets)
                 .toList();
         var faults = faults(targets);
-        var failures = faults.stream().filter(one -> !one.remedy().isEmpty() && !isOutside(one)).toList();
+        var failures = faults.stream()
+                .filter(one -> !one.remedy().isEmpty() && !isOutside(one))
+                .toList();
         if (!failures.isEmpty()) {
             return result(
                     ProductionStatus.PRODUCTION_STATUS_FAIL,
@@ -125,7 +127,7 @@ final class AddressCheck {
                     joined(failures, Fault::remedy));
         }
         var absent = brokers.stream()
-                .filter(broker -> broker.getFenced() || !broker.getError().isEmpty())
+                .filter(AddressCheck::isAbsent)
                 .map(broker -> "node " + broker.getBrokerId())
                 .collect(Collectors.joining(", "));
         if (!absent.isEmpty()) {
@@ -140,7 +142,12 @@ final class AddressCheck {
         return result(ProductionStatus.PRODUCTION_STATUS_PASS, reached + rest, "");
     }
 
-    /// Returns whether this machine seems to be outside a listener's network: it reaches that listener at no broker, and
+    /// A broker that has crashed is silent for a while before it is fenced, and its addresses are not to blame.
+    private static boolean isAbsent(Broker broker) {
+        return broker.getFenced() || !broker.getError().isEmpty();
+    }
+
+    /// Returns whether this machine seems outside a listener's network: it reaches that listener at no broker, and
     /// has come through a load balancer or a port forward. The addresses may then be right for the clients.
     private boolean isOutside(Fault fault) {
         return fault.isUnreached()

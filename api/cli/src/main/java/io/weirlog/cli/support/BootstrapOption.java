@@ -83,7 +83,8 @@ public final class BootstrapOption {
         var host = HostAndPort.fromString(address).getHost();
         return !host.isEmpty()
                 && Arrays.stream(addresses.split(",", -1))
-                        .anyMatch(one -> HostAndPort.fromString(one.strip()).getHost().equalsIgnoreCase(host));
+                        .anyMatch(one ->
+                                HostAndPort.fromString(one.strip()).getHost().equalsIgnoreCase(host));
     }
 
     public boolean isBootstrapOnly() {
