@@ -32,6 +32,7 @@ public enum Tool {
     SEAWEEDFS("SeaweedFS (conda-forge: seaweedfs)", "command -v weed"),
     KCAT("kcat (kcat)", "command -v kcat"),
     NGINX("nginx (nginx-light)", "PATH=$PATH:/usr/sbin; command -v nginx"),
+    HAPROXY("HAProxy (haproxy)", "PATH=$PATH:/usr/sbin; command -v haproxy"),
     CURL("curl (curl)", "command -v curl"),
     GRPCURL("grpcurl (conda-forge: grpcurl)", "command -v grpcurl"),
     KAFKA_JS("KafkaJS (npm ci in deploy/programs)", "command -v node && test -e deploy/programs/node_modules/kafkajs"),

@@ -19,7 +19,7 @@ import java.util.function.BiFunction;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/// nginx with the configuration of `docs/proxies.md`, in which only addresses and paths are replaced.
+/// nginx or HAProxy with the configuration of `docs/proxies.md`, in which only addresses and paths are replaced.
 public final class Proxy implements AutoCloseable {
     /// The name that the proxies demand of a node's certificate. Nobody resolves it.
     public static final String NAME = "weirlog.example.org";
@@ -79,6 +79,11 @@ public final class Proxy implements AutoCloseable {
         return new Proxy(folder, host, "nginx -e stderr -p \"$PWD\" -c nginx.conf");
     }
 
+    static Proxy haproxy(Path folder, String host, Nodes nodes) throws IOException {
+        configure(folder, "haproxy", host, nodes);
+        return new Proxy(folder, host, "haproxy -db -n 400 -f weirlog.conf");
+    }
+
     /// Writes the page's blocks of this language, and a certificate of an authority that the nodes do not know.
     private static void configure(Path folder, String language, String host, Nodes nodes) throws IOException {
         Command.run("tls", "init", folder.toString(), "--node", "proxy," + host).success();
@@ -118,6 +123,14 @@ public final class Proxy implements AutoCloseable {
 
     public Path certificate() {
         return folder.resolve("proxy.crt");
+    }
+
+    Path authority() {
+        return folder.resolve("ca.crt");
+    }
+
+    String address(int port) {
+        return host + ":" + port;
     }
 
     /// Prints the proxy's log, which explains a failed test.

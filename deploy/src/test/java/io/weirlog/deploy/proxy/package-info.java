@@ -1,4 +1,4 @@
-/// [Proxy] starts nginx with the manual's configuration.
+/// The libraries and the console behind nginx and HAProxy. [Proxy] starts these with the manual's configurations.
 @NullMarked
 package io.weirlog.deploy.proxy;
 
