@@ -1,14 +1,14 @@
-// An administrator sets up a team, and its member works: node team.js ADDRESS SCREENSHOTS TOKEN
+// An administrator sets up a team, and its member works: node team.js ADDRESS SCREENSHOTS CERTIFICATE TOKEN
 //
 // The node is new, demands logins and has a registry. The token is a super user's. Only the browser calls the node.
 import assert from 'node:assert/strict';
 import {mkdirSync} from 'node:fs';
-import {browse, PHONE, WIDE} from './browser.js';
+import {browse, PHONE, trusting, WIDE} from './browser.js';
 import {person} from './person.js';
 
 /** @typedef {(page: import('playwright-core').Page, hands: ReturnType<typeof person>) => Promise<void>} Scene */
 
-const [address, folder, adminToken] = process.argv.slice(2);
+const [address, folder, certificate, adminToken] = process.argv.slice(2);
 const MARKUP = '<img src=x onerror=alert(1)>';
 const [FIRST_PASSWORD, PASSWORD] = ['two books and a lämp', 'one more book'];
 mkdirSync(folder, {recursive: true});
@@ -249,5 +249,5 @@ await browse(address, async (page, complaints) => {
     await scene(page, person(page, address, folder));
   }
   assert.deepEqual(complaints, []);
-});
+}, trusting(certificate));
 console.log('a team is set up and works');

@@ -56,45 +56,47 @@ class SecuredConsoleTest {
         }
     }
 
+    private Run startWithTls(String... settings) throws IOException {
+        Command.run("tls", "init", folder.toString(), "--node", "localhost," + Proxy.NAME)
+                .success();
+        var tls = Stream.of(
+                "tls.mode=on",
+                "http.tls=true",
+                "tls.ca=" + folder.resolve("ca.crt"),
+                "tls.certificate=" + folder.resolve("localhost.crt"),
+                "tls.key=" + folder.resolve("localhost.key"));
+        return start(Stream.concat(tls, Stream.of(settings)).toArray(String[]::new));
+    }
+
+    /// The script gets the proxy's certificate as its third argument.
+    private String browseBehindNginx(String script, Run node, String argument) throws Exception {
+        var console = URI.create(printed(node, "console "));
+        try (var nginx = Proxy.nginx(folder.resolve("nginx"), folder.resolve("ca.crt"), console)) {
+            return browse(script, nginx.console().toString(), nginx.certificate() + " " + argument);
+        }
+    }
+
     @Test
     @Needs({Tool.BROWSER, Tool.NGINX})
     void theFirstFiveMinutesWorkBehindNginxForAUserWithOneRole() throws Exception {
-        var tls = folder.resolve("tls");
-        Command.run("tls", "init", tls.toString(), "--node", "localhost," + Proxy.NAME)
-                .success();
-        try (var node = start(
-                "tls.mode=on",
-                "http.tls=true",
-                "tls.ca=" + tls.resolve("ca.crt"),
-                "tls.certificate=" + tls.resolve("localhost.crt"),
-                "tls.key=" + tls.resolve("localhost.key"))) {
-            connection.addAll(List.of(
-                    "-b",
-                    printed(node, "ready "),
-                    "--tls-ca",
-                    tls.resolve("ca.crt").toString()));
+        try (var node = startWithTls()) {
+            var authority = folder.resolve("ca.crt").toString();
+            connection.addAll(List.of("-b", printed(node, "ready "), "--tls-ca", authority));
             admin("two books and a lamp\n", "user add ann --password-file -");
             admin("", "role create shop");
             admin(
                     "",
                     "acl add --role shop --operation create:topic:orders --write orders --read orders --group shipping");
             admin("", "role grant shop ann");
-            var console = URI.create(printed(node, "console "));
-            try (var nginx = Proxy.nginx(folder.resolve("nginx"), tls.resolve("ca.crt"), console)) {
-                assertEquals(
-                        "the first five minutes work over HTTPS",
-                        browse(
-                                "secured.js",
-                                nginx.console().toString(),
-                                nginx.certificate().toString()));
-            }
+            assertEquals("the first five minutes work over HTTPS", browseBehindNginx("secured.js", node, ""));
         }
     }
 
     @Test
+    @Needs({Tool.BROWSER, Tool.NGINX})
     void anAdministratorSetsUpATeamWhoseMemberWorks() throws Exception {
-        try (var node = start("schemas.port=0", "metrics.group.lag.interval=2s")) {
-            assertEquals("a team is set up and works", browse("team.js", printed(node, "console "), ADMIN_TOKEN));
+        try (var node = startWithTls("schemas.port=0", "metrics.group.lag.interval=2s")) {
+            assertEquals("a team is set up and works", browseBehindNginx("team.js", node, ADMIN_TOKEN));
         }
         ConsolePictures.assertTaken(folder.resolve("pictures"), ConsolePictures.OF_THE_TEAM);
     }
