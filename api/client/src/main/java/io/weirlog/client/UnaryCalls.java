@@ -31,6 +31,9 @@ final class UnaryCalls {
     /// slow.
     private static final Backoff ATTEMPT = new Backoff(3_000, 3_072_000);
 
+    /// A proxy has one address for several brokers, so its failure gets this many further attempts.
+    private static final int PROXY_RETRIES_MAX = 2;
+
     private final Connections connections;
 
     UnaryCalls(Connections connections) {
@@ -111,7 +114,7 @@ final class UnaryCalls {
                 answerLost |= CallFailures.mayHaveArrived(failure.problem(), e);
                 connections.failed(address, channel, failure.problem());
                 if (RetryPolicy.isConnectionLoss(failure.problem())) {
-                    if (!CallFailures.isLocal(e) && ++unreached >= connections.brokerCount()) {
+                    if (!CallFailures.isLocal(e) && ++unreached >= unreachedMax(e)) {
                         throw failure;
                     }
                 } else {
@@ -133,6 +136,11 @@ final class UnaryCalls {
                 }
             }
         }
+    }
+
+    /// Returns the number of lost connections at which a call gives up.
+    private int unreachedMax(StatusRuntimeException last) {
+        return connections.brokerCount() + (WeirlogException.isFromProxy(last) ? PROXY_RETRIES_MAX : 0);
     }
 
     /// Makes a server-streaming call, and passes on the responses in order. It fails over only before the first
@@ -166,7 +174,7 @@ final class UnaryCalls {
                 connections.failed(address, channel, failure.problem());
                 var isGone = RetryPolicy.isConnectionLoss(failure.problem())
                         || RetryPolicy.isOutOfService(failure.problem());
-                if (begun || !isGone || unreached >= connections.brokerCount()) {
+                if (begun || !isGone || unreached >= unreachedMax(e)) {
                     throw failure;
                 }
             }

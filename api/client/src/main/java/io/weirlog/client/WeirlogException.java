@@ -35,6 +35,8 @@ public class WeirlogException extends RuntimeException {
             Pattern.compile("RST_STREAM closed stream.*: (NO_ERROR|INTERNAL_ERROR|CANCEL)|Received unexpected EOS"
                     + "|Encountered end-of-stream mid-frame|missing GRPC status in response");
 
+    private static final Pattern BAD_GATEWAY = Pattern.compile("HTTP status code 50[234]");
+
     private final Problem problem;
     private @Nullable AppendOutcome outcome;
 
@@ -176,6 +178,12 @@ public class WeirlogException extends RuntimeException {
             message.append(" (").append(cause.getMessage()).append(')');
         }
         return problem.toBuilder().setMessage(message.toString()).build();
+    }
+
+    /// Returns whether the failure looks like that of a proxy which has lost a broker, and may have others.
+    static boolean isFromProxy(StatusRuntimeException failure) {
+        var text = String.valueOf(failure.getStatus().getDescription());
+        return BAD_GATEWAY.matcher(text).lookingAt() || CUT_SHORT.matcher(text).lookingAt();
     }
 
     private static boolean speaksOtherwise(Throwable failure) {
