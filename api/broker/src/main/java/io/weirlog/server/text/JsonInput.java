@@ -31,6 +31,7 @@ public final class JsonInput {
     private final String source;
     private final JsonReader reader;
     private final @Nullable LooseText loose;
+    private boolean isStored = true;
 
     private JsonInput(String text, boolean isLoose) {
         source = text;
@@ -122,6 +123,16 @@ public final class JsonInput {
         });
     }
 
+    /// Works like [#text] for a value that is ignored or parsed further. An invisible character does no harm there.
+    public String unstoredText() throws MalformedInput {
+        isStored = false;
+        try {
+            return text();
+        } finally {
+            isStored = true;
+        }
+    }
+
     /// Copies token by token, because a tree would keep only the last of several fields with the same name.
     private void copy(JsonWriter out) throws IOException, MalformedInput {
         switch (reader.peek()) {
@@ -187,7 +198,7 @@ public final class JsonInput {
     }
 
     private String word(String text) throws MalformedInput {
-        if (loose != null) {
+        if (loose != null && isStored) {
             loose.checkEnds(text);
         }
         for (int at = 0; at < text.length(); at++) {

@@ -112,9 +112,9 @@ public final class JsonRecordReader {
                 case "key", "key_base64" -> key.read(name);
                 case "value", "value_base64" -> value.read(name);
                 case "headers" -> headers = replacing(name, headers, JsonRecordReader.this::headers);
-                case "timestamp" -> timestamp = replacing(name, timestamp, () -> Optional.of(time(in.text())));
-                case "partition" -> partition = replacing(name, partition, () -> partition(in.text()));
-                case "topic", "offset" -> in.text();
+                case "timestamp" -> timestamp = replacing(name, timestamp, () -> Optional.of(time(in.unstoredText())));
+                case "partition" -> partition = replacing(name, partition, () -> partition(in.unstoredText()));
+                case "topic", "offset" -> in.unstoredText();
                 default -> ofDecoding(name);
             }
         }
@@ -124,7 +124,7 @@ public final class JsonRecordReader {
                 throw unknown(name, "key, value, headers, timestamp, topic, partition and offset");
             }
             if (!in.skipsNull()) {
-                in.text();
+                in.unstoredText();
                 key.isDecoded |= name.equals("key_schema_id");
                 value.isDecoded |= name.equals("value_schema_id");
             }
@@ -136,7 +136,7 @@ public final class JsonRecordReader {
                 case "value", "value_base64" -> value.read(name);
                 default -> {
                     doubt(unknown(name, "key and value in a header"));
-                    in.text();
+                    in.unstoredText();
                 }
             }
         }

@@ -1,5 +1,6 @@
 package io.weirlog.server.text;
 
+import com.google.common.base.CharMatcher;
 import io.weirlog.server.config.Lookalikes;
 import java.io.Reader;
 import java.util.regex.Pattern;
@@ -12,6 +13,8 @@ final class LooseText extends Reader {
     private static final Pattern NOTHING = Pattern.compile("None|nil|undefined");
     private static final Pattern NUMBER =
             Pattern.compile("(?i)[+-]?(nan|inf|infinity|0x\\p{XDigit}+|(\\d+\\.?\\d*|\\.\\d+)(e[+-]?\\d+)?)");
+    private static final Pattern OTHER_TOKEN = Pattern.compile("(?s)([\"'].*|true|false|null)?");
+    private static final CharMatcher INVISIBLE = CharMatcher.forPredicate(Lookalikes::isInvisible);
 
     private final String text;
     private int taken;
@@ -39,13 +42,15 @@ final class LooseText extends Reader {
         }
     }
 
-    /// Refuses a bare word with an invisible first or last character, which was meant as a space between tokens.
+    /// Refuses a string, number or literal that an invisible character beside it has turned into a bare word. Any other
+    /// bare word keeps such characters, because they may be a part of its text.
     void checkEnds(String word) throws MalformedInput {
-        if (wasBare() && !word.isEmpty()) {
-            int at = Lookalikes.isInvisible(word.charAt(0)) ? 0 : word.length() - 1;
-            if (Lookalikes.isInvisible(word.charAt(at))) {
-                throw JsonFlaws.lookalike(text, text.lastIndexOf(word, taken - word.length()) + at);
-            }
+        var visible = wasBare() ? INVISIBLE.trimFrom(word) : word;
+        if (visible.length() < word.length()
+                && (OTHER_TOKEN.matcher(visible).matches()
+                        || NUMBER.matcher(visible).matches())) {
+            int at = INVISIBLE.matches(word.charAt(0)) ? 0 : word.length() - 1;
+            throw JsonFlaws.lookalike(text, text.lastIndexOf(word, taken - word.length()) + at);
         }
     }
 

@@ -268,6 +268,16 @@ class InputFilesTest {
         assertRefused("line 2 has " + cause, "{\"value\":0}\n" + line.replace('~', '\u00a0'), "json");
     }
 
+    /// Version 0.4.0 stores these lines rightly, so scripts may rely on them.
+    @Test
+    void anInvisibleCharacterThatChangesNoDataGetsOnlyANote() throws Exception {
+        var line = "{\"topic\":\u00a0\"t\",\"offset\":\u00a05,\"partition\":\u00a01,\"value\":\"a\"}";
+        assertEquals(List.of("null=a"), read(line, "json"));
+        assertTrue(notes.getFirst().startsWith("line 1 has the character U+00A0"), notes::toString);
+        assertRefused("--strict stops at this note", line, "json --strict");
+        assertEquals(List.of("null=a\u200e"), read("{value:a\u200e}", "json"));
+    }
+
     @Test
     void aCommentBesideAnObjectIsNamedInItsNote() throws Exception {
         assertEquals(List.of("null=1"), read("{\"value\":1} // checked", "json"));
