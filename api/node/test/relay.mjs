@@ -1,4 +1,4 @@
-// relay.mjs ADDRESS CA NAME USER PASSWORD: turns the topic "numbers" into jobs, and runs them, until standard input ends.
+// relay.mjs ADDRESS CA NAME USER PASSWORD: turns the topic "numbers" into jobs, and runs them, until its input ends.
 import { Client } from 'weirlog';
 
 const [address, caFile, name, user, password] = process.argv.slice(2);
@@ -10,7 +10,7 @@ process.stdin.on('end', () => ended.abort()).resume();
 async function relay() {
   const producer = client.producer();
   let count = 0;
-  for await (const { text } of client.consumer('numbers', { group: name, signal, onAssigned: () => console.log('assigned') })) {
+  for await (const { text } of client.consumer('numbers', { group: name, signal })) {
     const job = `${text.trim()}/${count++}`;
     await producer.send(name, { value: job + ' '.repeat(text.length) });
     console.log(`sent ${job}`);

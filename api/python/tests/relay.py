@@ -20,7 +20,7 @@ def report(line):
 def relay():
     with (
         client.producer() as producer,
-        client.consumer("numbers", group=name, on_assigned=lambda _: report("assigned")) as records,
+        client.consumer("numbers", group=name) as records,
     ):
         for count, record in enumerate(records):
             job = f"{record.text.strip()}/{count}"

@@ -34,7 +34,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -44,7 +43,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Each library runs a [Relay] through each gRPC port of the manual's proxies, with TLS and a login, while one broker
-/// is restarted and another is killed. No record is lost or stored twice, no job runs twice, and the members settle.
+/// is restarted and another is killed. No record is lost or stored twice, and no job runs twice.
 @Tag("long")
 @Tag("side-by-side")
 @Timeout(600)
@@ -54,8 +53,6 @@ class ProxiesTest {
     private static final String TOKEN = "a-token-that-nobody-can-guess-".repeat(2);
     /// One record exceeds the default limit of nginx for a request.
     private static final int LARGE_BYTES = 1_200_000;
-    /// The silence exceeds the default timeouts of nginx.
-    private static final Duration SILENCE = Duration.ofSeconds(65);
 
     private static final Map<String, String> CONFIGS =
             Map.of("min.insync.replicas", "2", "max.message.bytes", "2000000");
@@ -92,7 +89,6 @@ class ProxiesTest {
                 awaitNumbers(writeNumber(producer, LARGE_BYTES));
                 checkConsoles(nginx, haproxy);
                 failBrokersUnderLoad(servers, admin, producer);
-                awaitSettledMembers();
                 checkConsoles(nginx, haproxy);
                 awaitNumbers(writeNumber(producer, 0));
                 for (var relay : relays.entrySet()) {
@@ -186,7 +182,7 @@ class ProxiesTest {
         relays.forEach((name, relay) -> await(
                 () -> name + " has run the first " + count + " numbers: " + relay.lines(),
                 Duration.ofMinutes(2),
-                () -> reports(relay, "done ").stream()
+                () -> reports(relay.lines(), "done ").stream()
                                 .map(job -> Integer.valueOf(job.substring(0, job.indexOf('/'))))
                                 .filter(number -> number < count)
                                 .distinct()
@@ -195,64 +191,54 @@ class ProxiesTest {
         System.out.println(LocalTime.now(ZoneOffset.UTC) + ": all programs have run " + count + " numbers");
     }
 
-    private static List<String> reports(Relay relay, String prefix) {
-        return relay.lines().stream()
+    private static List<String> reports(List<String> lines, String prefix) {
+        return lines.stream()
                 .filter(line -> line.startsWith(prefix))
                 .map(line -> line.substring(prefix.length()))
                 .sorted()
                 .toList();
     }
 
-    /// Waits for a silence without any assignment. A client that keeps replacing its connection never has one.
-    private void awaitSettledMembers() {
-        var assignments = new AtomicReference<Map<String, Integer>>(Map.of());
-        var sinceNanos = new AtomicLong();
-        await(() -> "the members stop rejoining: " + assignments, SILENCE.multipliedBy(3), () -> {
-            var now = new TreeMap<String, Integer>();
-            relays.forEach(
-                    (name, relay) -> now.put(name, reports(relay, "assigned").size()));
-            if (!now.equals(assignments.getAndSet(now))) {
-                sinceNanos.set(System.nanoTime());
-            }
-            return System.nanoTime() - sinceNanos.get() > SILENCE.toNanos();
-        });
-        System.out.println("assignments: " + assignments);
-    }
-
+    /// A member that has joined again may repeat numbers until its end, so only its last reports give the count.
     private static void finish(WeirlogClient admin, String name, Relay relay) throws InterruptedException {
-        await(
-                () -> name + " has run each job once: " + relay.lines(),
-                () -> reports(relay, "sent ").equals(reports(relay, "done ")));
-        int sent = reports(relay, "sent ").size();
-        relay.finish();
-        assertEquals(
-                sent,
-                admin.admin()
-                        .describeTopic(name)
-                        .partitions()
-                        .getFirst()
-                        .highWatermark()
-                        .orElseThrow(),
-                name);
+        await(() -> name + " has run each job once: " + relay.lines(), () -> {
+            var lines = relay.lines();
+            return reports(lines, "sent ").equals(reports(lines, "done "));
+        });
+        int sent = reports(relay.finish(), "sent ").size();
+        var stored = eventually(
+                () -> admin.admin().describeTopic(name).partitions().getFirst().highWatermark(),
+                end -> end.orElse(0) >= sent);
+        assertEquals(sent, stored.orElseThrow(), name);
         eventually(
                 name + " has left its group",
                 () -> admin.groups().describe(name).members().isEmpty());
     }
 
     /// Sends the headers of a browser, first for the console's own page and then for a foreign one.
-    private void checkConsoles(Proxy... proxies) throws InterruptedException {
+    private static void checkConsoles(Proxy... proxies) throws InterruptedException {
         for (var proxy : proxies) {
             var own = "https://" + proxy.console().getAuthority();
             var login = Relay.USER + ":" + Relay.PASSWORD;
-            await(
-                    "the console answers at " + own,
-                    () -> status(proxy, own, "same-origin", login).equals("200"));
-            assertEquals("401", status(proxy, own, "same-origin", Relay.USER + ":a wrong one"));
-            assertEquals("403", status(proxy, "https://other.example.org", "cross-site", login));
+            assertEquals("200", awaitStatus(proxy, own, "same-origin", login));
+            assertEquals("401", awaitStatus(proxy, own, "same-origin", Relay.USER + ":a wrong one"));
+            assertEquals("403", awaitStatus(proxy, "https://other.example.org", "cross-site", login));
         }
     }
 
-    private String status(Proxy proxy, String origin, String site, String login) throws InterruptedException {
+    /// Returns the first status that does not ask for a retry. A busy node may have missed a proxy's checks.
+    private static String awaitStatus(Proxy proxy, String origin, String site, String login)
+            throws InterruptedException {
+        var last = new AtomicReference<>("");
+        await(() -> proxy.console() + " answers; the last status is " + last, () -> {
+            var status = status(proxy, origin, site, login);
+            last.set(status);
+            return !status.matches("429|50[234]");
+        });
+        return String.valueOf(last.get());
+    }
+
+    private static String status(Proxy proxy, String origin, String site, String login) throws InterruptedException {
         var command =
                 new ArrayList<>(List.of("curl", "-q", "-s", "--noproxy", "*", "-m", "30", "-w", "\n%{http_code}"));
         command.addAll(List.of("--cacert", proxy.authority().toString(), "-u", login));

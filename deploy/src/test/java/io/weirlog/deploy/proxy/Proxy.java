@@ -29,7 +29,8 @@ public final class Proxy implements AutoCloseable {
 
     private static final Pattern NODE = Pattern.compile("node-(\\d)\\.example\\.org:(\\d+)");
 
-    /// The machine's own `nginx.conf` has this role, but it writes outside the test's folder.
+    /// The machine's own `nginx.conf` has this role, but it writes outside the test's folder. The timeouts replace
+    /// defaults of a minute, so a stream breaks at once unless the manual overrides them.
     private static final String NGINX_MAIN = """
             daemon off;
             master_process off;
@@ -42,6 +43,9 @@ public final class Proxy implements AutoCloseable {
                 fastcgi_temp_path fastcgi;
                 scgi_temp_path scgi;
                 uwsgi_temp_path uwsgi;
+                client_body_timeout 1ms;
+                grpc_read_timeout 1ms;
+                grpc_send_timeout 1ms;
                 include weirlog.conf;
             }
             """;

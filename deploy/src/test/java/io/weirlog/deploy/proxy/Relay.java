@@ -2,12 +2,9 @@ package io.weirlog.deploy.proxy;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.weirlog.client.GroupConsumer;
 import io.weirlog.client.GroupOptions;
 import io.weirlog.client.JobResult;
-import io.weirlog.client.PartitionRef;
 import io.weirlog.client.ProducerRecord;
-import io.weirlog.client.RebalanceListener;
 import io.weirlog.client.StartAt;
 import io.weirlog.client.TlsOptions;
 import io.weirlog.client.WeirlogClient;
@@ -16,7 +13,6 @@ import io.weirlog.deploy.Run;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -26,7 +22,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 ///
 /// | It reports | When |
 /// |---|---|
-/// | `assigned` | the member gets partitions |
 /// | `sent NUMBER/COUNT` | a job is acknowledged. The count tells repeated reads of a number apart |
 /// | `done NUMBER/COUNT` | the worker has that job |
 interface Relay extends AutoCloseable {
@@ -37,8 +32,8 @@ interface Relay extends AutoCloseable {
     /// Returns the reports so far, and fails if the program has.
     List<String> lines();
 
-    /// Closes the client in the orderly way.
-    void finish() throws InterruptedException;
+    /// Closes the client in the orderly way, and returns all reports.
+    List<String> finish() throws InterruptedException;
 
     @Override
     void close();
@@ -65,8 +60,8 @@ interface Relay extends AutoCloseable {
         }
 
         @Override
-        public void finish() throws InterruptedException {
-            run.input("").success();
+        public List<String> finish() throws InterruptedException {
+            return run.input("").success();
         }
 
         @Override
@@ -90,12 +85,6 @@ interface Relay extends AutoCloseable {
             var producer = client.producer();
             var count = new AtomicInteger();
             var options = GroupOptions.builder(name).topic(INPUT).start(StartAt.earliest());
-            options.listener(new RebalanceListener() {
-                @Override
-                public void onAssigned(GroupConsumer consumer, Set<PartitionRef> partitions) {
-                    lines.add("assigned");
-                }
-            });
             var member = client.process(options.build(), (records, _) -> {
                 for (var record : records) {
                     var text = record.valueText().orElseThrow();
@@ -119,9 +108,10 @@ interface Relay extends AutoCloseable {
         }
 
         @Override
-        public void finish() {
+        public List<String> finish() {
             client.close();
             ended.join();
+            return List.copyOf(lines);
         }
 
         @Override
