@@ -2,6 +2,7 @@ package io.weirlog.tls;
 
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLException;
@@ -15,6 +16,11 @@ public record TlsFailure(Kind kind, String message) {
     private static final int CAUSES_MAX = 16;
     /// Matches a peer's alert in the messages of both the JDK and BoringSSL.
     private static final Pattern ALERT = Pattern.compile("(?:Received fatal alert: |(?:SSLV3|TLSV1)_ALERT_)(\\w+)");
+    /// Matches an alert that the peer sent before it had the handshake's keys. The JDK names it only in the cause of an
+    /// "Unexpected exception".
+    private static final Pattern EARLY_ALERT = Pattern.compile("Unexpected plaintext alert received: .*Alert: (\\w+)");
+    /// A peer that closes the connection sends these alerts, such as a caller whose deadline has passed.
+    private static final Set<String> CLOSING_ALERTS = Set.of("close_notify", "user_canceled");
     /// Matches the JDK's two refusals of a client's versions. BoringSSL never gets such a client.
     private static final Pattern OLD_VERSION =
             Pattern.compile("Client requested protocol |The client supported protocol versions ");
@@ -39,6 +45,12 @@ public record TlsFailure(Kind kind, String message) {
         for (int i = 0; cause != null && i < CAUSES_MAX; i++, cause = cause.getCause()) {
             if (cause instanceof PeerRefusedException refused) {
                 return Optional.of(new TlsFailure(kind(refused.why()), String.valueOf(refused.getMessage())));
+            }
+            Matcher early = EARLY_ALERT.matcher(String.valueOf(cause.getMessage()));
+            if (early.find()) {
+                return CLOSING_ALERTS.contains(early.group(1))
+                        ? Optional.empty()
+                        : Optional.of(ofAlert(early.group(1)));
             }
             if (cause instanceof SSLException && general.isEmpty()) {
                 general = of((SSLException) cause);

@@ -103,6 +103,23 @@ class TlsContextTest {
         assertTrue(learnt.getLast().contains("below tls.min.version: enable TLS 1.3"), learnt::toString);
     }
 
+    /// The codes are `close_notify`, `user_canceled` and `unknown_ca` (RFC 8446, section 6).
+    @ParameterizedTest
+    @CsvSource({"1, 0, none", "1, 90, none", "2, 48, REFUSED_BY_PEER"})
+    void aPortUnderstandsAnAlertThatIsNotEncryptedYet(byte level, byte code, String kind) throws Exception {
+        var calling = new End(client("jdk").newHandler(ByteBufAllocator.DEFAULT, HOST, 7171));
+        var called = new End(server("jdk").newHandler(ByteBufAllocator.DEFAULT));
+        calling.sendTo(called);
+        called.channel.writeInbound(Unpooled.wrappedBuffer(new byte[] {21, 3, 3, 0, 2, level, code}));
+
+        var cause = assertInstanceOf(
+                SSLException.class, called.tls.handshakeFuture().cause());
+        assertEquals(
+                kind, TlsFailure.of(cause).map(known -> known.kind().name()).orElse("none"), cause::toString);
+        calling.channel.finishAndReleaseAll();
+        called.channel.finishAndReleaseAll();
+    }
+
     /// A resumed session would show the former certificates.
     @ParameterizedTest
     @CsvSource({
