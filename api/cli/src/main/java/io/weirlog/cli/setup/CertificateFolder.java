@@ -8,7 +8,9 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
 import java.security.KeyPair;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
@@ -51,9 +53,9 @@ public record CertificateFolder(Path path, FileOutput output) {
         return new DevelopmentCa.Validity(Instant.now(), Duration.ofDays(days));
     }
 
-    /// Returns the folder's authority, and creates one with this name if there is none.
+    /// Returns the folder's authority, and creates one with this name if its certificate is missing.
     public DevelopmentCa authority(String name) throws IOException, CommandFailed {
-        if (!hasKey(AUTHORITY) && !Files.exists(certificate(AUTHORITY))) {
+        if (!Files.exists(certificate(AUTHORITY))) {
             var made = DevelopmentCa.create(name, validFor(DAYS_MAX));
             output.secret(key(AUTHORITY), made.keyPem());
             output.plain(certificate(AUTHORITY), made.certificatePem());
@@ -86,17 +88,46 @@ public record CertificateFolder(Path path, FileOutput output) {
     void renewNode(DevelopmentCa authority, List<String> hosts, DevelopmentCa.Validity validity)
             throws IOException, CommandFailed {
         var name = hosts.getFirst();
-        if (!Files.exists(certificate(name))) {
-            throw new CommandFailed(
-                    certificate(name) + " is missing: restore it, or remove " + key(name) + " to get a new key");
-        }
+        var former = read(name).getFirst();
         try {
-            var former = Pem.certificates(certificate(name), Files.readAllBytes(certificate(name)));
-            var keys = new KeyPair(
-                    former.getFirst().getPublicKey(), Pem.privateKey(key(name), Files.readAllBytes(key(name))));
+            var keys = new KeyPair(former.getPublicKey(), Pem.privateKey(key(name), Files.readAllBytes(key(name))));
             output.plain(
                     certificate(name),
                     authority.node(name, withOwnMachine(hosts), validity, keys).certificatePem());
+        } catch (TlsFileException e) {
+            throw new CommandFailed(String.valueOf(e.getMessage()), e);
+        }
+    }
+
+    /// Refuses a key without its certificate, which an interrupted run can leave.
+    void checkComplete(String name) throws CommandFailed {
+        if (hasKey(name) && !Files.exists(certificate(name))) {
+            throw new CommandFailed(
+                    certificate(name) + " is missing: restore it, or remove " + key(name) + " to get a new key");
+        }
+    }
+
+    /// Refuses a `ca.crt` that lacks the signer of this certificate.
+    void checkTrusted(String name) throws IOException, CommandFailed {
+        var signed = read(name).getFirst();
+        if (read(AUTHORITY).stream().noneMatch(authority -> hasSigned(authority, signed))) {
+            throw new CommandFailed(certificate(AUTHORITY) + " lacks the authority that has signed " + certificate(name)
+                    + ": keep its certificate there, after the new one, until all nodes are renewed");
+        }
+    }
+
+    private static boolean hasSigned(X509Certificate authority, X509Certificate certificate) {
+        try {
+            certificate.verify(authority.getPublicKey());
+            return true;
+        } catch (GeneralSecurityException _) {
+            return false;
+        }
+    }
+
+    private List<X509Certificate> read(String name) throws IOException, CommandFailed {
+        try {
+            return Pem.certificates(certificate(name), Files.readAllBytes(certificate(name)));
         } catch (TlsFileException e) {
             throw new CommandFailed(String.valueOf(e.getMessage()), e);
         }

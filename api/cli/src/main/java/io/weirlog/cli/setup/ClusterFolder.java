@@ -11,14 +11,17 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.time.Instant;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
-/// The administrator's folder. A run that was interrupted can be repeated, and no run replaces a key or a token.
+/// The administrator's folder. No run replaces a token, or the key of a node that stays. The run after an interrupted
+/// one completes the folder, or names the key that was left without a certificate.
 ///
 /// ```
 /// cluster.json                 the plan
@@ -69,7 +72,8 @@ final class ClusterFolder {
     ///
     /// @param before the plan that the caller has read
     /// @param renew whether unchanged nodes get new certificates too
-    void write(Optional<ClusterPlan> before, ClusterPlan plan, DevelopmentCa.Validity validity, boolean renew)
+    /// @return the time at which the authority expires
+    Instant write(Optional<ClusterPlan> before, ClusterPlan plan, DevelopmentCa.Validity validity, boolean renew)
             throws IOException, CommandFailed {
         var configs = plan.nodes().stream()
                 .map(node -> plan.bundleOf(node, Maps.transformValues(secretsOf(node), _ -> ""))
@@ -80,25 +84,23 @@ final class ClusterFolder {
             if (!lock.tryAcquire() || !plan().equals(before)) {
                 throw new CommandFailed("another command changes " + path + ": repeat this one");
             }
-            var authority = authority(before, plan);
+            checkCertificates(before, plan);
+            var authority = certificates.authority("Weirlog " + plan.id());
+            deleteRemoved(before, plan);
+            // A node recognises an outdated bundle by its certificate, so a new token comes with new certificates.
+            var newTokens =
+                    Stream.of(adminToken, metricsToken).filter(Files::notExists).toList();
             for (var node : plan.nodes()) {
                 var hosts = plan.hostsOf(node);
                 var former = before.flatMap(old -> old.node(node.name()).map(old::hostsOf));
                 if (!certificates.hasKey(node.name())) {
                     certificates.issueNode(authority, hosts, validity);
-                } else if (renew || !former.equals(Optional.of(hosts))) {
+                } else if (renew || !newTokens.isEmpty() || !former.equals(Optional.of(hosts))) {
                     certificates.renewNode(authority, hosts, validity);
                 }
             }
-            for (var token : List.of(adminToken, metricsToken)) {
-                if (!Files.exists(token)) {
-                    output.secret(token, random(TOKEN_BYTES) + "\n");
-                }
-            }
-            for (var node : before.map(ClusterPlan::nodes).orElse(List.of())) {
-                if (plan.node(node.name()).isEmpty()) {
-                    Files.deleteIfExists(bundle(node));
-                }
+            for (var token : newTokens) {
+                output.secret(token, random(TOKEN_BYTES) + "\n");
             }
             // The plan precedes the bundles, so that it knows each id that a bundle has.
             output.secret(planFile, SetupJson.write(ClusterPlan.FORMAT, plan));
@@ -106,16 +108,36 @@ final class ClusterFolder {
                 writeBundle(plan, node);
             }
             output.secret(environment(), environmentText(configs));
+            return authority.certificate().getNotAfter().toInstant();
         }
     }
 
-    /// A new authority would cut each node that gets its bundle off from the others.
-    private DevelopmentCa authority(Optional<ClusterPlan> before, ClusterPlan plan) throws IOException, CommandFailed {
-        if (before.isPresent() && !certificates.hasKey(CertificateFolder.AUTHORITY)) {
-            throw new CommandFailed(
-                    certificates.key(CertificateFolder.AUTHORITY) + " is missing: restore it from your backup");
+    /// Another authority would cut each node that gets its bundle off from the others.
+    private void checkCertificates(Optional<ClusterPlan> before, ClusterPlan plan) throws IOException, CommandFailed {
+        var authority = CertificateFolder.AUTHORITY;
+        for (var file : List.of(certificates.key(authority), certificates.certificate(authority))) {
+            if (before.isPresent() && !Files.exists(file)) {
+                throw new CommandFailed(file + " is missing: restore it from your backup");
+            }
         }
-        return certificates.authority("Weirlog " + plan.id());
+        certificates.checkComplete(authority);
+        for (var node : plan.nodes()) {
+            certificates.checkComplete(node.name());
+            if (before.flatMap(old -> old.node(node.name())).isPresent() && certificates.hasKey(node.name())) {
+                certificates.checkTrusted(node.name());
+            }
+        }
+    }
+
+    /// A removed machine still has its key, so a later node with the same name needs another.
+    private void deleteRemoved(Optional<ClusterPlan> before, ClusterPlan plan) throws IOException {
+        for (var node : before.map(ClusterPlan::nodes).orElse(List.of())) {
+            if (plan.nodes().stream().noneMatch(kept -> kept.id() == node.id())) {
+                Files.deleteIfExists(certificates.key(node.name()));
+                Files.deleteIfExists(certificates.certificate(node.name()));
+                Files.deleteIfExists(bundle(node));
+            }
+        }
     }
 
     private Map<String, Path> secretsOf(ClusterPlan.Node node) {

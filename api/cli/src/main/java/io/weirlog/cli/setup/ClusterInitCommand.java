@@ -70,7 +70,10 @@ public final class ClusterInitCommand extends BaseCommand {
                     "Copy a file into all bundles, for a key such as archive.s3.credentials.file. May be repeated.")
     private Map<String, Path> files = new TreeMap<>();
 
-    @Option(names = "--remove", paramLabel = "NAME", description = "Forget a node. May be repeated.")
+    @Option(
+            names = "--remove",
+            paramLabel = "NAME",
+            description = "Forget a node, and delete its key. May be repeated.")
     private List<String> removed = List.of();
 
     @Option(names = "--renew", description = "Give all nodes new certificates for their existing keys.")
@@ -101,7 +104,13 @@ public final class ClusterInitCommand extends BaseCommand {
         if (plan.files().values().stream().mapToInt(String::length).sum() > FILES_BYTES_MAX) {
             throw usageError("the files for " + String.join(", ", plan.files().keySet()) + " are too large");
         }
-        folder.write(before, plan, validity, renew);
+        var authorityExpiry = folder.write(before, plan, validity, renew);
+        if (authorityExpiry.isBefore(validity.validFrom().plus(validity.length()))) {
+            streams()
+                    .report(
+                            "the authority expires at " + authorityExpiry
+                                    + ", and clients then refuse all its certificates: replace it before, as setup.md describes");
+        }
         streams().out().println((before.isEmpty() ? "created" : "updated") + " cluster " + plan.id() + " in " + path);
         explain(folder, plan, written);
         return ExitCode.OK;

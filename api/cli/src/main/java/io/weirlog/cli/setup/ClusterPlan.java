@@ -125,7 +125,20 @@ record ClusterPlan(
         for (var machine : added) {
             all.add(new Node(++last, machine, controllers.contains(machine)));
         }
+        checkDistinct(all);
         return new ClusterPlan(id, last, all, names, settings, files);
+    }
+
+    /// DNS ignores case, and so do some file systems. There two such names would share their key's file.
+    private static void checkDistinct(List<Node> nodes) {
+        var taken = new TreeMap<String, String>(String.CASE_INSENSITIVE_ORDER);
+        taken.put(CertificateFolder.AUTHORITY, "the authority's name " + CertificateFolder.AUTHORITY);
+        for (var node : nodes) {
+            var other = taken.put(node.name(), node.name());
+            if (other != null) {
+                throw new IllegalArgumentException(node.name() + " differs from " + other + " only in case");
+            }
+        }
     }
 
     /// Fills the quorum's free places, first from racks that have no controller yet.

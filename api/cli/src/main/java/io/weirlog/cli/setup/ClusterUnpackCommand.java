@@ -11,8 +11,10 @@ import java.net.NetworkInterface;
 import java.net.UnknownHostException;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.UserPrincipalNotFoundException;
+import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.Optional;
 import picocli.CommandLine.Command;
@@ -58,12 +60,14 @@ public final class ClusterUnpackCommand extends BaseCommand {
     public Integer call() throws IOException, CommandFailed {
         var bundle = read();
         var folder = new NodeFolder(path, dataDir.orElseGet(() -> path.resolve("data")), bundle);
-        var expiry = expiry(bundle);
+        var certificate = certificate(bundle);
         if (!folder.checkOwner() && !anyHost) {
             checkHost(bundle.config().network().advertisedHost().orElseThrow(this::incomplete));
         }
+        checkNotOlder(certificate, folder.file(SecurityKeys.TLS_CERTIFICATE.name()));
         if (!dryRun) {
             folder.write(output(), streams());
+            var expiry = certificate.getNotAfter().toInstant();
             streams().out().println("unpacked " + folder.node() + "; its certificate expires at " + expiry);
         }
         return ExitCode.OK;
@@ -83,7 +87,7 @@ public final class ClusterUnpackCommand extends BaseCommand {
     }
 
     /// An old bundle must not replace a valid certificate by one with which the node cannot start.
-    private Instant expiry(Bundle bundle) throws CommandFailed {
+    private X509Certificate certificate(Bundle bundle) throws CommandFailed {
         var key = SecurityKeys.TLS_CERTIFICATE.name();
         var content = Optional.ofNullable(bundle.files().get(key)).orElseThrow(this::incomplete);
         try {
@@ -94,9 +98,25 @@ public final class ClusterUnpackCommand extends BaseCommand {
                 throw new CommandFailed(
                         "the bundle's certificate expired at " + expiry + ": run weirlog cluster init --renew");
             }
-            return expiry;
+            return certificate;
         } catch (TlsFileException e) {
             throw new CommandFailed("the bundle's " + e.getMessage(), e);
+        }
+    }
+
+    /// An older bundle would undo a renewal, and could make a replaced token valid again.
+    private static void checkNotOlder(X509Certificate certificate, Path installed) throws IOException, CommandFailed {
+        try {
+            var current =
+                    Pem.certificates(installed, Files.readAllBytes(installed)).getFirst();
+            if (current.getNotBefore()
+                    .toInstant()
+                    .isAfter(certificate.getNotBefore().toInstant())) {
+                throw new CommandFailed("the bundle is older than " + installed
+                        + ": take the latest bundle, or run weirlog cluster init --renew");
+            }
+        } catch (NoSuchFileException | TlsFileException _) {
+            // Any bundle may replace a missing or damaged certificate.
         }
     }
 

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.FileSystemException;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -40,10 +41,8 @@ public record FileOutput(Optional<UserPrincipal> owner, Consumer<Path> written) 
 
     /// Creates a directory that only the caller can enter. An existing one keeps its mode.
     static void createPrivateDirectory(Path directory) throws IOException {
-        if (!Files.isDirectory(directory)) {
-            Files.createDirectories(parentOf(directory));
-            Files.createDirectory(directory, mode("rwx------"));
-        }
+        Files.createDirectories(parentOf(directory));
+        Files.createDirectories(directory, mode("rwx------"));
     }
 
     void plain(Path file, String text) throws IOException {
@@ -76,6 +75,10 @@ public record FileOutput(Optional<UserPrincipal> owner, Consumer<Path> written) 
                 channel.write(rest);
             }
             channel.force(true);
+        } catch (IOException e) {
+            Files.deleteIfExists(temporary);
+            // A full disk's own error names no file.
+            throw e instanceof FileSystemException ? e : new IOException(file + ": " + e.getMessage(), e);
         }
         Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
         if (IS_POSIX) {

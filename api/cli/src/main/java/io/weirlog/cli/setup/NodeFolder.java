@@ -63,20 +63,33 @@ final class NodeFolder {
         return node;
     }
 
+    /// Returns the place of the bundle's file for this key.
+    Path file(String key) {
+        return secrets.resolve(key);
+    }
+
     /// Refuses the bundle if the configuration or the data here belong to another node.
     ///
     /// @return whether they show that this is the bundle's node
     boolean checkOwner() throws IOException, CommandFailed {
-        boolean hasData = checkData(Path.of(settings.getOrDefault(NodeKeys.DATA_DIR.name(), "")));
+        boolean hasData = checkData(wantedDataDir());
         if (!Files.exists(configFile)) {
             return hasData;
         }
-        hasData |= checkData(configFile.resolveSibling(NodeConfigLoader.valueOf(installed(), NodeKeys.DATA_DIR)));
+        hasData |= checkData(usedDataDir());
         if (isExample()) {
             return hasData;
         }
         refuseUnless(configured(), configFile, "remove that file if its node is not needed");
         return true;
+    }
+
+    private Path wantedDataDir() {
+        return Path.of(settings.getOrDefault(NodeKeys.DATA_DIR.name(), ""));
+    }
+
+    private Path usedDataDir() {
+        return configFile.resolveSibling(NodeConfigLoader.valueOf(installed(), NodeKeys.DATA_DIR));
     }
 
     /// The node's own reader would repair the identity file, and this check must not write.
@@ -116,25 +129,31 @@ final class NodeFolder {
     }
 
     /// The files come first, so that a configuration never names a missing one.
-    void write(FileOutput output, Streams streams) throws IOException {
+    void write(FileOutput output, Streams streams) throws IOException, CommandFailed {
         Files.createDirectories(secrets);
         for (var file : bundle.files().entrySet()) {
-            output.secret(secrets.resolve(file.getKey()), SetupJson.decode(file.getValue()));
+            output.secret(file(file.getKey()), SetupJson.decode(file.getValue()));
         }
-        var body = yaml();
-        var text = header(body) + body;
         if (!Files.exists(configFile)) {
-            output.plain(configFile, text);
+            output.plain(configFile, header(yaml()) + yaml());
             return;
         }
         var former = new String(Files.readAllBytes(configFile), UTF_8);
+        boolean isUnedited = former.startsWith(header(former.substring(former.indexOf('\n') + 1)));
+        if (isUnedited && checkData(usedDataDir()) && !checkData(wantedDataDir())) {
+            streams.report(
+                    "data.dir stays " + usedDataDir() + ", because the node's data are not in " + wantedDataDir());
+            settings.put(NodeKeys.DATA_DIR.name(), usedDataDir().toString());
+        }
+        var body = yaml();
+        var text = header(body) + body;
         if (former.contains(header(body))) {
             return;
         }
         if (isExample()) {
             output.plain(configFile.resolveSibling("weirlog.yaml.old"), former);
             output.plain(configFile, text);
-        } else if (former.startsWith(header(former.substring(former.indexOf('\n') + 1)))) {
+        } else if (isUnedited) {
             output.plain(configFile, text);
             streams.out().println("the configuration has changed: it applies from the node's next start");
         } else {

@@ -128,6 +128,45 @@ class ClusterInitTest extends SetupBase {
     }
 
     @Test
+    void aNewTokenComesWithNewCertificates() throws IOException {
+        succeeds(init("n1=a"));
+        Files.delete(cluster.resolve("admin-token"));
+        assertEquals(Set.of("admin-token", "n1.bundle", "n1.crt"), changedBy("n1=a"));
+    }
+
+    @Test
+    void aNodeThatTakesARemovedNameGetsAnotherKey() throws IOException {
+        succeeds(init(THREE));
+        assertTrue(changedBy("--remove n3 n3=c").contains("n3.key"));
+    }
+
+    @Test
+    void anotherAuthorityNeedsTheFormerUntilAllNodesAreRenewed() throws Exception {
+        assertEquals("", succeeds(init("n1=a")).err());
+        var file = cluster.resolve("ca.crt");
+        var former = Files.readString(file);
+        var next = DevelopmentCa.create("next", CertificateFolder.validFor(30));
+        Files.writeString(cluster.resolve("ca.key"), next.keyPem());
+        Files.writeString(file, next.certificatePem());
+        refuses("lacks the authority that has signed " + cluster.resolve("n1.crt"), () -> init("--renew"));
+
+        Files.writeString(file, next.certificatePem() + former);
+        assertEquals(Set.of("n1.bundle"), changedBy("n1=a"));
+        assertTrue(succeeds(init("--renew")).err().contains("the authority expires at "));
+        Files.writeString(file, next.certificatePem());
+        assertEquals(Set.of("n1.bundle"), changedBy("n1=a"));
+    }
+
+    @Test
+    void onlyTlsInitReplacesAnAuthoritysKeyWithoutACertificate() throws IOException {
+        succeeds(init("n1=a"));
+        Files.delete(cluster.resolve("cluster.json"));
+        Files.delete(cluster.resolve("ca.crt"));
+        refuses("ca.crt is missing: restore it, or remove " + cluster.resolve("ca.key"), () -> init("n1=a"));
+        succeeds(Console.run("tls", "init", cluster.toString()));
+    }
+
+    @Test
     void controllersComeFromDifferentRacks() throws Exception {
         succeeds(init("n1=a n2=a n3=b n4=b n5=c n6=c"));
         assertEquals("1@n1,3@n3,5@n5", bundle("n6").settings().get("controller.quorum"));
@@ -162,6 +201,8 @@ class ClusterInitTest extends SetupBase {
             ca=a                               | 'ca' is not a valid host
             n1:7171=a                          | n1:7171
             n1=a n1=b                          | n1 is given twice
+            n1=a N1=b                          | N1 differs from n1 only in case
+            CA=a                               | CA differs from the authority's name ca
             n1=a --name a/b                    | 'a/b' is not a valid host
             n1=a --archive archive             | archive.url must be an absolute path on the nodes, not archive
             n1=a --archive gs://bucket         | gs://bucket
@@ -183,8 +224,7 @@ class ClusterInitTest extends SetupBase {
         Files.delete(cluster.resolve("n1.crt"));
         refuses("n1.crt is missing: restore it", () -> init("--renew"));
         Files.delete(cluster.resolve("ca.crt"));
-        refuses("cannot read " + cluster.resolve("ca.crt"), () -> init("n4=a"));
-        refuses("cannot read " + cluster.resolve("ca.crt"), () -> Console.run("tls", "init", cluster.toString()));
+        refuses("ca.crt is missing: restore it from your backup", () -> init("n4=a"));
         Files.delete(cluster.resolve("ca.key"));
         refuses("ca.key is missing: restore it", () -> init("n4=a"));
         Files.writeString(cluster.resolve("cluster.json"), "{\"format\": \"weirlog cluster 1\"}");

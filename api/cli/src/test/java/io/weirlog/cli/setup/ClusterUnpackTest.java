@@ -210,6 +210,39 @@ class ClusterUnpackTest extends SetupBase {
     }
 
     @Test
+    void anOlderBundleDoesNotReplaceANewerOne() throws Exception {
+        var folder = new CertificateFolder(cluster, new FileOutput(Optional.empty(), _ -> {}));
+        var yesterday = new DevelopmentCa.Validity(Instant.now().minus(Duration.ofDays(1)), Duration.ofDays(30));
+        folder.renewNode(folder.authority(""), List.of(FIRST), yesterday);
+        succeeds(init(FIRST + "=a"));
+        var older = Files.readString(cluster.resolve(FIRST + ".bundle"));
+        succeeds(unpackInput(older));
+
+        Files.delete(cluster.resolve("admin-token"));
+        succeeds(init(FIRST + "=a"));
+        succeeds(unpack(FIRST));
+        refuses("the bundle is older than " + home.resolve("secrets/tls.certificate"), () -> unpackInput(older));
+    }
+
+    @Test
+    void aLaterBundleDoesNotSeparateANodeFromItsData() throws Exception {
+        var disk = Files.createDirectories(root.resolve("disk"));
+        succeeds(unpack(FIRST, "--data-dir", disk.toString()));
+        var id = config().clusterId().orElseThrow();
+        Files.writeString(disk.resolve("node.properties"), "cluster.id=" + id + "\nnode.id=1\n");
+        assertTrue(succeeds(unpack(FIRST)).err().contains("data.dir stays " + disk));
+        assertEquals(disk, config().dataDir());
+
+        var larger = root.resolve("larger");
+        succeeds(init("-c data.dir=" + larger));
+        succeeds(unpack(FIRST));
+        assertEquals(disk, config().dataDir());
+        Files.move(disk, larger);
+        succeeds(unpack(FIRST));
+        assertEquals(larger, config().dataDir());
+    }
+
+    @Test
     void otherFilesAreRefused() throws IOException {
         var text = Files.readString(cluster.resolve(FIRST + ".bundle"));
         var plan = Files.readString(cluster.resolve("cluster.json"));
