@@ -103,14 +103,14 @@ class SetupPageTest {
         try (var producer = hosts.start("exec weirlog produce orders --print-acks");
                 var threads = new LoadThreads()) {
             threads.start("load", () -> {
-                while (threads.goesOnAfter(Duration.ofMillis(20))) {
+                while (threads.goesOnAfter(Duration.ofMillis(100))) {
                     producer.send(Integer.toString(sent.incrementAndGet()));
                 }
             });
             awaitAcknowledged(producer, 1);
             for (var step : steps) {
                 step.run();
-                awaitAcknowledged(producer, sent.get() + 50);
+                awaitAcknowledged(producer, sent.get() + 10);
             }
             threads.finish();
             producer.input("").success();

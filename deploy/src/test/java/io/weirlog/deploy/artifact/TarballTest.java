@@ -264,6 +264,20 @@ class TarballTest {
                 lines.subList(1, 4));
     }
 
+    /// The released installer's example stays unedited if variables configure the node.
+    @Test
+    @Needs(Tool.MOUNTS)
+    void itTakesNoBundleOverANodeThatVariablesConfigure() throws Exception {
+        var node =
+                "mount -t tmpfs none /etc; mkdir /etc/weirlog; echo WEIRLOG_DATA_DIR=/data >/etc/weirlog/weirlog.env";
+        assertEquals(
+                List.of(
+                        "WEIRLOG_DATA_DIR=/data",
+                        "install: /etc/weirlog/weirlog.env configures a node already: remove these lines if that node is"
+                                + " not needed"),
+                run("! unshare --mount sh -e -c '" + node + "; \"$0\" /dev/null' '" + home.resolve("install") + "'"));
+    }
+
     /// Those who look for known faults in libraries need their names.
     @Test
     void itListsWhatIsInIt() throws Exception {
