@@ -111,8 +111,8 @@ public final class DiskReserve implements DiskSpace, AutoCloseable {
         for (var directory : directories) {
             directory.usableBytes = usableBytes.applyAsLong(directory.folder);
             long freeBytes = directory.usableBytes - reserveBytes;
-            directory.forecast.measured(nowMillis, freeBytes);
-            directory.hoursToFull = directory.forecast.hours();
+            directory.forecast.measured(nowMillis, directory.usableBytes);
+            directory.hoursToFull = directory.forecast.hours(reserveBytes);
             directory.nearlyExhausted = isNearlyExhausted(directory.usableBytes);
             directory.roomy = freeBytes > Math.max(0, RESUME_BYTES_MIN - reserveBytes);
             boolean full = freeBytes <= 0;
@@ -164,7 +164,7 @@ public final class DiskReserve implements DiskSpace, AutoCloseable {
     /// The free space of a data directory.
     ///
     /// @param usableBytes what this process may still write to its disk, the reserve included
-    /// @param hoursToFull the hours until only the reserve is left; infinite if the disk does not fill
+    /// @param hoursToFull the hours until only the reserve is left; infinite if the disk is not known to fill
     /// @param full whether appends are refused
     public record Room(Path folder, long usableBytes, double hoursToFull, boolean full) {}
 

@@ -13,6 +13,8 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.ToLongFunction;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class DiskReserveTest {
     private static final Path FILLING = Path.of("/disk-1/data");
@@ -113,17 +115,40 @@ class DiskReserveTest {
     void theForecastIsThatOfTheLastHour() {
         var forecast = new FillForecast();
         forecast.measured(0, 10_000);
-        assertEquals(Double.POSITIVE_INFINITY, forecast.hours());
+        assertEquals(Double.POSITIVE_INFINITY, forecast.hours(0));
         // A thousand bytes in half an hour: two thousand an hour.
         forecast.measured(30 * MINUTE_MILLIS, 9_000);
-        assertEquals(4.5, forecast.hours(), 1e-9);
+        assertEquals(4.5, forecast.hours(0), 1e-9);
         for (int minute = 31; minute <= 200; minute++) {
             forecast.measured(minute * MINUTE_MILLIS, 9_000);
         }
-        assertEquals(Double.POSITIVE_INFINITY, forecast.hours());
+        assertEquals(Double.POSITIVE_INFINITY, forecast.hours(0));
         forecast.measured(201 * MINUTE_MILLIS, 0);
-        assertEquals(0, forecast.hours());
+        assertEquals(0, forecast.hours(0));
         forecast.measured(202 * MINUTE_MILLIS, 12_000);
-        assertEquals(Double.POSITIVE_INFINITY, forecast.hours());
+        assertEquals(Double.POSITIVE_INFINITY, forecast.hours(0));
+    }
+
+    @Test
+    void aBurstAfterAStartIsNoRate() {
+        var forecast = new FillForecast();
+        forecast.measured(0, 60_000);
+        for (long millis = 1_000; millis < 59 * MINUTE_MILLIS; millis += 1_000) {
+            forecast.measured(millis, 59_000);
+            assertEquals(Double.POSITIVE_INFINITY, forecast.hours(RESERVE), "after " + millis + " ms");
+        }
+        forecast.measured(59 * MINUTE_MILLIS, 59_000);
+        assertEquals(58 * 59 / 60.0, forecast.hours(RESERVE), 1e-9);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"10, 1", "100, 4", "1200, 48", "6000, 59"})
+    void aDiskThatFillsFasterIsForeseenSooner(int minutesToFull, int firstMinute) {
+        var forecast = new FillForecast();
+        for (long seconds = 0; seconds <= 60L * firstMinute; seconds++) {
+            forecast.measured(1_000 * seconds, RESERVE + 60L * minutesToFull - seconds);
+            assertEquals(seconds == 60L * firstMinute, Double.isFinite(forecast.hours(RESERVE)), seconds + " s");
+        }
+        assertEquals((minutesToFull - firstMinute) / 60.0, forecast.hours(RESERVE), 1e-9);
     }
 }

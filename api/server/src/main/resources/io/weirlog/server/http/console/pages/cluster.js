@@ -104,7 +104,7 @@ class Nodes extends Component {
 
 const untilFull = disk => disk.failure ? span({class: 'tag bad'}, disk.failure)
   : disk.full ? span({class: 'tag bad'}, 'full')
-    : disk.hours_to_full === undefined ? span({class: 'faint'}, 'not filling')
+    : disk.hours_to_full === undefined ? span({class: 'faint'}, 'no forecast')
       : span({class: disk.hours_to_full < 24 ? 'tag warn' : ''}, duration(disk.hours_to_full * 3600));
 
 const used = disk => {
