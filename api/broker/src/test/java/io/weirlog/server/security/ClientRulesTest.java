@@ -1,6 +1,7 @@
 package io.weirlog.server.security;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import com.google.re2j.Pattern;
 import com.google.re2j.PatternSyntaxException;
@@ -10,10 +11,12 @@ import io.weirlog.metadata.access.Operation;
 import io.weirlog.metadata.access.ResourcePattern;
 import io.weirlog.metadata.access.ResourceType;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -64,6 +67,17 @@ class ClientRulesTest {
                 assertEquals(true, asked.permitSome(Operation.WRITE, ResourceType.TOPIC), rules::toString);
             }
         }
+    }
+
+    /// A scan of all rules for each allowing one would take minutes.
+    @Test
+    @Timeout(60)
+    void oneDenialOfManyRulesTakesLinearTime() {
+        var orders = ResourcePattern.literal(ResourceType.TOPIC, "orders");
+        var rules = new ArrayList<>(
+                Collections.nCopies(300_000, new AccessRule(orders, "ann", HostPattern.ANY, Operation.ALL, true)));
+        rules.add(new AccessRule(orders, "ann", HostPattern.ANY, Operation.ALL, false));
+        assertFalse(new ClientRules(rules).permitSome(Operation.WRITE, ResourceType.TOPIC));
     }
 
     @ParameterizedTest
