@@ -7,6 +7,7 @@ import io.weirlog.metadata.access.AccessRule;
 import io.weirlog.metadata.access.ResourceType;
 import io.weirlog.metadata.command.AccessRequest;
 import io.weirlog.metadata.image.ClusterRestore;
+import io.weirlog.server.config.NodeKeys;
 import io.weirlog.server.partition.RestoredTopics;
 import io.weirlog.v1.RestoreOverview;
 import java.util.ArrayList;
@@ -79,6 +80,8 @@ final class MissingEntries {
         addQuotas(old, own);
         var ownSettings = settingsOf(cluster);
         settings = settingsOf(backup);
+        // The old cluster may still run, and the name must tell the two apart.
+        settings.remove(NodeKeys.CLUSTER_NAME.name());
         settings.keySet().removeIf(key -> !isMissing(fingerprint("setting", key), ownSettings.containsKey(key)));
     }
 

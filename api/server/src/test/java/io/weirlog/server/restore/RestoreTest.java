@@ -304,7 +304,7 @@ class RestoreTest {
                 new QuotaSubject(Optional.of(QuotaSubject.Part.named("ann")), Optional.empty()),
                 Map.of(QuotaKey.REQUESTS_PER_SECOND, 500.0),
                 Set.of());
-        client.settings().set(Map.of("logging.level", "warn"));
+        client.settings().set(Map.of("logging.level", "warn", "cluster.name", "production"));
     }
 
     private static List<Object> state(WeirlogClient client) {
