@@ -48,6 +48,9 @@ async function createToken({dialog, fill, photo, press}, fields) {
   await press('Show the plan', dialog);
   await press('Create it', dialog);
   const text = await dialog.locator('.command code').textContent();
+  // The second half of a double click leaves the token on the page.
+  await dialog.getByRole('button', {name: 'Close'}).evaluate(close => close.dispatchEvent(new MouseEvent('click', {detail: 2})));
+  assert.equal(await dialog.count(), 1);
   await photo('new-token');
   await press('Close', dialog);
   return text;
@@ -216,6 +219,15 @@ const deleteATopic = async (page, {act, go, photo, press}) => {
 };
 
 /** @type {Scene} */
+const loseARight = async (page, {go}) => {
+  await go('topics/prices', 'prices');
+  await page.getByText('first of prices').waitFor();
+  await call(page, 'AccessService/AlterRules', {remove: [
+    {role: 'shop', operation: 'ACL_OPERATION_READ', resource_type: 'ACL_RESOURCE_TYPE_TOPIC', resource: 'prices', prefix: true}]});
+  await page.getByText('first of prices').waitFor({state: 'detached', timeout: 60000});
+};
+
+/** @type {Scene} */
 const manageTheAccount = async (page, hands) => {
   const {act, go, photo, press} = hands;
   await page.getByRole('link', {name: 'Account of ann'}).click();
@@ -245,7 +257,8 @@ const manageTheAccount = async (page, hands) => {
 };
 
 await browse(address, async (page, complaints) => {
-  for (const scene of [setUpTheTeam, seeOnlyWhatIsAllowed, changeRetention, createQueues, registerSchemas, deleteATopic, manageTheAccount]) {
+  for (const scene of [setUpTheTeam, seeOnlyWhatIsAllowed, changeRetention, createQueues, registerSchemas, deleteATopic, loseARight,
+    manageTheAccount]) {
     await scene(page, person(page, address, folder));
   }
   assert.deepEqual(complaints, []);

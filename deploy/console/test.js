@@ -394,6 +394,16 @@ await browse(address, async (page, complaints) => {
   await dialog.getByRole('button', {name: 'Show the plan'}).waitFor();
   await act({}, /is created with/, 'Create it', /late was created/, 'create-after-a-login');
 
+  // The answer to an action is lost.
+  await press('Create a topic');
+  await dialog.getByLabel('Name').fill('lost');
+  await press('Show the plan', dialog);
+  await dialog.getByText(/is created with/).waitFor();
+  await page.route('**/CreateTopic', route => route.abort(), {times: 1});
+  await press('Create it', dialog);
+  await dialog.getByText('The change may have been made.').waitFor();
+  await press('Cancel', dialog);
+
   // The login expires while an error is shown. The error stays: it may say that the action was carried out.
   await press('Create a topic');
   await dialog.getByLabel('Name').fill('unsure');

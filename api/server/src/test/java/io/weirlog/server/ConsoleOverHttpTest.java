@@ -153,6 +153,12 @@ class ConsoleOverHttpTest {
                 Stream.of("lease", "backoff", "max_backoff")
                         .map(name -> settings.get(name).getAsString())
                         .toList());
+        call(
+                "QueueService/CreateQueue",
+                "{'queue': 'spaced', 'topics': [{'topic': 'units'}], 'settings': {'lease': '45 s'}}");
+        assertTrue(call("QueueService/DescribeQueue", "{'queue': 'spaced'}")
+                .toString()
+                .contains("\"lease\":\"45s\""));
         assertRefused(
                 400,
                 "must be a duration with its unit",

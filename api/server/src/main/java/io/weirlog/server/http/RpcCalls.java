@@ -38,7 +38,7 @@ final class RpcCalls {
     private static final long CALL_SECONDS_MAX = 40;
 
     /// Protobuf's own parser gets these durations, because it also takes fractions and signs.
-    private static final Pattern SECONDS = Pattern.compile("[^a-z]*s");
+    private static final Pattern SECONDS = Pattern.compile("[^a-z ]*s");
 
     private static final java.time.Duration DURATION_MAX = java.time.Duration.ofDays(36_500);
 

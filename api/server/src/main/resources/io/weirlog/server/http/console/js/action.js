@@ -9,6 +9,11 @@ import {AS_TYPED} from './table.js';
 /** The length of a double click, whose second click must not confirm an unread plan. */
 const READ_MILLIS = 500;
 
+const UNSURE = 'The change may have been made. Check that before you repeat it.';
+
+/** Without an answer, or after its deadline, a call may still have taken effect. */
+const isUnanswered = error => [0, 504].includes(error.status);
+
 let opened = () => {};
 
 /**
@@ -75,7 +80,7 @@ class Action extends Component {
     try {
       this.setState(then(await task(this.state.values)));
     } catch (error) {
-      this.setState({error, step: 'asking', plan: undefined});
+      this.setState({error, unsure: step === 'doing' && isUnanswered(error), step: 'asking', plan: undefined});
     }
   };
 
@@ -100,9 +105,10 @@ class Action extends Component {
     }
   };
 
-  body({fields}, {step, values, plan, done, error}) {
+  body({fields}, {step, values, plan, done, error, unsure}) {
     return div({class: 'body', tabIndex: -1, ref: element => { this.read = element; }},
       error && problem(error),
+      error && unsure && div({class: 'notice warn'}, UNSURE),
       step === 'done' ? div({role: 'status'}, done)
         : plan ? div({class: 'plan'}, plan)
           : fields?.(values, this.set));
@@ -115,7 +121,8 @@ class Action extends Component {
     return footer(
       span({class: 'faint cluster'}, 'in ', clusterName()),
       step === 'planned' && fields && button({type: 'button', onClick: () => this.setState({step: 'asking', plan: undefined})}, 'Back'),
-      button({type: 'button', onClick: () => this.element.close()}, over ? 'Close' : 'Cancel'),
+      // The second click of a double click must not close a result that is shown only once, such as a token.
+      button({type: 'button', onClick: event => !(over && event.detail > 1) && this.element.close()}, over ? 'Close' : 'Cancel'),
       !over && next && button({type: 'submit', class: danger && step === 'planned' ? 'danger' : 'main',
         disabled: busy || (step === 'planned' && unread)}, next));
   }

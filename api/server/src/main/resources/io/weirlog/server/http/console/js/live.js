@@ -59,7 +59,8 @@ export class Live extends Component {
     try {
       next = {data: await this.props.load(), error: undefined, about};
     } catch (error) {
-      next = error.status === 404 ? {error, data: undefined} : {error};
+      // A withdrawn right takes the data away, and with them their actions.
+      next = [403, 404].includes(error.status) ? {error, data: undefined} : {error};
     }
     if (!this.mounted || this.turn !== turn) {
       return; // Something newer is on its way.

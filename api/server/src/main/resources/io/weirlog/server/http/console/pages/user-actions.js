@@ -1,6 +1,6 @@
 // Creates users and tokens, and changes passwords.
 import {div, p, strong} from '../js/dom.js';
-import {logIn, rpc} from '../js/api.js';
+import {logIn, rpc, usesPassword} from '../js/api.js';
 import {act, durationField, field} from '../js/action.js';
 import {command} from '../js/findings.js';
 import {count, time} from '../js/format.js';
@@ -59,7 +59,7 @@ export const setPassword = name => act({
   },
   apply: async ({password}) => {
     await rpc(name ? 'AccessService/AlterUser' : 'AccessService/ChangeOwnPassword', {name, verifiers: await verifiers(password)});
-    if (!name) {
+    if (!name || (name === userName() && usesPassword())) {
       logIn({user: userName(), password});
     }
     return 'The password is changed.';
