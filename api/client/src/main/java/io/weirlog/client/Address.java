@@ -12,14 +12,13 @@ import java.util.regex.Pattern;
 /// A broker's address, written `host:port` or `[ipv6]:port`. The port defaults to 7171.
 record Address(String host, int port) {
     private static final int DEFAULT_PORT = 7171;
-    /// A port alone would be taken for a host in the network 0.0.0.0/8.
     private static final Pattern PORT_ALONE = Pattern.compile("[1-9]\\d{0,4}");
     private static final Pattern FORM =
             Pattern.compile("(\\[(?<ipv6>[0-9a-fA-F:.]+(%\\w+)?)]|(?<host>[^:\\[\\]/\\s]+))(:(?<port>\\d{1,5}))?");
 
     static Optional<Address> tryParse(String text) {
         var matcher = FORM.matcher(text);
-        if (!matcher.matches() || PORT_ALONE.matcher(text).matches()) {
+        if (!matcher.matches()) {
             return Optional.empty();
         }
         var host = Optional.ofNullable(matcher.group("ipv6")).or(() -> Optional.ofNullable(matcher.group("host")));
@@ -31,9 +30,17 @@ record Address(String host, int port) {
 
     /// @throws IllegalArgumentException if the address is malformed
     static Address parse(String text) {
-        return tryParse(text)
-                .orElseThrow(() -> new IllegalArgumentException(
-                        "\"" + text + "\" is no broker address: write host:port, such as 127.0.0.1:7171"));
+        return tryParse(text).orElseThrow(() -> malformed(text));
+    }
+
+    static IllegalArgumentException malformed(String text) {
+        return new IllegalArgumentException(
+                "\"" + text + "\" is no broker address: write host:port, such as 127.0.0.1:7171");
+    }
+
+    /// Returns whether a port was taken for the host, which then lies in the unreachable network 0.0.0.0/8.
+    boolean isPortAlone() {
+        return PORT_ALONE.matcher(host).matches();
     }
 
     /// Parses addresses that are separated by commas, and skips empty entries.

@@ -257,8 +257,7 @@ public final class WeirlogClient implements AutoCloseable {
         private Builder() {}
 
         /// Adds bootstrap brokers, each as `host:port`, or as `host` for port 7171. A string may list several,
-        /// separated
-        /// by commas.
+        /// separated by commas.
         ///
         /// @throws IllegalArgumentException if an address is malformed
         public Builder bootstrap(String... addresses) {
@@ -270,6 +269,10 @@ public final class WeirlogClient implements AutoCloseable {
         /// @throws IllegalArgumentException if an address is malformed
         public Builder bootstrap(Collection<String> addresses) {
             addresses.forEach(list -> bootstrap.addAll(Address.parseList(list)));
+            // A list such as `a:7171,7172` works through its first address, and released programs may have one.
+            if (!bootstrap.isEmpty() && bootstrap.stream().allMatch(Address::isPortAlone)) {
+                throw Address.malformed(bootstrap.iterator().next().host());
+            }
             return this;
         }
 

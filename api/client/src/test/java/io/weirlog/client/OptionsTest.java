@@ -1,5 +1,6 @@
 package io.weirlog.client;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -34,6 +35,13 @@ class OptionsTest {
                 .forEach(text -> refused("host:port", () -> WeirlogClient.connect(text.getAsString())));
         refused("\"b:x\"", () -> WeirlogClient.connect("a:1,b:x"));
         assertEquals(new Address("fe80::1%eth0", 7171), Address.parse("[fe80::1%eth0]"));
+    }
+
+    @Test
+    void aPortAloneIsTakenBesideAnAddressAsInTheReleases() {
+        assertDoesNotThrow(() -> WeirlogClient.builder().bootstrap("a:7171,7172"));
+        assertDoesNotThrow(() -> WeirlogClient.builder().bootstrap("7171", "a:7172"));
+        refused("\"7171\"", () -> WeirlogClient.builder().bootstrap("7171", "7172"));
     }
 
     private static void refused(String word, Executable what) {
