@@ -2,6 +2,7 @@ package io.weirlog.cli;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import ch.qos.logback.classic.Level;
 import io.weirlog.client.ConsumerOptions;
 import io.weirlog.client.NewTopic;
 import io.weirlog.client.ProducerRecord;
@@ -10,6 +11,7 @@ import io.weirlog.client.TlsOptions;
 import io.weirlog.client.WeirlogClient;
 import io.weirlog.server.config.NodeKeys;
 import io.weirlog.server.config.SecurityKeys;
+import io.weirlog.server.fixture.LogLines;
 import io.weirlog.server.fixture.TestAuthority;
 import io.weirlog.server.fixture.TestCluster;
 import java.nio.file.Path;
@@ -69,7 +71,11 @@ class UnreachableLeaderTest {
                     cluster.node(1).clientAddress());
             assertEquals(VALUES, read.lines().stream().sorted().toList(), read::err);
             assertEquals(0, read.code(), read::err);
-            assertEquals(VALUES, readFromTheEnd(client));
+            try (var log = LogLines.collect("io.weirlog.client.PartitionRoutes", Level.INFO)) {
+                assertEquals(VALUES, readFromTheEnd(client));
+                log.only("the leader at 127.0.0.2:" + cluster.node(2).clientPort() + " ");
+                log.only("the leader at localhost:" + cluster.node(3).clientPort() + " ");
+            }
         }
     }
 

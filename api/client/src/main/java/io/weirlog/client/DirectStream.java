@@ -19,16 +19,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Queue;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// Reads some of a consumer's partitions from one broker. It retries nothing and never seeks. Only [#close] may be
 /// called from outside the consumer's thread.
 ///
 /// Each [#add] gets a new assignment number from the broker, which sets apart the messages about earlier positions.
 final class DirectStream implements ReconnectingStream.Owner {
-    private static final Logger LOG = LoggerFactory.getLogger(DirectStream.class);
-
     private final Address address;
     private final boolean isRelay;
     private final Owner owner;
@@ -82,9 +78,6 @@ final class DirectStream implements ReconnectingStream.Owner {
         this.owner = owner;
         this.onFailed = onFailed;
         this.life = new ReconnectingStream(connections, () -> address, this);
-        if (isRelay) {
-            LOG.info("the leader at {} does not serve this client: reading through {}", source, address);
-        }
     }
 
     boolean readsFrom(Address source, boolean relayed) {

@@ -15,6 +15,8 @@ import java.util.OptionalLong;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Decides on which stream a consumer reads each partition. Its *home* stream leads to any broker and has all
 /// partitions. Only [#renew] and [#close] may be called from outside the consumer's thread.
@@ -32,6 +34,7 @@ import org.jspecify.annotations.Nullable;
 /// If a leader serves nothing, a direct stream to any broker *relays* the partition. The home stream is asked for the
 /// leader meanwhile, because a broker that forwards reports neither a new leader nor a missing one.
 final class PartitionRoutes {
+    private static final Logger LOG = LoggerFactory.getLogger(PartitionRoutes.class);
     private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final long CONNECTING_LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
     /// How long a new partition waits for the connection to its source.
@@ -144,6 +147,11 @@ final class PartitionRoutes {
             return;
         }
         if (route.kind == SourceKind.LEADER && !reading.isServed()) {
+            if (routes.values().stream().noneMatch(other -> other.unreached.equals(route.source))) {
+                LOG.info(
+                        "the leader at {} does not serve this client: reading through another broker",
+                        route.source.orElseThrow());
+            }
             route.backOff(nowNanos);
             route.unreached = route.source;
             route.kind = SourceKind.RELAYED;
