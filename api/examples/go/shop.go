@@ -78,6 +78,7 @@ func check(err error) {
 // produce stores each line of its input once. The first word is the key.
 func produce(topic string) {
 	lines := bufio.NewScanner(os.Stdin)
+	lines.Buffer(nil, 1<<20) // By default a line has at most 64 KiB.
 	for lines.Scan() {
 		key, value, _ := strings.Cut(lines.Text(), " ")
 		request := &v1.WriteRequest{
