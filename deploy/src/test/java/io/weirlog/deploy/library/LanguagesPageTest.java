@@ -33,7 +33,7 @@ class LanguagesPageTest {
 
     @Test
     void itsCommandsGenerateTheStubs() throws IOException {
-        var command = "^(protoc [^\n]+)";
+        var command = "^((?:MAP=[^\n]+\n)?protoc [^\n]+)";
         assertEquals(
                 List.of(
                         matches(command, EXAMPLES.resolve("go/build")).getFirst(),
