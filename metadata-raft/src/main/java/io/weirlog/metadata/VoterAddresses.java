@@ -11,8 +11,8 @@ import java.util.Set;
 
 /// Decides where a voter calls the others, and which addresses the Raft log should store (ADR 77).
 ///
-/// Raft counts votes by id, and a voter refuses messages that are meant for another. So a wrong address can cost
-/// availability, but never safety.
+/// Raft counts votes by id, and a voter refuses messages that are meant for another id or cluster. So a wrong address
+/// costs only availability, unless it leads to a second node with both ids, such as a voter's former machine.
 ///
 /// @param listed the voters that this node's configuration names
 /// @param isFounder whether this node formed the quorum, rather than joined it
@@ -23,11 +23,12 @@ public record VoterAddresses(List<Voter> listed, boolean isFounder) {
         listed = List.copyOf(listed);
     }
 
-    /// Returns where this node calls a voter. A node that has joined ignores an entry with another port, because its
-    /// list may have left the port out, or the voter may have been added with a forwarded one.
+    /// Returns where this node calls a voter. A node that has joined uses its list only in place of a local address,
+    /// because the list may still name a replaced machine. It ignores an entry with another port, because the list
+    /// may have left the port out, or the voter may have been added with a forwarded one.
     public Endpoint route(BrokerId voter, Endpoint stored) {
         return listed(voter)
-                .filter(address -> isFounder || address.port() == stored.port())
+                .filter(address -> isFounder || (isLocal(stored) && address.port() == stored.port()))
                 .orElse(stored);
     }
 
@@ -48,7 +49,7 @@ public record VoterAddresses(List<Voter> listed, boolean isFounder) {
     }
 
     /// Nobody depends on a sole voter's address, so it follows the configuration. One of several gets only a name in
-    /// place of a local address, and only once it has answered under that name.
+    /// place of a local address, and only if it leads or has answered under that name.
     private Endpoint corrected(Member voter, QuorumDescription quorum) {
         var stored = voter.endpoint();
         return listed(voter.id())

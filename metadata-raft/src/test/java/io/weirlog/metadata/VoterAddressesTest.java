@@ -21,7 +21,8 @@ class VoterAddressesTest {
     @CsvSource(delimiter = '|', textBlock = """
             # founder, stored, listed, called
             false | localhost:7173 | n1:7173 | n1:7173
-            false | typo:7173      | n1:7173 | n1:7173
+            false | localhost:9000 | n1:7173 | localhost:9000
+            false | successor:7173 | n1:7173 | successor:7173
             false | proxy:9000     | n1:7173 | proxy:9000
             true  | proxy:9000     | n1:7173 | n1:7173
             true  | n1:7173        | ''      | n1:7173
