@@ -27,6 +27,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
@@ -115,11 +116,15 @@ final class ConsumeStream implements StreamObserver<ConsumeRequest>, OpenStreams
 
     /// Runs a task of this stream's, unless the stream has ended before.
     void execute(Runnable task) {
-        sequential.execute(() -> {
-            if (!ended) {
-                task.run();
-            }
-        });
+        try {
+            sequential.execute(() -> {
+                if (!ended) {
+                    task.run();
+                }
+            });
+        } catch (RejectedExecutionException _) {
+            // A delayed task can outlive the node, whose stop has ended all streams.
+        }
     }
 
     private void handle(ConsumeRequest request) {

@@ -3,6 +3,7 @@ package io.weirlog.server.grpc.consume;
 import static io.weirlog.server.fixture.SomeRequests.creditOf;
 import static io.weirlog.server.fixture.SomeRequests.openConsume;
 import static io.weirlog.testing.Await.await;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -32,6 +33,8 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
@@ -266,7 +269,26 @@ class UnreadAnswersTest {
         }
     }
 
+    @Test
+    void aTaskThatComesAfterTheNodeHasStoppedIsDropped(@TempDir Path folder) throws Exception {
+        try (var led = new LedPartition(
+                        folder, List.of(LedPartition.SELF), LogConfig.builder().build());
+                var openStreams = new OpenStreams();
+                var executor = Executors.newVirtualThreadPerTaskExecutor()) {
+            var reader = new PartitionReader(led.topics, new PartitionReads(led.partitions), executor, 1 << 20);
+            var stream = open(led, openStreams, new Transport(), reader, executor);
+            executor.shutdown();
+
+            assertDoesNotThrow(() -> stream.execute(() -> {}));
+        }
+    }
+
     private ConsumeStream open(LedPartition led, OpenStreams openStreams, Transport transport, PartitionReader reader) {
+        return open(led, openStreams, transport, reader, Runnable::run);
+    }
+
+    private ConsumeStream open(
+            LedPartition led, OpenStreams openStreams, Transport transport, PartitionReader reader, Executor executor) {
         var facts = new NodeFacts(
                 "cluster",
                 LedPartition.SELF,
@@ -279,7 +301,7 @@ class UnreadAnswersTest {
                 reader,
                 transport,
                 new UnreadAnswers(memory, PEER),
-                MoreExecutors.newSequentialExecutor(Runnable::run),
+                MoreExecutors.newSequentialExecutor(executor),
                 Optional.empty(),
                 Optional.empty());
     }
