@@ -50,7 +50,7 @@ record ControllerJoin(NodeConfig config, MetadataQuorum member, NodeConnections 
                         "waiting for a majority of the controllers {}{}",
                         config.cluster().controllers(),
                         addressHint());
-            } else if (added) {
+            } else if (added && member.role() instanceof QuorumRole.NotVoter) {
                 LOG.warn(
                         "the quorum has controller {} at {}, but its messages do not reach this node. If that is"
                                 + " another node, give this one its own node.id",

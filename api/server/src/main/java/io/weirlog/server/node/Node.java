@@ -77,8 +77,12 @@ public final class Node implements AutoCloseable {
         // Check this before opening anything: a node must not start if a configured protocol is unavailable.
         var protocols = ClientProtocols.configured(config, ports);
         try {
-            var directory = resources.opened(
-                    NodeDirectory.open(config.dataDir(), config.nodeId(), config.clusterId(), !config.joinsOthers()));
+            var directory = resources.opened(NodeDirectory.open(
+                    config.dataDir(),
+                    config.logs().directories(),
+                    config.nodeId(),
+                    config.clusterId(),
+                    !config.joinsOthers()));
             clusterId = directory.clusterId();
             var identity = new NodeIdentity(
                     clusterId, config.nodeId(), () -> image.get().get());

@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 public final class BrokerDirectory implements AutoCloseable {
     private static final String FORMAT_VERSION = "1";
     private static final String PROPERTIES = "data.properties";
+    private static final String LOCK = "data.lock";
 
     private final Path root;
     private final UUID id;
@@ -40,7 +41,7 @@ public final class BrokerDirectory implements AutoCloseable {
     /// @throws IOException if it cannot be used at all: the disk may have failed
     static BrokerDirectory open(Path root, NodeIdentity owner) throws IOException, NodeStartException {
         PrivateDirectory.create(root);
-        var lock = new DirectoryLock(root.resolve("data.lock"));
+        var lock = new DirectoryLock(root.resolve(LOCK));
         try {
             if (!lock.tryAcquire()) {
                 throw new NodeStartException("data directory " + root
@@ -79,6 +80,12 @@ public final class BrokerDirectory implements AutoCloseable {
         var found = isIdentified(root) ? DirectoryFiles.properties(root.resolve(PROPERTIES)) : owner;
         return Stream.of("cluster.id", "node.id")
                 .anyMatch(key -> !found.getProperty(key, "").equals(owner.getProperty(key)));
+    }
+
+    static boolean isLocked(Path root) throws IOException {
+        try (var probe = new DirectoryLock(root.resolve(LOCK))) {
+            return !probe.tryAcquire();
+        }
     }
 
     static void forgetOwner(Path root) throws IOException {

@@ -7,6 +7,7 @@ import io.weirlog.server.NodeStartException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import org.slf4j.Logger;
@@ -41,9 +42,11 @@ public final class NodeDirectory implements AutoCloseable {
 
     /// Locks the directory for a node, creating it if necessary.
     ///
+    /// @param dataDirs the configured directories for partitions
     /// @param wantedClusterId if present, the cluster id that an existing directory must have and a new one gets
     /// @param makesCluster whether a cluster id may be generated for a new directory
-    public static NodeDirectory open(Path root, BrokerId nodeId, Optional<String> wantedClusterId, boolean makesCluster)
+    public static NodeDirectory open(
+            Path root, List<Path> dataDirs, BrokerId nodeId, Optional<String> wantedClusterId, boolean makesCluster)
             throws NodeStartException {
         var lock = openLock(root);
         try {
@@ -52,7 +55,7 @@ public final class NodeDirectory implements AutoCloseable {
                         + " is in use by another Weirlog process: stop it, or give another with --data-dir");
             }
             UnfinishedRepair.requireNone(root);
-            var clusterId = identify(root, nodeId, wantedClusterId, makesCluster);
+            var clusterId = identify(root, dataDirs, nodeId, wantedClusterId, makesCluster);
             Files.createDirectories(root.resolve("metadata"));
             // Sync the directory entries: if a crash lost them, the files below would be lost too.
             AtomicFile.syncDirectory(root);
@@ -82,7 +85,8 @@ public final class NodeDirectory implements AutoCloseable {
         }
     }
 
-    private static String identify(Path root, BrokerId nodeId, Optional<String> wantedClusterId, boolean makesCluster)
+    private static String identify(
+            Path root, List<Path> dataDirs, BrokerId nodeId, Optional<String> wantedClusterId, boolean makesCluster)
             throws IOException, NodeStartException {
         var file = root.resolve(PROPERTIES);
         if (!Files.exists(file)) {
@@ -107,8 +111,8 @@ public final class NodeDirectory implements AutoCloseable {
         if (isOwner && wanted.equals(clusterId)) {
             return clusterId;
         }
-        if (UnusedDirectories.areAll(root, properties)) {
-            UnusedDirectories.release(root);
+        if (UnusedDirectories.areAll(root, dataDirs, properties)) {
+            UnusedDirectories.release(root, dataDirs);
             write(root, nodeId, wanted);
             LOG.info(
                     "data directory {} was made for node {} of cluster {}, which stored nothing: this node takes it",

@@ -6,22 +6,30 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Properties;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// Releases the directories of a node that has neither stored a partition nor voted. A first start with a wrong
 /// `node.id` or `cluster.id` leaves such directories, and the corrected configuration must be able to use them.
 final class UnusedDirectories {
     private UnusedDirectories() {}
 
-    /// Returns false if a directory of the node is in use, missing or another node's.
+    /// Returns false if a directory of the node is in use, missing, another node's or no longer configured. A copy of
+    /// a node's directory lists the original's data directories, and must leave them alone.
     ///
     /// @param home the node's own directory
+    /// @param configured its data directories
     /// @param owner the content of its `node.properties`
-    static boolean areAll(Path home, Properties owner) throws IOException {
-        for (var root : roots(home)) {
-            if (!hasNoLogs(root) || BrokerDirectory.hasOtherOwner(root, owner)) {
+    static boolean areAll(Path home, List<Path> configured, Properties owner) throws IOException {
+        var roots = present(home, configured);
+        if (!roots.containsAll(KnownDirectories.read(home).roots())) {
+            return false;
+        }
+        for (var root : roots) {
+            if (!hasNoLogs(root) || BrokerDirectory.hasOtherOwner(root, owner) || BrokerDirectory.isLocked(root)) {
                 return false;
             }
         }
@@ -30,8 +38,8 @@ final class UnusedDirectories {
 
     /// Removes the former ids from the unused data directories. The caller replaces `node.properties` afterwards, so
     /// an interrupted release is repeated at the next start. The quorum's start sets the metadata aside.
-    static void release(Path home) throws IOException {
-        for (var root : roots(home)) {
+    static void release(Path home, List<Path> configured) throws IOException {
+        for (var root : present(home, configured)) {
             empty(BrokerDirectory.partitionsIn(root));
             BrokerDirectory.forgetOwner(root);
         }
@@ -39,21 +47,18 @@ final class UnusedDirectories {
         Files.deleteIfExists(home.resolve("clean-stop"));
     }
 
-    private static List<Path> roots(Path home) throws IOException {
-        var roots = new ArrayList<>(KnownDirectories.read(home).roots());
-        if (Files.exists(BrokerDirectory.partitionsIn(home))) {
-            roots.add(home);
-        }
-        return roots;
+    /// Leaves out new directories, and those whose disk is not mounted.
+    private static Set<Path> present(Path home, List<Path> configured) {
+        return Stream.concat(Stream.of(home), configured.stream())
+                .map(root -> root.toAbsolutePath().normalize())
+                .filter(root -> Files.exists(BrokerDirectory.partitionsIn(root)))
+                .collect(Collectors.toSet());
     }
 
-    /// A disk that is not mounted lacks the directory, and may have logs.
     private static boolean hasNoLogs(Path root) throws IOException {
-        var partitions = BrokerDirectory.partitionsIn(root);
-        return Files.isDirectory(partitions)
-                && entries(partitions).stream()
-                        .allMatch(file -> Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)
-                                && !String.valueOf(file.getFileName()).contains(".stray"));
+        return entries(BrokerDirectory.partitionsIn(root)).stream()
+                .allMatch(file -> Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)
+                        && !String.valueOf(file.getFileName()).contains(".stray"));
     }
 
     /// The checkpoints and markers beside the logs describe the former node.

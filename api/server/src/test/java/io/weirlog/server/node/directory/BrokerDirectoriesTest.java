@@ -129,7 +129,7 @@ class BrokerDirectoriesTest {
     @Test
     void aWrongBitInTheFilesOfAFolderIsMended() throws Exception {
         var home = folder.resolve("home");
-        NodeDirectory.open(home, OWNER.nodeId(), Optional.of(OWNER.clusterId()), false)
+        NodeDirectory.open(home, List.of(home), OWNER.nodeId(), Optional.of(OWNER.clusterId()), false)
                 .close();
         var ids = open(home, folder.resolve("other"), List.of(true, true));
         for (var name : List.of("node.properties", "data.properties", "data-directories")) {
@@ -137,7 +137,7 @@ class BrokerDirectoriesTest {
             var damaged = sound.clone();
             damaged[8] ^= 2;
             Files.write(home.resolve(name), damaged);
-            NodeDirectory.open(home, OWNER.nodeId(), Optional.of(OWNER.clusterId()), false)
+            NodeDirectory.open(home, List.of(home), OWNER.nodeId(), Optional.of(OWNER.clusterId()), false)
                     .close();
             assertEquals(ids, open(home, folder.resolve("other"), List.of(true, true)));
             assertArrayEquals(sound, Files.readAllBytes(home.resolve(name)), name);

@@ -69,6 +69,44 @@ class UnusedDirectoriesTest {
         assertBound();
     }
 
+    @Test
+    void aCopyLeavesTheDirectoriesOfTheOriginalAlone() throws Exception {
+        var copy = Files.createDirectory(folder.resolve("copy"));
+        for (var name : List.of("node.properties", "data-directories")) {
+            Files.copy(folder.resolve("home").resolve(name), copy.resolve(name));
+        }
+
+        assertThrows(
+                NodeStartException.class,
+                () -> NodeDirectory.open(copy, List.of(copy), new BrokerId(3), Optional.empty(), false)
+                        .close());
+        assertEquals(ids, open(2, "shop"));
+    }
+
+    @Test
+    void directoriesThatAProcessUsesAreNotTaken() throws Exception {
+        var owner = new NodeIdentity("shop", new BrokerId(2));
+        try (var _ = BrokerDirectories.open(roots(), folder.resolve("home"), owner)) {
+            assertBound();
+        }
+        assertEquals(ids, open(2, "shop"));
+    }
+
+    /// A broker without this file would lose the trust in its logs because of a mistyped id.
+    @Test
+    void theCleanStopSurvivesAWrongIdWithoutTheListOfDirectories() throws Exception {
+        Files.createDirectory(folder.resolve("disk/partitions/orders-0"));
+        Files.delete(folder.resolve("home/data-directories"));
+        var cleanStop = Files.createFile(folder.resolve("home/clean-stop"));
+
+        assertBound();
+        assertTrue(Files.exists(cleanStop));
+    }
+
+    private List<Path> roots() {
+        return List.of(folder.resolve("home"), folder.resolve("disk"));
+    }
+
     private void assertBound() {
         var node = assertThrows(NodeStartException.class, () -> open(3, "shop"));
         assertTrue(node.toString().contains("belongs to node 2, this is node 3"), node::toString);
@@ -79,8 +117,8 @@ class UnusedDirectoriesTest {
     private List<UUID> open(int node, String cluster) throws NodeStartException {
         var home = folder.resolve("home");
         var owner = new NodeIdentity(cluster, new BrokerId(node));
-        try (var _ = NodeDirectory.open(home, owner.nodeId(), Optional.of(cluster), false);
-                var directories = BrokerDirectories.open(List.of(home, folder.resolve("disk")), home, owner)) {
+        try (var _ = NodeDirectory.open(home, roots(), owner.nodeId(), Optional.of(cluster), false);
+                var directories = BrokerDirectories.open(roots(), home, owner)) {
             return directories.ids();
         }
     }

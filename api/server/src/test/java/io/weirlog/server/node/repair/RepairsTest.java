@@ -105,7 +105,8 @@ class RepairsTest {
         var half = Files.createDirectory(data.resolve(UnfinishedRepair.NAME));
         Files.move(data.resolve("data.properties"), half.resolve("data.properties"));
         var start = assertThrows(
-                NodeStartException.class, () -> NodeDirectory.open(data, new BrokerId(1), Optional.empty(), true));
+                NodeStartException.class,
+                () -> NodeDirectory.open(data, List.of(data), new BrokerId(1), Optional.empty(), true));
         assertTrue(start.toString().contains("interrupted"), start::toString);
         assertRefused("interrupted", () -> NodeCopy.copy(data, data.resolveSibling("copy")));
         assertRefused("not set aside", () -> SetAside.delete(half));
