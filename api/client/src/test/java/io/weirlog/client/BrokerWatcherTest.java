@@ -200,10 +200,15 @@ class BrokerWatcherTest {
     void aSpareAtAFencedBrokerIsReplaced() {
         var first = withTopic(cluster.start(1));
         withTopic(cluster.start(2));
-        var client = client(first, false);
-        pollUntilServedBy(consumer(client), 1);
+        var connections = connections(first);
+        slowCall(connections);
         awaitServing(WATCH, 1, 2);
-        withTopic(cluster.start(3));
+        // Only the spare names the third broker, which shows that the client has heard from it before the fencing.
+        cluster.freeze(1);
+        var third = Address.parse(withTopic(cluster.start(3)).address());
+        cluster.bringBack(2);
+        Await.until("the third broker is known", () -> connections.known().contains(third));
+        cluster.bringBack(1);
 
         cluster.freeze(2);
         cluster.fence(2);

@@ -50,6 +50,8 @@ class OtherBrokersTest {
         try (var client = WeirlogClient.connect(first.address())) {
             assertEquals(List.of(), client.admin().listTopics());
             Await.until("it has asked who there is", () -> first.describesSeen() > 0);
+            // This answer follows the list of brokers on the connection, so the stop cannot drop that list.
+            assertEquals(List.of(), client.admin().listTopics());
             first.close();
             Await.until("the other one answers", () -> {
                 try {

@@ -57,7 +57,7 @@ public final class TestCluster extends ClusterServiceGrpc.ClusterServiceImplBase
                 }
             }
             responses.onNext(response.build());
+            responses.onCompleted();
         }
-        responses.onCompleted();
     }
 }

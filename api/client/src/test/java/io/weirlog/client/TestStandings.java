@@ -9,6 +9,7 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.weirlog.v1.BrokerStanding;
+import io.weirlog.v1.DescribeClusterResponse;
 import io.weirlog.v1.WatchBrokersResponse;
 import java.net.SocketAddress;
 import java.util.ArrayList;
@@ -109,6 +110,13 @@ final class TestStandings {
                 .toList();
     }
 
+    /// A test broker names only itself, and a client would then forget the brokers that a watch has named.
+    private synchronized DescribeClusterResponse withAllBrokers(DescribeClusterResponse own) {
+        var all = own.toBuilder().clearBrokers();
+        brokers.forEach((id, broker) -> all.addBrokersBuilder().setBrokerId(id).setAddress(broker.getAddress()));
+        return all.build();
+    }
+
     private synchronized boolean isFrozen(int id) {
         return frozen.contains(id);
     }
@@ -160,9 +168,10 @@ final class TestStandings {
         }
 
         @Override
+        @SuppressWarnings("unchecked") // A description stays a description.
         public void sendMessage(R message) {
             if (!isFrozen(id)) {
-                super.sendMessage(message);
+                super.sendMessage(message instanceof DescribeClusterResponse own ? (R) withAllBrokers(own) : message);
             }
         }
     }
