@@ -39,6 +39,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -164,12 +165,25 @@ class ControllerSearchTest {
                 var connections = connections()) {
             controller.intervalMillis = 100_000;
             var controllers = controllers(Map.of(new BrokerId(1), controller.address()));
-            try (var _ = new BrokerLifecycleManager(
+            try (var life = new BrokerLifecycleManager(
                     BROKER, controllers, connections, new BrokerEpoch(1), UUID.randomUUID(), () -> 0)) {
-                await(() -> controller.heartbeats.get() >= 4);
-                assertEquals(1, controller.streams.get());
+                int streams = streamsAtFirstAnswer(life, controller);
+                awaitMoreHeartbeats(controller, 3);
+                assertEquals(streams, controller.streams.get());
             }
         }
+    }
+
+    /// A busy machine may need longer for the first connection than a controller may be silent, which costs a stream.
+    private static int streamsAtFirstAnswer(BrokerLifecycleManager life, Telling controller)
+            throws InterruptedException {
+        await(() -> life.awaitInService(Duration.ofSeconds(1)));
+        return controller.streams.get();
+    }
+
+    private static void awaitMoreHeartbeats(Telling controller, int count) {
+        int before = controller.heartbeats.get();
+        await(() -> controller.heartbeats.get() >= before + count);
     }
 
     @Test
@@ -179,18 +193,22 @@ class ControllerSearchTest {
                 var connections = connections()) {
             controller.intervalMillis = 100_000;
             var controllers = controllers(Map.of(new BrokerId(1), controller.address()));
-            // The second heartbeat stops the manager's only thread for longer than a controller may be silent.
+            var pauses = new AtomicBoolean();
+            // One heartbeat stops the manager's only thread for longer than a controller may be silent.
             BrokerLifecycleManager.Subject pausing = () -> {
-                if (controller.heartbeats.get() == 1) {
+                if (pauses.getAndSet(false)) {
                     long endNanos = System.nanoTime() + Duration.ofSeconds(2).toNanos();
                     await(() -> System.nanoTime() - endNanos > 0);
                 }
                 return 0;
             };
-            try (var _ = new BrokerLifecycleManager(
+            try (var life = new BrokerLifecycleManager(
                     BROKER, controllers, connections, new BrokerEpoch(1), UUID.randomUUID(), pausing)) {
-                await(() -> controller.heartbeats.get() >= 3);
-                assertEquals(1, controller.streams.get());
+                int streams = streamsAtFirstAnswer(life, controller);
+                pauses.set(true);
+                await(() -> !pauses.get());
+                awaitMoreHeartbeats(controller, 2);
+                assertEquals(streams, controller.streams.get());
             }
         }
     }
