@@ -51,6 +51,8 @@ class GrownQuorumTest {
         start(1, 1, 2, 3);
 
         awaitCorrection(1);
+        // The address shows before its entry is on disk. The commit of a later entry proves that it is there.
+        cluster.propose(Commands.create("before", 1, 1));
         cluster.stop(1);
         start(1, 1, 2, 3);
         assertEquals(cluster.endpoint(1), stored(1));
