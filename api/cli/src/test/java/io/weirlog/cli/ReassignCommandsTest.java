@@ -116,6 +116,7 @@ class ReassignCommandsTest extends CommandsBase {
             assertTrue(done("broker list").contains(fifth.clientAddress()));
             assertEquals(Console.failure(1, "broker 5 is in service: stop it first"), run("broker unregister 5"));
         }
+        Fencing.await(cluster.node(1), 5);
         assertEquals("broker 5 is unregistered", done("broker unregister 5"));
         assertEquals(1, run("broker describe 5").code());
         assertTrue(run("broker unregister 5").err().contains("there is no broker 5"));
@@ -128,6 +129,7 @@ class ReassignCommandsTest extends CommandsBase {
             assertEquals("broker 6 is in service", done("broker drain 6 --cancel"));
             done("broker drain 6");
         }
+        Fencing.await(cluster.node(1), 6);
         assertEquals("broker 6 stays fenced until it is running and has caught up", done("broker drain 6 --cancel"));
         // A cancel that the controller only keeps in memory is lost at its next start.
         Await.await("the metadata hold the cancel", () -> !isDraining(6));

@@ -211,8 +211,11 @@ class TlsClusterTest {
     }
 
     private void keepsTheFormerOnesIfTheNewAreOfNoUse(TlsScene scene, TlsScene.Pair own) throws Exception {
-        Files.writeString(known(certificates, 1).key(), "no key");
-        await("the failure is counted", () -> metric(1, "weirlog_tls_reloads_total\\{.*result=\"failed\".*}") == 1);
+        // A slow renewal may have counted as a failure, while the new key lay beside the old certificate.
+        var failed = "weirlog_tls_reloads_total\\{.*result=\"failed\".*}";
+        double before = metric(1, failed);
+        replace(known(certificates, 1).key(), "no key");
+        await("the failure is counted", () -> metric(1, failed) == before + 1);
         assertTrue(metric(1, "weirlog_tls_certificate_expiry_seconds\\{certificate=\"node\".*}") > 3_600);
         try (var client = scene.connect(own, known(nodes, 1).clientAddress())) {
             assertEquals(NODES, client.admin().describeCluster().brokers().size());

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.cli.Console;
+import io.weirlog.cli.Fencing;
 import io.weirlog.client.NewTopic;
 import io.weirlog.client.PartitionDescription;
 import io.weirlog.client.PartitionRef;
@@ -93,6 +94,7 @@ class CanaryClusterTest {
                         == 0);
                 assertTrue(succeed(cluster, "canary --for 1ms").contains("broker 4 is unchecked"));
                 cluster.stop(4);
+                Fencing.await(cluster.node(1), 4);
                 cluster.node(1).client().admin().unregisterBroker(new BrokerId(4));
                 assertEquals(Optional.empty(), canary.end().failure());
             }
@@ -144,7 +146,7 @@ class CanaryClusterTest {
 
     @Test
     void tellsAPartitionThatIsDownFromAClusterThatIsGone() throws Exception {
-        try (var cluster = new TestCluster(folder, 1, 1).withFixedClientPorts().startAll();
+        try (var cluster = startAlone();
                 var watching = RunningCanary.watching(TOPIC, IMPATIENT, cluster.clientAddresses());
                 var canary = RunningCanary.verifying(TOPIC, IMPATIENT, cluster.clientAddresses())) {
             canary.awaitReads(1);
@@ -157,6 +159,18 @@ class CanaryClusterTest {
             cluster.node(1).client().admin().alterTopic(TOPIC, Map.of("max.message.bytes", "1"), Set.of());
             watching.awaitLine("unavailable: partition 0 (broker 1) did not work for 5s: ");
             assertEquals(Set.of(0L), Set.copyOf(watching.end().anomalies().values()));
+        }
+    }
+
+    /// A patient run creates the canary's topic and `__offsets`, which may take longer than [#IMPATIENT] allows.
+    private TestCluster startAlone() {
+        var cluster = new TestCluster(folder, 1, 1).withFixedClientPorts().startAll();
+        try {
+            succeed(cluster, "canary --for 1ms");
+            return cluster;
+        } catch (AssertionError e) {
+            cluster.close();
+            throw e;
         }
     }
 

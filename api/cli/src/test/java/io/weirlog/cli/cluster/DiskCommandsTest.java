@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.cli.CommandsBase;
 import io.weirlog.client.ProducerRecord;
+import io.weirlog.server.config.ControllerKeys;
 import io.weirlog.server.config.NodeKeys;
 import io.weirlog.server.config.StorageKeys;
 import io.weirlog.server.fixture.TestCluster;
@@ -39,6 +40,9 @@ class DiskCommandsTest extends CommandsBase {
         second = folder.resolve("second");
         cluster = new TestCluster(folder, 2, 1)
                 .with(2, NodeKeys.DATA_DIRS, first + "," + second)
+                // A pause or a slow sync must change no in-sync set. A stopped broker is noticed by its connection.
+                .with(ControllerKeys.BROKER_SESSION_TIMEOUT_MS, "60000")
+                .with(ControllerKeys.DISK_TIMEOUT_MS, "60000")
                 .withFixedClientPorts()
                 .startAll();
     }

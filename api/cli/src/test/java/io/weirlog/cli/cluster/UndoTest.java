@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
@@ -53,6 +54,9 @@ import org.junit.jupiter.api.io.TempDir;
 class UndoTest extends CommandsBase {
     private static final int PARTITIONS = 2;
     private static final int RECORDS = 20;
+    /// A broker runs this many restores at a time, and refuses one that has waited ten seconds for its turn.
+    private static final int RESTORES_MAX = 2;
+
     /// The position of each group in each partition before the mistake.
     private static final int READ = 7;
 
@@ -137,6 +141,8 @@ class UndoTest extends CommandsBase {
             create(topic);
             write(topic, System.currentTimeMillis());
         });
+        // A follower that has fallen behind copies nothing of a deleted topic.
+        await(() -> isOnDisk(value("emptied", 0, 0), folder.resolve("node-3")));
         done("topic delete emptied");
         topics.forEach(topic -> await(() -> isOnDisk(value(topic, 0, 0), folder.resolve("node-3"))));
         assertEquals(1, run("topic delete emptied --erase --if-exists").code());
@@ -236,10 +242,11 @@ class UndoTest extends CommandsBase {
     }
 
     private void undo(List<Damage> chosen) {
+        var turns = new Semaphore(RESTORES_MAX);
         var _ = together(chosen, damage -> {
             var topic = damage.topic();
             var copy = damage.mistake() == Mistake.TOPIC ? topic : topic + ".restored";
-            var output = done("trash restore " + topic + " --yes");
+            var output = restore(topic, turns);
             assertTrue(output.contains("restored 1 topic"), output);
 
             var all = "consume " + copy + WHOLE;
@@ -263,6 +270,15 @@ class UndoTest extends CommandsBase {
             }
             return copy;
         });
+    }
+
+    private String restore(String topic, Semaphore turns) {
+        turns.acquireUninterruptibly();
+        try {
+            return done("trash restore " + topic + " --yes");
+        } finally {
+            turns.release();
+        }
     }
 
     /// A node that has just returned may not be registered yet.

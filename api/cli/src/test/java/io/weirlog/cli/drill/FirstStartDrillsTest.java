@@ -86,6 +86,8 @@ class FirstStartDrillsTest extends DrillBase {
         assertEquals(2, operator.improvise("topic alter -r 3").code());
         assertEquals(2, operator.improvise("topic alter orders --all -r 3").code());
         assertContains(operator.run("topic alter"), "4 partitions moved");
+        // Without a plan, the command would watch the moves by which the internal topics still grow.
+        operator.awaitOutput("cluster health", "healthy");
         assertContains(operator.run("topic alter", "3", "2"), "nothing is being moved");
         operator.run("cluster rebalance");
         awaitThreeVoters();

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.cli.Console;
+import io.weirlog.cli.Fencing;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.FetchedPartition;
 import java.nio.file.Files;
@@ -49,7 +50,7 @@ class LogDrillsTest extends DrillBase {
         var advice = "topic skip-lost orders --partition 0 --first 0 --last 0";
         operator.awaitOutput("explain cluster", "weirlog " + advice);
         for (var subject : List.of("topic orders", "broker 2")) {
-            assertContains(operator.improvise("explain " + subject).out(), "weirlog " + advice);
+            awaitImprovised("explain " + subject, "weirlog " + advice);
         }
         assertEquals(1, operator.improvise(advice).code(), "without consent");
         assertEquals(
@@ -117,6 +118,7 @@ class LogDrillsTest extends DrillBase {
                 == 2);
         moveAway(dataDir(3).resolve("partitions/cut.stray"));
         nodes.stop(2);
+        Fencing.await(nodes.node(1), 2);
         operator.run("topic elect-leaders");
         nodes.start(2);
 
@@ -158,7 +160,14 @@ class LogDrillsTest extends DrillBase {
     private void startOffline() {
         nodes.start(2, 3);
         assertTrue(fetch().hasProblem(), () -> fetch().toString());
-        assertContains(operator.improvise("cluster health").out(), "orders-0");
+        awaitImprovised("cluster health", "orders-0");
+    }
+
+    /// A report lacks what a busy broker has not told yet.
+    private void awaitImprovised(String line, String text) {
+        await(
+                () -> text + " in " + operator.improvise(line),
+                () -> operator.improvise(line).out().contains(text));
     }
 
     /// Broker 1 has no replica: it decodes what the leader relays.

@@ -90,8 +90,12 @@ class RecoveryDrillsTest extends DrillBase {
 
         endRecovery();
         for (int broker : List.of(1, 2, 3)) {
-            var listed = nodes.node(broker).client().admin().listTopics().toString();
-            List.of(ORDERS, "other").forEach(topic -> assertContains(listed, "name=" + topic));
+            var admin = nodes.node(broker).client().admin();
+            for (var topic : List.of(ORDERS, "other")) {
+                await(
+                        "broker " + broker + " lists " + topic,
+                        () -> admin.listTopics().toString().contains("name=" + topic));
+            }
         }
         topics.assertContinues(ORDERS, 0, 3);
         assertRecovered();
