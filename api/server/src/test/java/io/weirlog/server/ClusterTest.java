@@ -97,6 +97,8 @@ class ClusterTest {
                     }
                 }
             }
+            await(() -> cluster.node(1).describe("events").getPartitionsList().stream()
+                    .allMatch(partition -> namesPresentAddress(cluster, partition)));
             writeToAll(cluster, cluster.node(1).describe("events"), "after");
         }
     }
@@ -267,12 +269,23 @@ class ClusterTest {
                     .getFirst();
             assertTrue(result.hasAppended(), result::toString);
             int other = leader % 2 + 1 == leader ? 1 : leader % 2 + 1;
+            await(() -> knowsLeader(cluster.node(other), topic.getName(), partition));
             var problem = refused(cluster.node(other), topic.getName(), partition.getPartition());
             assertEquals(ErrorReason.ERROR_REASON_NOT_LEADER, problem.getReason(), problem::toString);
             assertEquals(
                     cluster.node(leader).node.clientAddress(),
                     problem.getMetadataMap().get("leader_address"));
         }
+    }
+
+    /// The metadata of a node may lag behind those of the node that has described the partition.
+    private static boolean knowsLeader(TestNode node, String topic, Partition partition) {
+        return names(node).contains(topic)
+                && node.describe(topic).getPartitionsList().stream()
+                        .anyMatch(known -> known.getPartition() == partition.getPartition()
+                                && known.getLeader()
+                                        .getAddress()
+                                        .equals(partition.getLeader().getAddress()));
     }
 
     private static Problem refused(TestNode node, String topic, int partition) {

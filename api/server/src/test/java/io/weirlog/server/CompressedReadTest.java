@@ -79,6 +79,9 @@ class CompressedReadTest {
                                 .addPartitions(FetchPartition.newBuilder()
                                         .setTopic(TOPIC)
                                         .setOffset(offset))
+                                // A forwarded fetch without a wait gives its leader only a second.
+                                .setMinBytes(1)
+                                .setMaxWait(ProtoTimes.duration(20_000))
                                 .build())
                         .getPartitions(0);
                 assertFalse(found.hasProblem(), found::toString);

@@ -66,6 +66,9 @@ class ExplainLagTest {
             proxy.loseAnswers();
             // The answer comes when the follower has left the in-sync set.
             assertTrue(leader.append("orders", 0, "b", "c", "d").getFirst().hasAppended());
+            await(
+                    "the leader's metadata show that",
+                    () -> leader.describe("orders").getPartitions(0).getInSyncReplicasCount() == 1);
             var found = findings(leader);
             assertEquals(
                     List.of(FindingKind.FINDING_KIND_REPLICA_OUT_OF_SYNC),

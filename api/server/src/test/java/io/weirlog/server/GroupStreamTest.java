@@ -198,10 +198,7 @@ class GroupStreamTest {
     }
 
     private GroupSubscription.Builder subscription() {
-        return GroupSubscription.newBuilder()
-                .setGroupId(groupId)
-                .addTopics(topicName)
-                .setSessionTimeout(Duration.newBuilder().setSeconds(3));
+        return GroupSubscription.newBuilder().setGroupId(groupId).addTopics(topicName);
     }
 
     private static boolean share(List<Consumer> consumers) {

@@ -20,6 +20,7 @@ import io.weirlog.tls.TlsFiles;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.net.SocketException;
 import java.net.URI;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
@@ -233,7 +234,11 @@ class HttpsTest {
             assertNotEquals(first, shown(), "a client is served although all places were taken");
             for (var socket : List.of(stalled.getFirst(), stalled.getLast())) {
                 socket.setSoTimeout(60_000);
-                assertTrue(socket.getInputStream().readAllBytes().length < 100, "an alert at most, then the end");
+                try {
+                    assertTrue(socket.getInputStream().readAllBytes().length < 100, "an alert at most, then the end");
+                } catch (SocketException _) {
+                    // The end is a reset if the node evicts the connection before it has read from it.
+                }
             }
         } finally {
             for (var socket : stalled) {

@@ -4,22 +4,26 @@ import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.grpc.StatusRuntimeException;
 import io.weirlog.server.config.ControllerKeys;
 import io.weirlog.server.config.StorageKeys;
 import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.testing.Folders;
 import io.weirlog.v1.Acks;
+import io.weirlog.v1.AppendOutcome;
 import io.weirlog.v1.AppendRequest;
 import io.weirlog.v1.CheckHealthRequest;
 import io.weirlog.v1.CreateTopicRequest;
 import io.weirlog.v1.HealthProblem;
 import io.weirlog.v1.HealthProblemKind;
 import io.weirlog.v1.Replicas;
+import io.weirlog.wire.Problems;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -133,7 +137,15 @@ class LateSoundReplicaTest {
                 .setAcks(acks)
                 .setRecords(TestNode.records(values))
                 .build();
-        await(() -> node.producer().append(request).getResults(0).hasAppended());
+        await(() -> {
+            try {
+                return node.producer().append(request).getResults(0).hasAppended();
+            } catch (StatusRuntimeException e) {
+                var outcome = Problems.outcome(Problems.fromThrowable(e));
+                assertEquals(Optional.of(AppendOutcome.APPEND_OUTCOME_NOT_APPENDED), outcome, e::toString);
+                return false;
+            }
+        });
     }
 
     private static List<HealthProblem> cutRecords(TestNode node) {

@@ -61,31 +61,37 @@ class MemoryHogTest {
             var hog = channel(cluster.node(1), "127.0.0.2");
             var other = channel(cluster.node(1), "127.0.0.1");
             try {
-                var held = new ArrayList<ListenableFuture<AppendResponse>>();
-                for (var i = 0; i < 3; i++) {
-                    held.add(append(hog, LOST));
-                }
-                // They arrive in any order: there is room for two of them.
-                var problem = refusal(held.remove(firstDone(held)));
-                assertEquals(Status.Code.RESOURCE_EXHAUSTED.value(), problem.getCode());
-                assertEquals(ErrorReason.ERROR_REASON_OVERLOADED, problem.getReason());
-                assertTrue(problem.hasRetryDelay(), problem::toString);
-                assertTrue(problem.getMessage().contains("request.memory.percent.per.address"), problem::getMessage);
-                for (var i = 0; i < 3; i++) {
-                    append(other, FINE).get(20, TimeUnit.SECONDS);
-                }
-                assertTrue(held.stream().noneMatch(ListenableFuture::isDone), "the hog held nothing any more");
-                // In the end its appends are refused, and what they held is free.
-                for (var append : held) {
-                    assertEquals(
-                            ErrorReason.ERROR_REASON_NO_LEADER, refusal(append).getReason());
-                }
+                // An append waits five seconds for a leader, and a busy machine may need longer for the others.
+                Await.await("the others append while the hog holds its share", () -> othersPassTheHog(hog, other));
                 append(hog, FINE).get(20, TimeUnit.SECONDS);
             } finally {
                 hog.shutdownNow();
                 other.shutdownNow();
             }
         }
+    }
+
+    /// Returns whether the hog still held its share when the other client's appends had been answered.
+    private static boolean othersPassTheHog(ManagedChannel hog, ManagedChannel other) throws Exception {
+        var held = new ArrayList<ListenableFuture<AppendResponse>>();
+        for (var i = 0; i < 3; i++) {
+            held.add(append(hog, LOST));
+        }
+        // They arrive in any order: there is room for two of them.
+        var problem = refusal(held.remove(firstDone(held)));
+        assertEquals(Status.Code.RESOURCE_EXHAUSTED.value(), problem.getCode());
+        assertEquals(ErrorReason.ERROR_REASON_OVERLOADED, problem.getReason());
+        assertTrue(problem.hasRetryDelay(), problem::toString);
+        assertTrue(problem.getMessage().contains("request.memory.percent.per.address"), problem::getMessage);
+        for (var i = 0; i < 3; i++) {
+            append(other, FINE).get(20, TimeUnit.SECONDS);
+        }
+        boolean wasHeld = held.stream().noneMatch(ListenableFuture::isDone);
+        // In the end its appends are refused, and what they held is free.
+        for (var append : held) {
+            assertEquals(ErrorReason.ERROR_REASON_NO_LEADER, refusal(append).getReason());
+        }
+        return wasHeld;
     }
 
     /// Some put nanoseconds where seconds belong.

@@ -225,6 +225,13 @@ class NodeStartTest {
             var disks = node.client().disks();
             disks.evacuate(disks.list().getFirst().broker(), home.toString());
             await(() -> Files.exists(dataDir.resolve("a/partitions/orders-0")));
+            // The move deletes the original last, and a stop before that leaves it to the next start.
+            await(() -> {
+                try (var left = Files.list(home.resolve("partitions"))) {
+                    return left.map(entry -> entry.getFileName().toString())
+                            .noneMatch(name -> name.equals("moved") || name.startsWith("orders-0"));
+                }
+            });
         }
         try (var node = TestNode.start(spread("a"))) {
             assertEquals(List.of("one"), node.values("orders", 0));

@@ -51,7 +51,7 @@ class ReassignmentTest {
         try (var cluster = new TestCluster(folder, 3, 1)
                 .with(StorageKeys.REASSIGNMENT_BYTES_PER_SECOND, Long.toString(BYTES_PER_SECOND))) {
             cluster.start(1, 2, 3);
-            cluster.node(1).createOn("large", 1);
+            cluster.node(3).createOn("large", 1);
             for (int i = 0; i < VALUES; i++) {
                 append(cluster, "large", "x".repeat(VALUE_BYTES));
             }
@@ -74,14 +74,14 @@ class ReassignmentTest {
     void aMoveUnderWayIsKeptSeenAndCalledOffAndSlowsNoReplicaInSync() throws Exception {
         try (var cluster = new TestCluster(folder, 3, 1).with(StorageKeys.REASSIGNMENT_BYTES_PER_SECOND, "1KiB")) {
             cluster.start(1, 2, 3);
-            cluster.node(1).createOn("large", 1);
+            cluster.node(3).createOn("large", 1);
             for (int i = 0; i < VALUES; i++) {
                 append(cluster, "large", "x".repeat(VALUE_BYTES));
             }
             assertFalse(move(cluster, "large", true, 2).hasProblem());
             await(() -> replicas(cluster, 2, "large").stream().anyMatch(replica -> replica.getLogEndOffset() > 0));
             // One stream carries both topics. Each of these records would take a minute at the rate of the move.
-            cluster.node(1).createOn("busy", 1, 2);
+            cluster.node(3).createOn("busy", 1, 2);
             await(() -> describe(cluster, "busy").getInSyncReplicasCount() == 2);
             for (int i = 0; i < VALUES; i++) {
                 append(cluster, "busy", "y".repeat(VALUE_BYTES));

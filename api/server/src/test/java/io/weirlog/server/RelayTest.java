@@ -66,8 +66,15 @@ class RelayTest extends StreamRelay {
         return request;
     }
 
+    /// Repeats a fetch that reports a silent leader, because a broker gives the leaders only a second to answer.
     private FetchResponse fetch(int node, FetchRequest.Builder request) {
-        return cluster.node(node).consumer().fetch(request.build());
+        var answers = new ArrayList<FetchResponse>();
+        await(() -> "the last answer is " + answers.getLast(), () -> {
+            answers.add(cluster.node(node).consumer().fetch(request.build()));
+            return answers.getLast().getPartitionsList().stream()
+                    .noneMatch(each -> each.getProblem().getReason() == ErrorReason.ERROR_REASON_NO_LEADER);
+        });
+        return answers.getLast();
     }
 
     private static List<String> values(FetchResponse response) {
@@ -338,7 +345,12 @@ class RelayTest extends StreamRelay {
     private List<String> readAll(int partition) {
         List<String> values = new ArrayList<>();
         for (long offset = 0; ; ) {
-            var found = cluster.node(1).fetch(orders, partition, offset);
+            var wanted = FetchPartition.newBuilder()
+                    .setTopic(orders)
+                    .setPartition(partition)
+                    .setOffset(offset);
+            var found =
+                    fetch(1, FetchRequest.newBuilder().addPartitions(wanted)).getPartitions(0);
             assertFalse(found.hasProblem(), found::toString);
             if (found.getRecords().getRecordsCount() == 0) {
                 return values;

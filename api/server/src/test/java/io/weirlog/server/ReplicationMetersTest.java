@@ -48,7 +48,7 @@ class ReplicationMetersTest {
             await(cluster, "weirlog_partitions_under_replicated", "", value -> value == 0);
             await(cluster, "weirlog_replication_watermark_latency_seconds_count", "", value -> value == 5);
             assertTrue(value(cluster, "weirlog_replication_watermark_latency_seconds_bucket", "le=\"0.001\"") <= 5);
-            assertEquals(4 << 20, value(cluster, "weirlog_replication_stream_credit_bytes", "follower=\"2\""));
+            await(cluster, "weirlog_replication_stream_credit_bytes", "follower=\"2\"", value -> value == 4 << 20);
             assertTrue(value(cluster, "weirlog_topic_size_bytes", "topic=\"events\"") > 100);
             assertTrue(value(cluster, "weirlog_topic_partition_size_bytes_max", "topic=\"events\"") > 100);
             assertTrue(value(cluster, "weirlog_partition_size_bytes", "partition=\"0\"") > 100);

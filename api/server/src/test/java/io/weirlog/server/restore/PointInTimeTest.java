@@ -92,14 +92,29 @@ class PointInTimeTest {
         }
     }
 
+    /// Repeats with a longer retention if the cluster has run for so long that it may have deleted the records itself.
+    private RestoreOptions lostBeforeItsRecordsExpire() throws Exception {
+        for (long retentionMillis = 5_000; ; retentionMillis *= 2) {
+            RestoreOptions options;
+            long writtenMillis;
+            try (var old = scene.startNode("old-" + retentionMillis)) {
+                old.create(
+                        "orders",
+                        1,
+                        Map.of("remote.storage.enable", "true", "retention.ms", Long.toString(retentionMillis)));
+                writtenMillis = System.currentTimeMillis();
+                scene.archive(old, "orders", 100);
+                options = RestoreOptions.cluster(scene.backupOf(old.client()).name());
+            }
+            if (System.currentTimeMillis() - writtenMillis < retentionMillis) {
+                return options;
+            }
+        }
+    }
+
     @Test
     void aClusterThatWasLostForLongerThanItsRetentionKeepsItsRecords() throws Exception {
-        RestoreOptions options;
-        try (var old = scene.startNode("old")) {
-            old.create("orders", 1, Map.of("remote.storage.enable", "true", "retention.ms", "5000"));
-            scene.archive(old, "orders", 100);
-            options = RestoreOptions.cluster(scene.backupOf(old.client()).name());
-        }
+        var options = lostBeforeItsRecordsExpire();
         try (var node = scene.startNode("new")) {
             var client = node.client();
             await(() -> missing(client.backups().plan(options, TIMEOUT)).equals(List.of("EXPIRED 0-100")));

@@ -21,6 +21,7 @@ import io.weirlog.client.ProducerOptions;
 import io.weirlog.client.ProducerRecord;
 import io.weirlog.client.RestoreReport;
 import io.weirlog.client.StartAt;
+import io.weirlog.client.TopicConfig;
 import io.weirlog.client.TrashRestore;
 import io.weirlog.client.WeirlogClient;
 import io.weirlog.client.WeirlogException;
@@ -36,8 +37,8 @@ import io.weirlog.server.fixture.Shared;
 import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.server.peer.NodeIdentity;
-import io.weirlog.v1.ConfigEntry;
 import io.weirlog.v1.CreateTopicRequest;
+import io.weirlog.v1.ListTopicsRequest;
 import io.weirlog.v1.RestoreState;
 import io.weirlog.v1.TrashEntry;
 import java.io.IOException;
@@ -355,7 +356,9 @@ class TrashRestoreTest {
 
     private boolean refusesWrites(String topic, int broker) {
         var at = CLUSTER.get().node(broker);
-        if (client.admin().listTopics().stream().noneMatch(one -> one.name().equals(topic))) {
+        var known =
+                at.admin().listTopics(ListTopicsRequest.getDefaultInstance()).getTopicsList();
+        if (known.stream().noneMatch(one -> one.getName().equals(topic))) {
             at.createOn(topic, broker);
         }
         try {
@@ -416,8 +419,8 @@ class TrashRestoreTest {
     }
 
     private Map<String, String> configs(String topic) {
-        return node.describe(topic).getConfigsList().stream()
-                .collect(Collectors.toMap(ConfigEntry::getKey, ConfigEntry::getValue));
+        return client.admin().describeTopic(topic).configs().stream()
+                .collect(Collectors.toMap(TopicConfig::key, TopicConfig::value));
     }
 
     private List<TrashEntry> entries(String topic) {

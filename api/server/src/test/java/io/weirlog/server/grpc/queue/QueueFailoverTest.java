@@ -28,6 +28,7 @@ import io.weirlog.v1.JobOutcome;
 import io.weirlog.v1.ListQueuesRequest;
 import io.weirlog.v1.PartitionRef;
 import io.weirlog.v1.QueueServiceGrpc;
+import io.weirlog.v1.QueueSettings;
 import io.weirlog.v1.Replicas;
 import io.weirlog.v1.WorkResponse;
 import java.nio.file.Path;
@@ -84,7 +85,7 @@ class QueueFailoverTest {
                             .getProblem()
                             .getReason());
 
-            int coordinator = at(cluster, 1).create(settings()).coordinator();
+            int coordinator = create(cluster, settings()).coordinator();
             int other = coordinator % 3 + 1;
             var queue = at(cluster, other);
             cluster.node(1).append(NAME, 0, "done", "held");
@@ -118,7 +119,7 @@ class QueueFailoverTest {
                 topic.addReplicas(Replicas.newBuilder().addBrokerIds(id));
             }
             cluster.startAll().node(1).admin().createTopic(topic.build());
-            await(() -> creates(at(cluster, 1)));
+            create(cluster, settings());
             int coordinator = at(cluster, 1).coordinator();
             int stopping = coordinator == 2 ? 3 : 2;
             var queue = at(cluster, coordinator);
@@ -145,19 +146,23 @@ class QueueFailoverTest {
     }
 
     /// A busy machine may need longer to open `__queues` than one call waits.
-    private static boolean creates(TestQueue queue) {
-        try {
-            queue.create(settings());
-            return true;
-        } catch (StatusRuntimeException e) {
-            return e.getStatus().getCode() == Status.Code.ALREADY_EXISTS;
-        }
+    private static TestQueue create(TestCluster cluster, QueueSettings.Builder settings) {
+        var queue = at(cluster, 1);
+        await(() -> {
+            try {
+                queue.create(settings);
+                return true;
+            } catch (StatusRuntimeException e) {
+                return e.getStatus().getCode() == Status.Code.ALREADY_EXISTS;
+            }
+        });
+        return queue;
     }
 
     @Test
     void aPauseSuspectsAndTheBooksOutliveTheirCoordinator() throws Exception {
         try (var cluster = TestCluster.ofThree(folder, NAME, 1)) {
-            int coordinator = at(cluster, 1).create(settings().clearBackoff()).coordinator();
+            int coordinator = create(cluster, settings().clearBackoff()).coordinator();
             var queue = at(cluster, coordinator % 3 + 1);
             cluster.node(1).append(NAME, 0, "crashed", "dropped", "sound", "marked", "last");
             queue.take(queue.request().setMaxJobs(2).setLease(ProtoTimes.duration(1)));
@@ -191,7 +196,7 @@ class QueueFailoverTest {
     void aRollingRestartDeliversNoJobTwice() throws Exception {
         try (var cluster = TestCluster.ofThree(folder, NAME, 3);
                 var threads = Executors.newVirtualThreadPerTaskExecutor()) {
-            at(cluster, 1).create(settings());
+            create(cluster, settings());
             for (int partition = 0; partition < 3; partition++) {
                 cluster.node(1)
                         .append(NAME, partition, Collections.nCopies(50_000, "").toArray(String[]::new));
@@ -277,7 +282,7 @@ class QueueFailoverTest {
                             .build());
             node.append(NAME, 0, "kept");
             cluster.stop(3);
-            var queue = at(cluster, 1).create(settings());
+            var queue = create(cluster, settings());
             // The queue's own state must stay writable when only broker 1 is left.
             node.client().admin().alterTopic(InternalTopics.QUEUES, Map.of("min.insync.replicas", "1"), Set.of());
             node.append(NAME, 0, "lost");
@@ -311,7 +316,7 @@ class QueueFailoverTest {
         try (var cluster = new TestCluster(folder, 2, 1).with(RequestKeys.RELAY_MAX_IN_FLIGHT, "2")) {
             cluster.start(1, 2);
             cluster.node(1).create(NAME, 1);
-            int coordinator = at(cluster, 1).create(settings()).coordinator();
+            int coordinator = create(cluster, settings()).coordinator();
             var near = at(cluster, coordinator);
             var far = at(cluster, 3 - coordinator);
             cluster.node(1).append(NAME, 0, "alone", "with a take");
