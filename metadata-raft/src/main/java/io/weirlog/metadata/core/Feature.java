@@ -149,8 +149,8 @@ public enum Feature {
     SAFE_DEFAULTS(5, "The setting cluster.defaults=safe can switch on safer defaults for all topics and groups."),
     /// The metadata keep the trash table, and data directories have a trash folder ([TrashRules]).
     TRASH(5, "With the setting trash.keep.ms, deleted topics and records can be restored for a while."),
-    /// The metadata may hold the setting `cluster.name`. Version 0.4.0 would restore no setting of such a backup.
-    CLUSTER_NAME(5, "The setting cluster.name, which the console shows, can be set at run time."),
+    /// The metadata may hold settings that 0.4.0 lacks. That version would restore no setting of such a backup.
+    FURTHER_SETTINGS(5, "The run-time keys that are new in 0.5.0, such as cluster.name, can be set for the cluster."),
     /// Heartbeats name the directories that lack space, and a preferred election may name another in-sync replica.
     FULL_LEADERS_HAND_OVER(5, "A leader whose disk is full hands over to an in-sync replica that has space."),
     /// Brokers probe each other and report late links, and the active controller demotes a broker.

@@ -93,9 +93,12 @@ public final class FeatureGate {
 
     /// The refusal of a request that needs a feature, whether or not it becomes a command.
     public static Optional<MetadataReply.Rejected> refusal(int featureLevel, Feature needed) {
-        return needed.isIn(featureLevel)
-                ? Optional.empty()
-                : Optional.of(refusal(featureLevel, needed.since(), "this request"));
+        return refusal(featureLevel, needed, "this request");
+    }
+
+    /// @param what the part of the request that needs the feature
+    public static Optional<MetadataReply.Rejected> refusal(int featureLevel, Feature needed, String what) {
+        return needed.isIn(featureLevel) ? Optional.empty() : Optional.of(refusal(featureLevel, needed.since(), what));
     }
 
     /// The state machine's check. It omits configs, because the machine rejects those of higher levels as unknown.

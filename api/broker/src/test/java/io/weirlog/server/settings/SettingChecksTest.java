@@ -4,8 +4,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.metadata.command.MetadataCommand.AlterSettings;
+import io.weirlog.metadata.command.RejectReason;
 import io.weirlog.metadata.command.RequestId;
+import io.weirlog.metadata.core.TopicConfigs;
+import io.weirlog.metadata.image.FeatureRange;
 import io.weirlog.metadata.image.SettingImage;
+import io.weirlog.server.config.ConfigKey;
+import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.config.KeyRules;
 import io.weirlog.server.config.NodeConfig;
 import java.nio.file.Path;
 import java.util.List;
@@ -14,6 +20,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -71,6 +78,58 @@ class SettingChecksTest {
         assertEquals(
                 List.of("topic.defaults.min.insync.replicas: 2 is above default.replication.factor, 1"),
                 problems(change, lasting, temporary));
+    }
+
+    /// The list has the run-time keys of 0.4.0, and never changes. A later key needs a level in [SettingChecks].
+    @Test
+    void levelFourTakesOnlyTheKeysThatItsVersionCanRestore() {
+        var laterDefaults = TopicConfigs.keys().values().stream()
+                .filter(config -> config.since() > 4)
+                .map(config -> ConfigKeys.TOPIC_DEFAULTS_PREFIX + config.name());
+        var keys = Stream.concat(ConfigKeys.ALL.stream().map(ConfigKey::name), laterDefaults)
+                .filter(KeyRules::changesAtRunTime)
+                .sorted()
+                .toList();
+        assertEquals(
+                List.of(
+                        "auto.create.topics.enable",
+                        "auto.leader.rebalance.enable",
+                        "balance.auto",
+                        "balance.dead.broker.timeout",
+                        "balance.disk.percent",
+                        "client.max.connections",
+                        "client.max.connections.per.address",
+                        "default.replication.factor",
+                        "disk.reserve",
+                        "leader.imbalance.check.interval.seconds",
+                        "leader.imbalance.per.broker.percentage",
+                        "log.cleaner.io.max.bytes.per.second",
+                        "logging.level",
+                        "num.partitions",
+                        "reassignment.bytes.per.second",
+                        "scrub.bytes.per.second",
+                        "scrub.interval",
+                        "slow.request.ms"),
+                takenAt(4, keys));
+        assertEquals(keys, takenAt(FeatureRange.SUPPORTED.max(), keys));
+    }
+
+    private static List<String> takenAt(int level, List<String> keys) {
+        return keys.stream()
+                .filter(key ->
+                        SettingChecks.ofLevel(change(Map.of(key, "1")), level).isEmpty())
+                .toList();
+    }
+
+    @Test
+    void aKeyOfAHigherLevelIsNamedAndCanStillBeUnset() {
+        var refusal = SettingChecks.ofLevel(change(Map.of("num.partitions", "2", "cluster.name", "shop")), 4)
+                .orElseThrow();
+        assertEquals(RejectReason.UNSUPPORTED_FEATURE_LEVEL, refusal.reason());
+        assertTrue(
+                refusal.message().startsWith("setting cluster.name at run time needs feature level 5"),
+                refusal::message);
+        assertEquals(Optional.empty(), SettingChecks.ofLevel(change(Map.of(), "cluster.name"), 4));
     }
 
     @Test

@@ -6,12 +6,8 @@ import io.weirlog.metadata.MetadataClient;
 import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.command.MetadataReply;
 import io.weirlog.metadata.command.RejectReason;
-import io.weirlog.metadata.core.Feature;
-import io.weirlog.metadata.core.FeatureGate;
-import io.weirlog.metadata.core.SafeDefaults;
 import io.weirlog.server.ServerProblems;
 import io.weirlog.server.config.LiveConfig;
-import io.weirlog.server.config.NodeKeys;
 import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.server.peer.MetadataPropagation;
 import io.weirlog.server.request.ProblemException;
@@ -27,8 +23,6 @@ import io.weirlog.v1.DescribeSettingsRequest;
 import io.weirlog.v1.DescribeSettingsResponse;
 import io.weirlog.v1.SettingsServiceGrpc;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.slf4j.Logger;
@@ -40,10 +34,6 @@ public final class SettingsApi {
 
     /// Keeps the message of a refusal within the limit of gRPC's trailers.
     private static final int MESSAGE_CHARS_MAX = 600;
-
-    /// The keys that may be stored only from a feature level on.
-    private static final Map<String, Feature> GATED =
-            Map.of(SafeDefaults.KEY, Feature.SAFE_DEFAULTS, NodeKeys.CLUSTER_NAME.name(), Feature.CLUSTER_NAME);
 
     private final TopicLookup topics;
     private final MetadataRequests requests;
@@ -114,11 +104,8 @@ public final class SettingsApi {
             throw new ProblemException(ServerProblems.unknownBroker(request.getNodeId()));
         }
         refuseIfAny(SettingChecks.ofRequest(command, image.state().settings()));
-        command.set().keySet().stream()
-                .map(GATED::get)
-                .filter(Objects::nonNull)
-                .flatMap(feature -> FeatureGate.refusal(image.featureLevel(), feature).stream())
-                .forEach(refusal -> MetadataRequests.accepted(refusal, ""));
+        SettingChecks.ofLevel(command, image.featureLevel())
+                .ifPresent(refusal -> MetadataRequests.accepted(refusal, ""));
         MetadataRequests.accepted(image.dryRun(command), "");
         if (!command.set().isEmpty()) {
             refuseIfAny(nodes.check(image, request));
