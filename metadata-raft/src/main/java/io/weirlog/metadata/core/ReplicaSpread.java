@@ -22,9 +22,9 @@ import java.util.function.Function;
 ///    reduces rack diversity.
 /// 3. While a partition's preferred leader leads at least two partitions more than one of its followers, the two swap
 ///    places in the replica list. That copies no data.
-final class ReplicaSpread {
+public final class ReplicaSpread {
     /// @param load the broker's replica count over all topics
-    record Candidate(BrokerId id, int load) {}
+    public record Candidate(BrokerId id, int load) {}
 
     private final List<Candidate> candidates;
     private final Set<BrokerId> ids = new HashSet<>();
@@ -35,18 +35,18 @@ final class ReplicaSpread {
 
     /// @param candidates in a fixed order, which breaks ties
     /// @param racks returns the rack of any broker
-    ReplicaSpread(List<Candidate> candidates, Function<BrokerId, Optional<String>> racks) {
+    public ReplicaSpread(List<Candidate> candidates, Function<BrokerId, Optional<String>> racks) {
         this.candidates = candidates;
         this.racks = racks;
         candidates.forEach(candidate -> ids.add(candidate.id()));
     }
 
-    void add(List<BrokerId> replicas) {
+    public void add(List<BrokerId> replicas) {
         partitions.add(new ArrayList<>(replicas));
         replicas.forEach(replica -> holds.merge(replica, 1, Integer::sum));
     }
 
-    List<BrokerId> replicas(int partition) {
+    public List<BrokerId> replicas(int partition) {
         return List.copyOf(partitions.get(partition));
     }
 
@@ -63,7 +63,7 @@ final class ReplicaSpread {
 
     /// Adds replicas until each partition has `count` or is on all candidates, and evens out the preferred leaders. No
     /// existing replica moves.
-    void grow(int count) {
+    public void grow(int count) {
         for (var replicas : partitions) {
             while (replicas.size() < count && !replicas.containsAll(ids)) {
                 var added = best(replicas, replicas.size());

@@ -10,9 +10,13 @@ import io.weirlog.client.Admin;
 import io.weirlog.client.DeletionEstimate;
 import io.weirlog.client.ReplicaMove;
 import io.weirlog.client.TopicDescription;
+import io.weirlog.client.TopicListing;
 import io.weirlog.client.WeirlogClient;
 import io.weirlog.client.WeirlogException;
 import io.weirlog.metadata.access.ReservedTopics;
+import io.weirlog.server.topic.GrowthSpread;
+import io.weirlog.v1.Broker;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -187,11 +191,36 @@ final class TopicAlterCommand extends ClientCommand {
     }
 
     /// Leaves the internal topics to the active controller, whose own moves would collide with the plan.
-    private static List<ReplicaMove> planGrowth(WeirlogClient client, int factor) {
-        return client.admin().listTopics().stream()
-                .filter(topic -> topic.replicationFactor() <= factor && !ReservedTopics.contains(topic.name()))
-                .flatMap(topic -> client.reassignments().planReplicationFactor(topic.name(), factor).stream())
-                .filter(move -> move.target().size() > move.current().size())
+    static List<ReplicaMove> planGrowth(WeirlogClient client, int factor) {
+        var plans = client.admin().listTopics().stream()
+                .filter(topic -> !ReservedTopics.contains(topic.name()) && mayHaveFewer(client.admin(), topic, factor))
+                .map(topic -> client.reassignments().planReplicationFactor(topic.name(), factor).stream()
+                        .filter(move -> move.target().size() > move.current().size())
+                        .toList())
+                .filter(plan -> !plan.isEmpty())
                 .toList();
+        return plans.isEmpty() ? List.of() : spread(plans, client.admin().describeBrokers(), factor);
+    }
+
+    /// A listing counts only the replicas of partition 0, including those that a move will remove.
+    private static boolean mayHaveFewer(Admin admin, TopicListing topic, int factor) {
+        return topic.replicationFactor() <= factor
+                || admin.describeTopic(topic.name()).partitions().stream()
+                        .anyMatch(one ->
+                                one.replicas().size() - one.removingReplicas().size() < factor);
+    }
+
+    /// Chooses the new replicas again, because the broker has planned each topic without the others.
+    private static List<ReplicaMove> spread(List<List<ReplicaMove>> plans, List<Broker> brokers, int factor) {
+        var chosen = plans.stream().flatMap(List::stream).flatMap(move -> move.adding().stream());
+        var spread = new GrowthSpread(brokers, chosen.distinct().toList());
+        var moves = new ArrayList<ReplicaMove>();
+        for (var plan : plans) {
+            var targets = spread.grow(plan.stream().map(ReplicaMove::current).toList(), factor);
+            for (int i = 0; i < plan.size(); i++) {
+                moves.add(new ReplicaMove(plan.get(i).partition(), plan.get(i).current(), targets.get(i)));
+            }
+        }
+        return moves;
     }
 }
