@@ -67,8 +67,8 @@ public record TlsMaterial(Optional<Own> own, List<X509Certificate> authorities) 
         }
     }
 
-    private static void checkPair(Path file, PublicKey certified, Path keyFile, PrivateKey key)
-            throws TlsFileException {
+    /// Refuses a key that does not belong to a certificate's public key. The files only name the two in the message.
+    public static void checkPair(Path file, PublicKey certified, Path keyFile, PrivateKey key) throws TlsFileException {
         String algorithm = SIGNATURES.get(key.getAlgorithm());
         try {
             byte[] challenge = new byte[32];

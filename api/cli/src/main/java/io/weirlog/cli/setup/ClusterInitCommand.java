@@ -3,6 +3,7 @@ package io.weirlog.cli.setup;
 import io.weirlog.cli.support.BaseCommand;
 import io.weirlog.cli.support.CommandFailed;
 import io.weirlog.cli.support.TextTable;
+import io.weirlog.common.SafeText;
 import io.weirlog.server.config.ArchiveKeys;
 import io.weirlog.server.config.NodeKeys;
 import java.io.IOException;
@@ -120,6 +121,9 @@ public final class ClusterInitCommand extends BaseCommand {
         var parts = argument.split("=", 2);
         if (parts.length < 2 || parts[1].isBlank()) {
             throw usageError("'" + argument + "' lacks a rack: write NAME=RACK, such as node-1=a");
+        }
+        if (parts[1].codePoints().anyMatch(SafeText::isUnsafe)) {
+            throw usageError("the rack " + SafeText.quoted(parts[1]) + " has a control or invisible character");
         }
         return new ClusterPlan.Machine(CertificateFolder.names(parts[0]), parts[1]);
     }

@@ -5,6 +5,7 @@ import io.weirlog.cli.support.CommandFailed;
 import io.weirlog.server.config.SecurityKeys;
 import io.weirlog.tls.Pem;
 import io.weirlog.tls.TlsFileException;
+import io.weirlog.tls.TlsMaterial;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
@@ -61,6 +62,7 @@ public final class ClusterUnpackCommand extends BaseCommand {
         var bundle = read();
         var folder = new NodeFolder(path, dataDir.orElseGet(() -> path.resolve("data")), bundle);
         var certificate = certificate(bundle);
+        checkKey(bundle, certificate);
         if (!folder.checkOwner() && !anyHost) {
             checkHost(bundle.config().network().advertisedHost().orElseThrow(this::incomplete));
         }
@@ -69,6 +71,11 @@ public final class ClusterUnpackCommand extends BaseCommand {
             folder.write(output(), streams());
             var expiry = certificate.getNotAfter().toInstant();
             streams().out().println("unpacked " + folder.node() + "; its certificate expires at " + expiry);
+            if (owner.isEmpty() && folder.hasSecretOf("root")) {
+                streams()
+                        .report("only root can read the secrets: if the node runs as another user, it cannot start or"
+                                + " renew its certificate until you repeat this command with --owner USER");
+            }
         }
         return ExitCode.OK;
     }
@@ -83,7 +90,7 @@ public final class ClusterUnpackCommand extends BaseCommand {
     }
 
     private CommandFailed incomplete() {
-        return new CommandFailed("the bundle lacks its node's name or certificate");
+        return new CommandFailed("the bundle lacks its node's name, certificate or key");
     }
 
     /// An old bundle must not replace a valid certificate by one with which the node cannot start.
@@ -101,6 +108,24 @@ public final class ClusterUnpackCommand extends BaseCommand {
             return certificate;
         } catch (TlsFileException e) {
             throw new CommandFailed("the bundle's " + e.getMessage(), e);
+        }
+    }
+
+    /// A running node would keep its former pair, and fail only at its next start.
+    private void checkKey(Bundle bundle, X509Certificate certificate) throws CommandFailed {
+        var key = SecurityKeys.TLS_KEY.name();
+        var content = Optional.ofNullable(bundle.files().get(key)).orElseThrow(this::incomplete);
+        try {
+            TlsMaterial.checkPair(
+                    Path.of(SecurityKeys.TLS_CERTIFICATE.name()),
+                    certificate.getPublicKey(),
+                    Path.of(key),
+                    Pem.privateKey(Path.of(key), SetupJson.decode(content)));
+        } catch (TlsFileException e) {
+            throw new CommandFailed(
+                    "the bundle's key does not fit its certificate: restore the node's .key file in the cluster's"
+                            + " folder, or remove it to get a new key, and run weirlog cluster init again",
+                    e);
         }
     }
 

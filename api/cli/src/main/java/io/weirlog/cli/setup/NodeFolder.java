@@ -8,6 +8,7 @@ import io.weirlog.common.Crc;
 import io.weirlog.server.config.ConfigSources;
 import io.weirlog.server.config.NodeConfigLoader;
 import io.weirlog.server.config.NodeKeys;
+import io.weirlog.server.node.directory.NodeDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -68,6 +69,16 @@ final class NodeFolder {
         return secrets.resolve(key);
     }
 
+    /// Returns whether this user owns one of the written secrets, which nobody else can then read.
+    boolean hasSecretOf(String user) throws IOException {
+        for (var key : bundle.files().keySet()) {
+            if (Files.getOwner(file(key)).getName().equals(user)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     /// Refuses the bundle if the configuration or the data here belong to another node.
     ///
     /// @return whether they show that this is the bundle's node
@@ -103,8 +114,17 @@ final class NodeFolder {
             properties.load(input);
         }
         var owner = new Identity(properties.getProperty("node.id", ""), properties.getProperty("cluster.id", ""));
+        if (!owner.equals(node) && NodeDirectory.isFree(dataDir, partitionDirs(), properties)) {
+            return false;
+        }
         refuseUnless(owner, dataDir, "give up that node with weirlog disk set-aside " + dataDir);
         return true;
+    }
+
+    private List<Path> partitionDirs() {
+        return settings.containsKey(NodeKeys.DATA_DIRS.name())
+                ? bundle.config().logs().directories()
+                : List.of();
     }
 
     private void refuseUnless(Identity found, Path place, String remedy) throws CommandFailed {

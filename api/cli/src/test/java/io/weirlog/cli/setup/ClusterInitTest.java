@@ -218,6 +218,15 @@ class ClusterInitTest extends SetupBase {
     }
 
     @Test
+    void aRackWithAControlCharacterIsRefused() throws IOException {
+        for (int control : List.of(0x0a, 0x1b, 0x7f, 0x85)) {
+            refuses(
+                    "the rack 'a?b' has a control or invisible character",
+                    () -> init("n1=a" + Character.toString(control) + "b"));
+        }
+    }
+
+    @Test
     void aDamagedFolderGetsNoNewAuthority() throws IOException {
         succeeds(init(THREE));
         refuses("has no node n9", () -> init("--remove n9"));

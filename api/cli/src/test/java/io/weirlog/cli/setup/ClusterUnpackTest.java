@@ -15,6 +15,7 @@ import io.weirlog.server.config.NodeConfig;
 import io.weirlog.server.config.NodeConfigLoader;
 import io.weirlog.server.listener.ClientPort;
 import io.weirlog.server.node.Node;
+import io.weirlog.server.node.directory.NodeDirectory;
 import io.weirlog.server.tls.DevelopmentCa;
 import io.weirlog.testing.FreePorts;
 import java.io.IOException;
@@ -66,6 +67,10 @@ class ClusterUnpackTest extends SetupBase {
 
     private Console unpackInput(String input) {
         return Console.runWithInput(input, "cluster", "unpack", "-", "--to", home.toString());
+    }
+
+    private String user() throws IOException {
+        return Files.getOwner(root).getName();
     }
 
     private NodeConfig config() {
@@ -164,6 +169,41 @@ class ClusterUnpackTest extends SetupBase {
     }
 
     @Test
+    void aDirectoryThatAnotherNodeHasNotUsedIsTaken() throws Exception {
+        var data = home.resolve("data");
+        try (var _ = NodeDirectory.open(data, List.of(data), new BrokerId(7), Optional.of("typo"), false)) {
+            refuses(data + " belongs to node 7 of cluster typo", () -> unpack(FIRST));
+        }
+        var log = Files.createDirectories(data.resolve("partitions/orders-0"));
+        refuses(data + " belongs to node 7 of cluster typo", () -> unpack(FIRST));
+
+        Files.delete(log);
+        refuses("which is another machine", () -> unpack(ELSEWHERE));
+        var before = contents(data);
+        succeeds(unpack(FIRST));
+        assertEquals(before, contents(data));
+        var id = config().clusterId();
+        try (var taken = NodeDirectory.open(data, List.of(data), new BrokerId(1), id, false)) {
+            assertEquals(id, Optional.of(taken.clusterId()));
+        }
+    }
+
+    @Test
+    void theKeyMustFitTheCertificate() throws Exception {
+        var mixed = Files.readString(cluster.resolve(FIRST + ".bundle"))
+                .replace(
+                        bundle(FIRST).files().getOrDefault("tls.key", ""),
+                        bundle(SECOND).files().getOrDefault("tls.key", ""));
+        refuses("the bundle's key does not fit its certificate", () -> unpackInput(mixed));
+    }
+
+    @Test
+    void onlyRootIsWarnedOfUnreadableSecrets() throws IOException {
+        assertEquals(user().equals("root"), succeeds(unpack(FIRST)).err().contains("--owner USER"));
+        assertEquals("", succeeds(unpack(FIRST, "--owner", user())).err());
+    }
+
+    @Test
     void theExampleIsReplacedUnlessItsNodeHasData() throws IOException {
         var data = Files.createDirectories(home.resolve("old"));
         var example = Files.readString(EXAMPLE).replace("/var/lib/weirlog", "'" + data + "'");
@@ -187,7 +227,7 @@ class ClusterUnpackTest extends SetupBase {
         Files.writeString(file, "shards: 3\n", StandardOpenOption.APPEND);
         var edited = Files.readString(file);
         succeeds(init("--renew"));
-        var renewal = succeeds(unpack(FIRST));
+        var renewal = succeeds(unpack(FIRST, "--owner", user()));
         assertEquals("", renewal.err());
         assertEquals(
                 List.of("wrote " + home.resolve("secrets/tls.certificate")),

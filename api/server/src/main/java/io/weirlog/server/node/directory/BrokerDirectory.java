@@ -77,15 +77,14 @@ public final class BrokerDirectory implements AutoCloseable {
 
     /// @param owner the `cluster.id` and `node.id` of a node
     static boolean hasOtherOwner(Path root, Properties owner) throws IOException {
-        var found = isIdentified(root) ? DirectoryFiles.properties(root.resolve(PROPERTIES)) : owner;
+        var found =
+                isIdentified(root) ? DirectoryFiles.properties(DirectoryFiles.peek(root.resolve(PROPERTIES))) : owner;
         return Stream.of("cluster.id", "node.id")
                 .anyMatch(key -> !found.getProperty(key, "").equals(owner.getProperty(key)));
     }
 
     static boolean isLocked(Path root) throws IOException {
-        try (var probe = new DirectoryLock(root.resolve(LOCK))) {
-            return !probe.tryAcquire();
-        }
+        return DirectoryFiles.isLocked(root.resolve(LOCK));
     }
 
     static void forgetOwner(Path root) throws IOException {

@@ -1,5 +1,6 @@
 package io.weirlog.server.node.directory;
 
+import io.weirlog.common.DirectoryLock;
 import io.weirlog.log.storage.FileStorage;
 import io.weirlog.log.storage.SmallFiles;
 import io.weirlog.log.storage.Storage;
@@ -32,12 +33,31 @@ final class DirectoryFiles {
         if (STORAGE.exists(file)) {
             SmallFiles.mend(STORAGE, file);
         }
+        return peek(file);
+    }
+
+    /// As [#lines], but repairs nothing.
+    static List<String> peek(Path file) throws IOException {
         return SmallFiles.readLines(STORAGE, file).orElse(List.of());
     }
 
+    /// Returns whether a process holds this lock file. A missing one is not created.
+    static boolean isLocked(Path file) throws IOException {
+        if (!Files.exists(file)) {
+            return false;
+        }
+        try (var probe = new DirectoryLock(file)) {
+            return !probe.tryAcquire();
+        }
+    }
+
     static Properties properties(Path file) throws IOException {
+        return properties(lines(file));
+    }
+
+    static Properties properties(List<String> lines) throws IOException {
         var properties = new Properties();
-        properties.load(new StringReader(String.join("\n", lines(file))));
+        properties.load(new StringReader(String.join("\n", lines)));
         return properties;
     }
 }

@@ -46,7 +46,17 @@ public final class KnownDirectories {
     /// @param home the node's own folder
     static KnownDirectories read(Path home) throws IOException {
         var file = home.resolve(FILE);
-        var result = new KnownDirectories(file, DirectoryFiles.lines(file));
+        return parse(file, DirectoryFiles.lines(file));
+    }
+
+    /// As [#read], but repairs nothing.
+    static KnownDirectories peek(Path home) throws IOException {
+        var file = home.resolve(FILE);
+        return parse(file, DirectoryFiles.peek(file));
+    }
+
+    private static KnownDirectories parse(Path file, List<String> lines) throws IOException {
+        var result = new KnownDirectories(file, lines);
         for (var line : result.noted) {
             try {
                 var parts = line.split("\t", 3);

@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.Properties;
 import java.util.UUID;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,6 +30,7 @@ public final class NodeDirectory implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(NodeDirectory.class);
     private static final String FORMAT_VERSION = "1";
     private static final String PROPERTIES = "node.properties";
+    private static final String LOCK = "node.lock";
 
     private final Path root;
     private final DirectoryLock lock;
@@ -76,7 +78,7 @@ public final class NodeDirectory implements AutoCloseable {
             if (parent != null) {
                 AtomicFile.syncDirectory(parent);
             }
-            return new DirectoryLock(root.resolve("node.lock"));
+            return new DirectoryLock(root.resolve(LOCK));
         } catch (IOException e) {
             throw new NodeStartException(
                     "data directory " + root + " is not writable (" + e
@@ -127,6 +129,16 @@ public final class NodeDirectory implements AutoCloseable {
         throw new NodeStartException("data directory " + root + " belongs to " + conflict
                 + ", or give another with --data-dir. If its first start was a mistake, keep its data aside and begin"
                 + " anew: weirlog disk set-aside " + root);
+    }
+
+    /// Returns whether a node with other ids would take the directory. Writes nothing, as the caller may be root.
+    ///
+    /// @param dataDirs that node's directories for partitions
+    /// @param owner the content of `node.properties`
+    public static boolean isFree(Path root, List<Path> dataDirs, Properties owner) throws IOException {
+        return FORMAT_VERSION.equals(owner.getProperty("format.version"))
+                && !DirectoryFiles.isLocked(root.resolve(LOCK))
+                && UnusedDirectories.areAll(root, dataDirs, owner);
     }
 
     private static void write(Path root, BrokerId nodeId, String clusterId) throws IOException {

@@ -18,14 +18,14 @@ final class UnusedDirectories {
     private UnusedDirectories() {}
 
     /// Returns false if a directory of the node is in use, missing, another node's or no longer configured. A copy of
-    /// a node's directory lists the original's data directories, and must leave them alone.
+    /// a node's directory lists the original's data directories, and must leave them alone. Writes nothing.
     ///
     /// @param home the node's own directory
     /// @param configured its data directories
     /// @param owner the content of its `node.properties`
     static boolean areAll(Path home, List<Path> configured, Properties owner) throws IOException {
         var roots = present(home, configured);
-        if (!roots.containsAll(KnownDirectories.read(home).roots())) {
+        if (!roots.containsAll(KnownDirectories.peek(home).roots())) {
             return false;
         }
         for (var root : roots) {
