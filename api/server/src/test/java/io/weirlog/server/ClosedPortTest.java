@@ -2,8 +2,9 @@ package io.weirlog.server;
 
 import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import io.weirlog.server.config.NodeKeys;
 import io.weirlog.server.config.StorageKeys;
 import io.weirlog.server.fixture.TestCluster;
@@ -58,15 +59,19 @@ class ClosedPortTest {
             await(() -> roles(node, "led").equals("1 leads [1, 3]"));
             await(() -> roles(node, "idle").equals("1 leads [1, 3]"));
             await(() -> roles(node, "pair").equals("1 leads [2, 1]"));
-            await(() -> node.append("led", 0, "a").getFirst().hasAppended());
-            await(() -> node.append("pair", 0, "a").getFirst().hasAppended());
+            awaitAppend(node, "led");
+            awaitAppend(node, "pair");
             // The first broker that misses its answers causes the demotion, and the other may notice later.
             await(() -> node.samples("weirlog_links_broken", "").sum() == 1);
             await(() -> cluster.node(3).samples("weirlog_links_broken", "").sum() == 1);
-            var health = node.client().admin().checkHealth().toString();
-            assertTrue(health.contains("from broker 3 to broker 2 at " + PROXY_HOST + ":" + port), health);
-            assertTrue(health.contains("DEMOTED_BROKERS"), health);
-            assertEquals(1, node.samples("weirlog_cluster_brokers_demoted", "").sum());
+            // A broker learns of the demotion from an answer to its heartbeats, apart from the metadata.
+            await(() -> node.samples("weirlog_cluster_brokers_demoted", "").sum() == 1);
+            var admin = node.client().admin();
+            await(() -> admin.checkHealth().toString(), () -> {
+                var health = admin.checkHealth().toString();
+                return health.contains("from broker 3 to broker 2 at " + PROXY_HOST + ":" + port)
+                        && health.contains("DEMOTED_BROKERS");
+            });
             assertEquals("1 leads [1, 3]", roles(node, "idle"));
 
             proxy.cut();
@@ -91,7 +96,7 @@ class ClosedPortTest {
             links.closePort(closed);
 
             await(() -> roles(node, "led").endsWith(" leads " + List.of(next, next % 3 + 1)));
-            await(() -> node.append("led", 0, "a").getFirst().hasAppended());
+            awaitAppend(node, "led");
             links.heal();
         }
     }
@@ -115,9 +120,21 @@ class ClosedPortTest {
 
             await(() -> !List.of(0, closed).contains(quorumLeader(cluster.node(closed % controllers + 1))));
             await(() -> roles(node, "led").equals(broker + " leads [" + broker + "]"));
-            await(() -> node.append("led", 0, "a").getFirst().hasAppended());
+            awaitAppend(node, "led");
             links.heal();
         }
+    }
+
+    /// The metadata name a leader before it is ready, and an append to one partition fails as a whole call.
+    private static void awaitAppend(TestNode node, String topic) {
+        await("an append to " + topic, () -> {
+            try {
+                return node.append(topic, 0, "a").getFirst().hasAppended();
+            } catch (StatusRuntimeException e) {
+                assertEquals(Status.Code.UNAVAILABLE, e.getStatus().getCode(), e::toString);
+                return false;
+            }
+        });
     }
 
     private static int quorumLeader(TestNode controller) {

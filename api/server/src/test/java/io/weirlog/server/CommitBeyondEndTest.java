@@ -11,6 +11,7 @@ import io.grpc.Status;
 import io.weirlog.server.config.ControllerKeys;
 import io.weirlog.server.fixture.Shared;
 import io.weirlog.server.fixture.TestCluster;
+import io.weirlog.server.group.OffsetCommits;
 import io.weirlog.v1.Commit;
 import io.weirlog.v1.CommitOffsetsRequest;
 import io.weirlog.v1.CommitOffsetsResponse;
@@ -50,12 +51,28 @@ import org.junit.jupiter.api.io.TempDir;
 class CommitBeyondEndTest {
     private static final int BROKERS = 3;
     private static final long END = 2;
+    private static final int ATTEMPTS_MAX = 5;
 
     @RegisterExtension
     static final Shared<TestCluster> SHARED = Shared.cluster();
 
     private TestCluster cluster;
     private String parcels;
+    private long commitSentNanos;
+
+    @FunctionalInterface
+    private interface Scenario {
+        void run(int broker, String group) throws InterruptedException;
+    }
+
+    /// A commit took so long that its broker may have stopped waiting for the leader, and so let it proceed.
+    private static final class LateLeader extends AssertionError {
+        private static final long serialVersionUID = 1;
+
+        LateLeader(int partition) {
+            super("a commit beyond the end of partition " + partition + " was accepted after a long wait");
+        }
+    }
 
     @BeforeEach
     void start(TestInfo test) {
@@ -103,6 +120,7 @@ class CommitBeyondEndTest {
         for (var offset : offsets) {
             request.addOffsets(offset);
         }
+        commitSentNanos = System.nanoTime();
         return cluster.node(broker)
                 .groups()
                 .withDeadlineAfter(60, TimeUnit.SECONDS)
@@ -119,7 +137,27 @@ class CommitBeyondEndTest {
                 .collect(Collectors.toMap(CommittedOffset::getPartition, CommittedOffset::getNextOffset)));
     }
 
+    /// Runs the scenario with a new group at each broker, and again if a leader was late.
+    private static void atEachBroker(String name, Scenario scenario) throws InterruptedException {
+        for (var broker = 1; broker <= BROKERS; broker++) {
+            for (var attempt = 1; ; attempt++) {
+                try {
+                    scenario.run(broker, SHARED.name(name + "-" + broker + "-" + attempt));
+                    break;
+                } catch (LateLeader e) {
+                    if (attempt == ATTEMPTS_MAX) {
+                        throw e;
+                    }
+                }
+            }
+        }
+    }
+
     private void assertBeyond(Problem problem, int partition, long offset, long end) {
+        var tookMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - commitSentNanos);
+        if (problem.getCode() == Status.Code.OK.value() && tookMillis >= OffsetCommits.ASK_MILLIS_MAX) {
+            throw new LateLeader(partition);
+        }
         assertEquals(Status.Code.OUT_OF_RANGE.value(), problem.getCode(), problem::toString);
         assertEquals(ErrorReason.ERROR_REASON_OFFSET_OUT_OF_RANGE, problem.getReason());
         for (var part : new String[] {
@@ -130,10 +168,9 @@ class CommitBeyondEndTest {
     }
 
     @Test
-    void theServiceRefusesThemWhomeverItsClientsAsk(@TempDir Path folder) {
+    void theServiceRefusesThemWhomeverItsClientsAsk(@TempDir Path folder) throws Exception {
         useOwnCluster(folder);
-        for (var broker = 1; broker <= BROKERS; broker++) {
-            var group = "readers-" + broker;
+        atEachBroker("readers", (broker, group) -> {
             for (var partition = 0; partition < BROKERS; partition++) {
                 var others = (partition + 1) % BROKERS;
                 var response = commit(broker, group, offset(partition, END + 1), offset(others, END));
@@ -141,14 +178,13 @@ class CommitBeyondEndTest {
                 assertFalse(response.getResults(1).hasProblem(), response::toString);
             }
             assertEquals(Map.of(0, END, 1, END, 2, END), committed(group));
-        }
+        });
         // As soon as there is another record, it may be committed.
         cluster.node(1).append(parcels, 2, "c");
-        for (var broker = 1; broker <= BROKERS; broker++) {
-            assertFalse(commit(broker, "late", offset(2, END + 1)).getResults(0).hasProblem());
-            assertBeyond(
-                    commit(broker, "late", offset(2, END + 2)).getResults(0).getProblem(), 2, END + 2, END + 1);
-        }
+        atEachBroker("later", (broker, group) -> {
+            assertFalse(commit(broker, group, offset(2, END + 1)).getResults(0).hasProblem());
+            assertBeyond(commit(broker, group, offset(2, END + 2)).getResults(0).getProblem(), 2, END + 2, END + 1);
+        });
         // A partition without a leader keeps nobody from committing.
         cluster.stop(3);
         assertFalse(commit(1, "late", offset(2, END + 9)).getResults(0).hasProblem());
@@ -157,8 +193,7 @@ class CommitBeyondEndTest {
 
     @Test
     void streamsAreToldOfThem() throws Exception {
-        for (var broker = 1; broker <= BROKERS; broker++) {
-            var group = SHARED.name("shippers-" + broker);
+        atEachBroker("shippers", (broker, group) -> {
             var responses = new StreamProbe<ConsumeResponse>();
             var requests =
                     ConsumerServiceGrpc.newStub(cluster.node(broker).channel).consume(responses);
@@ -176,28 +211,28 @@ class CommitBeyondEndTest {
                         .setCommitId(2 + partition)
                         .addPositions(position(here, END + 1 + partition))
                         .addPositions(position(other, END - 1));
+                commitSentNanos = System.nanoTime();
                 requests.onNext(ConsumeRequest.newBuilder().setCommit(commit).build());
                 committed = responses.next(ConsumeResponse::hasCommitted).getCommitted();
                 assertEquals(2 + partition, committed.getCommitId());
+                assertBeyond(committed.getProblem(), partition, END + 1 + partition, END);
                 assertEquals(1, committed.getProblemsCount(), committed::toString);
                 assertEquals(here, committed.getProblems(0).getAssignment());
-                assertBeyond(committed.getProblem(), partition, END + 1 + partition, END);
             }
             assertEquals(Map.of(0, END - 1, 1, END - 1, 2, END - 1), committed(group));
             requests.onCompleted();
             responses.completion();
-        }
+        });
     }
 
     /// Where a client moves says nothing of how long the log is.
     @Test
     void aSeekBeyondTheEndLetsNobodyCommitThere() throws Exception {
-        for (var broker = 1; broker <= BROKERS; broker++) {
+        atEachBroker("seekers", (broker, group) -> {
             var responses = new StreamProbe<ConsumeResponse>();
             var requests =
                     ConsumerServiceGrpc.newStub(cluster.node(broker).channel).consume(responses);
-            requests.onNext(openConsume(
-                    memberOf(SHARED.name("seekers-" + broker), parcels).setCredit(creditOf(1_000, 1 << 20))));
+            requests.onNext(openConsume(memberOf(group, parcels).setCredit(creditOf(1_000, 1 << 20))));
             var assignments = readAll(responses);
             for (int partition = 0; partition < BROKERS; partition++) {
                 int assignment = Objects.requireNonNull(assignments.get(partition));
@@ -206,6 +241,7 @@ class CommitBeyondEndTest {
                                 .setAssignment(assignment)
                                 .setPosition(StartPosition.newBuilder().setOffset(END + 100)))
                         .build());
+                commitSentNanos = System.nanoTime();
                 // The last word: what became of it is told all the same.
                 requests.onNext(ConsumeRequest.newBuilder()
                         .setCommit(Commit.newBuilder()
@@ -226,7 +262,7 @@ class CommitBeyondEndTest {
                         END);
             }
             responses.completion();
-        }
+        });
     }
 
     private static CommitPosition position(int assignment, long next) {

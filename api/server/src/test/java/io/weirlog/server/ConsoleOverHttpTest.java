@@ -28,8 +28,11 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
@@ -98,6 +101,30 @@ class ConsoleOverHttpTest {
     private static JsonObject ok(HttpResponse<String> response) {
         assertEquals(200, response.statusCode(), response::body);
         return JsonParser.parseString(response.body()).getAsJsonObject();
+    }
+
+    /// Repeats a search while it lacks a partition, because broker 1 waits only a second for the other leader.
+    private JsonObject search(String path) throws Exception {
+        return search(path, _ -> true);
+    }
+
+    private JsonObject search(String path, Predicate<JsonObject> isWhole) throws Exception {
+        var last = new AtomicReference<>(new JsonObject());
+        await(() -> path + " answers " + last.get(), () -> {
+            var response = get(1, path);
+            if (response.statusCode() == 503) {
+                return false;
+            }
+            var page = ok(response);
+            last.set(page);
+            return !page.has("errors") && isWhole.test(page);
+        });
+        return Objects.requireNonNull(last.get());
+    }
+
+    /// Also repeats a search that has used up its two seconds.
+    private JsonObject searchToEnd(String path) throws Exception {
+        return search(path, page -> page.get("at_end").getAsBoolean());
     }
 
     private static void assertRefused(int status, String part, HttpResponse<String> response) {
@@ -249,7 +276,7 @@ class ConsoleOverHttpTest {
                    "timestamp": "2026-02-0%2$dT00:00:00Z", "headers": [{"key": "secret", "value": "x"}]}]}\
                 """.formatted(partition, partition + 1)));
         }
-        var newest = ok(get(1, "/v1/topics/searched/search?max_records=2"));
+        var newest = search("/v1/topics/searched/search?max_records=2");
         assertEquals(List.of("k2", "k3"), texts(newest, "records", "key"));
         assertFalse(newest.toString().contains("AT61"));
         assertTrue(newest.toString().contains("\\\"sum\\\":5"), newest::toString);
@@ -257,15 +284,15 @@ class ConsoleOverHttpTest {
         assertEquals("0:2,1:2,2:2", newest.get("next").getAsString());
         assertTrue(newest.get("at_end").getAsBoolean());
 
-        var since = ok(get(1, "/v1/topics/searched/search?from=2026-01-03T00:00:00Z"));
+        var since = searchToEnd("/v1/topics/searched/search?from=2026-01-03T00:00:00Z");
         assertEquals(List.of("k3", "k1", "k2", "k3"), texts(since, "records", "key"));
-        var filtered = ok(get(1, "/v1/topics/searched/search?from=earliest&key=k2&value=old"));
+        var filtered = searchToEnd("/v1/topics/searched/search?from=earliest&key=k2&value=old");
         assertEquals(List.of("old"), texts(filtered, "records", "value"));
         assertEquals(6, filtered.get("scanned_records").getAsInt());
         // Nobody finds out by a search what is masked.
-        assertTrue(texts(ok(get(1, "/v1/topics/searched/search?value=AT61")), "records", "value")
+        assertTrue(texts(search("/v1/topics/searched/search?value=AT61"), "records", "value")
                 .isEmpty());
-        assertTrue(texts(ok(get(1, "/v1/topics/searched/search?from=2&partitions=0-1")), "records", "value")
+        assertTrue(texts(search("/v1/topics/searched/search?from=2&partitions=0-1"), "records", "value")
                 .isEmpty());
     }
 
@@ -274,7 +301,7 @@ class ConsoleOverHttpTest {
         assertFalse(ok(get(1, "/v1/")).get("schemas").getAsBoolean());
         cluster.node(1).createTopic("framed", 1, Map.of());
         ok(post(1, "/v1/topics/framed/records", "{\"records\": [{\"value\": {\"base64\": \"AAAAAAH/\"}}]}"));
-        var found = ok(get(1, "/v1/topics/framed/search?from=earliest&decode=json"));
+        var found = search("/v1/topics/framed/search?from=earliest&decode=json");
         assertTrue(found.get("decode_error").getAsString().contains("schemas.port"), found::toString);
         assertTrue(found.toString().contains("AAAAAAH/"), found::toString);
     }
@@ -285,11 +312,11 @@ class ConsoleOverHttpTest {
         for (int i = 0; i < 5; i++) {
             write("followed", i % 2, "r" + i);
         }
-        var first = ok(get(1, "/v1/topics/followed/search?from=earliest&max_records=3"));
+        var first = search("/v1/topics/followed/search?from=earliest&max_records=3");
         assertEquals(3, first.getAsJsonArray("records").size());
         assertFalse(first.get("at_end").getAsBoolean());
-        var second =
-                ok(get(1, "/v1/topics/followed/search?next=" + first.get("next").getAsString()));
+        var second = searchToEnd(
+                "/v1/topics/followed/search?next=" + first.get("next").getAsString());
         assertEquals(2, second.getAsJsonArray("records").size());
         var next = second.get("next").getAsString();
         var waiting = client.sendAsync(
@@ -306,11 +333,11 @@ class ConsoleOverHttpTest {
     }
 
     /// Returns the keys of all pages of a search from the newest records, in sorted order.
-    private List<String> keysBackwards(String search) throws Exception {
-        var page = ok(get(1, search));
+    private List<String> keysBackwards(String path) throws Exception {
+        var page = search(path);
         var keys = new ArrayList<>(texts(page, "records", "key"));
         while (page.get("older_offsets").getAsLong() > 0) {
-            page = ok(get(1, search + "&previous=" + page.get("previous").getAsString()));
+            page = search(path + "&previous=" + page.get("previous").getAsString());
             keys.addAll(texts(page, "records", "key"));
         }
         return keys.stream().sorted().toList();
@@ -378,13 +405,12 @@ class ConsoleOverHttpTest {
         }
         write("uneven", 4, "wanted");
         write("uneven", 5, "wanted too");
-        var found = ok(get(1, "/v1/topics/uneven/search?from=earliest&value=wanted"));
+        var found = searchToEnd("/v1/topics/uneven/search?from=earliest&value=wanted");
         assertEquals(List.of("wanted", "wanted too"), texts(found, "records", "value"));
-        assertTrue(found.get("at_end").getAsBoolean());
         assertEquals(8, found.get("scanned_records").getAsInt());
         // An offset that only one of them has.
         assertEquals(
-                List.of(large), texts(ok(get(1, "/v1/topics/uneven/search?from=2&max_records=1")), "records", "value"));
+                List.of(large), texts(search("/v1/topics/uneven/search?from=2&max_records=1"), "records", "value"));
     }
 
     /// Where the search goes on has then more characters than an address may have.
@@ -459,6 +485,10 @@ class ConsoleOverHttpTest {
 
         // Others that have a topic's name in theirs, and come before it in the alphabet, do not hide it.
         cluster.node(1).createTopic("a-busy-one", 1, Map.of());
+        // A creation waits only for the brokers that lead the topic.
+        await(() -> post(2, "/v1/AdminService/DescribeTopic", "{\"name\": \"a-busy-one\"}")
+                        .statusCode()
+                == 200);
         var named = ok(post(2, "/v1/AdminService/MeasureTopics", "{\"name_contains\": \"Busy\", \"page_size\": 2}"));
         assertEquals(List.of("a-busy-one", "busy"), texts(named, "topics", "topic"));
         var exact = ok(post(2, "/v1/AdminService/MeasureTopics", "{\"name_contains\": \"busy\", \"page_size\": 1}"));

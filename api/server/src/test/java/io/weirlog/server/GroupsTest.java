@@ -187,13 +187,16 @@ class GroupsTest {
                 assertEquals(2, offset.getNextOffset());
                 assertEquals("done", offset.getNote());
             });
-            var group = cluster.node(other)
-                    .groups()
-                    .withDeadlineAfter(30, TimeUnit.SECONDS)
-                    .describeGroup(DescribeGroupRequest.newBuilder()
-                            .setGroupId(groupId)
-                            .build());
-            group.getOffsetsList().forEach(offset -> assertEquals(1, offset.getLagRecords(), offset::toString));
+            var request = DescribeGroupRequest.newBuilder().setGroupId(groupId).build();
+            await("all partitions have a lag, also those with a new leader", () -> {
+                var described =
+                        cluster.node(other).groups().describeGroup(request).getOffsetsList();
+                var known = described.stream()
+                        .filter(offset -> offset.hasLagRecords())
+                        .toList();
+                known.forEach(offset -> assertEquals(1, offset.getLagRecords(), offset::toString));
+                return known.size() == PARTITIONS;
+            });
         }
     }
 

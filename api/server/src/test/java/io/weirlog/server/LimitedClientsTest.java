@@ -281,19 +281,23 @@ class LimitedClientsTest {
 
     @Test
     void aConsumeStreamIsSentLess() throws InterruptedException {
+        var reader = readerOf(TOPIC);
+        reader.getPartitionsBuilder()
+                .getPartitionsBuilder(0)
+                .setPartition(0)
+                .getStartBuilder()
+                .setOffset(end(leader));
+        // The first batch alone exceeds a second's worth, so even a slow stream must wait for the second one.
         var writer = new Caller(leader, "writer");
-        for (int i = 0; i < 4; i++) {
-            writer.append(500_000, 20_000);
-        }
-        limit("reader", "bytes_read_per_second", 1_000_000);
+        writer.append(500_000, 20_000);
+        writer.append(100_000, 20_000);
+        limit("reader", "bytes_read_per_second", 200_000);
         var responses = new StreamProbe<ConsumeResponse>();
         // The other broker passes on what the leader has.
         var requests = ConsumerServiceGrpc.newStub(other.channel).consume(responses);
         var begunNanos = System.nanoTime();
-        requests.onNext(openConsume(readerOf(TOPIC)
-                .setClientId("reader")
-                .setMaxBatchBytes(100_000)
-                .setCredit(creditOf(1_000_000, 1 << 30))));
+        requests.onNext(openConsume(
+                reader.setClientId("reader").setMaxBatchBytes(100_000).setCredit(creditOf(1_000_000, 1 << 30))));
         assertTrue(responses
                 .next(ConsumeResponse::hasThrottled)
                 .getThrottled()
@@ -301,7 +305,7 @@ class LimitedClientsTest {
                 .isInitialized());
         var _ = responses.next(ConsumeResponse::hasEndOfPartition);
         var seconds = Duration.ofNanos(System.nanoTime() - begunNanos).toMillis() / 1e3;
-        assertTrue(seconds >= 0.5, () -> "2 MB at 1 MB/s took only " + seconds + " s");
+        assertTrue(seconds >= 0.5, () -> "600 kB at 200 kB/s took only " + seconds + " s");
         requests.onCompleted();
     }
 

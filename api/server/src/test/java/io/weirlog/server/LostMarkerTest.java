@@ -156,11 +156,13 @@ class LostMarkerTest {
         var _ = node.transactions().abortTransaction(request.build());
     }
 
+    /// The fetch waits for no records. Without `max_wait` it would give the leader only a second to answer.
     private List<String> committed() {
         var fetched = node().consumer()
                 .fetch(FetchRequest.newBuilder()
                         .addPartitions(FetchPartition.newBuilder().setTopic(TOPIC))
                         .setIsolation(Isolation.ISOLATION_READ_COMMITTED)
+                        .setMaxWait(ProtoTimes.duration(20_000))
                         .build())
                 .getPartitions(0);
         return fetched.getRecords().getRecordsList().stream()

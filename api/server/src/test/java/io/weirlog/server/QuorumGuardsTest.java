@@ -47,8 +47,8 @@ class QuorumGuardsTest {
             cluster.start(1);
             cluster.node(1).createTopic("orders", 3, Map.of());
             cluster.withControllers(3).start(2, 3);
-            assertEquals(List.of(1, 2, 3), voters(cluster.node(1)));
-            assertEquals(List.of(1, 2, 3), voters(cluster.node(3)));
+            awaitVoters(cluster.node(1), List.of(1, 2, 3));
+            awaitVoters(cluster.node(3), List.of(1, 2, 3));
             cluster.node(3).append("orders", 0, "one");
 
             cluster.stop(3);
@@ -60,7 +60,7 @@ class QuorumGuardsTest {
                     "a controller without its log does not vote");
             remove(cluster.node(1), 3);
             replaced.join();
-            assertEquals(List.of(1, 2, 3), voters(cluster.node(1)));
+            awaitVoters(cluster.node(1), List.of(1, 2, 3));
 
             cluster.stop(3);
             var moved = new TestCluster(folder, 3, 3);
@@ -89,7 +89,7 @@ class QuorumGuardsTest {
             cluster.withControllers(2).start(3);
             cluster.stop(3);
             cluster.withControllers(3).start(3);
-            assertEquals(List.of(1, 2, 3), voters(cluster.node(1)));
+            awaitVoters(cluster.node(1), List.of(1, 2, 3));
         }
     }
 
@@ -109,7 +109,7 @@ class QuorumGuardsTest {
 
             Folders.delete(folder.resolve("node-3").resolve("metadata"));
             cluster.start(3);
-            assertEquals(List.of(1, 2, 3), voters(cluster.node(1)));
+            awaitVoters(cluster.node(1), List.of(1, 2, 3));
         }
     }
 
@@ -128,7 +128,7 @@ class QuorumGuardsTest {
 
             cluster.with(3, NodeKeys.ROLES, "broker").start(3);
 
-            assertEquals(List.of(1), voters(cluster.node(3)));
+            awaitVoters(cluster.node(3), List.of(1));
             assertTrue(Files.exists(mistaken.dataDir().resolve("metadata.removed1/raft")));
             cluster.withControllers(2).start(2);
             assertEquals(PreviousVoterState.VOTER, MetadataQuorum.formerState(folder.resolve("node-2/metadata")));
@@ -232,6 +232,18 @@ class QuorumGuardsTest {
         Await.await("controller " + controller + " is removed", () -> {
             try {
                 return node.quorum().removeController(request) != null;
+            } catch (StatusRuntimeException e) {
+                assertEquals(Status.Code.UNAVAILABLE, e.getStatus().getCode(), e::toString);
+                return false;
+            }
+        });
+    }
+
+    /// A node forwards the question to the active controller, of which there is none during an election.
+    private static void awaitVoters(TestNode node, List<Integer> expected) {
+        Await.await("the voters are " + expected, () -> {
+            try {
+                return voters(node).equals(expected);
             } catch (StatusRuntimeException e) {
                 assertEquals(Status.Code.UNAVAILABLE, e.getStatus().getCode(), e::toString);
                 return false;

@@ -25,8 +25,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -52,17 +54,33 @@ class RepeatedRemovalTest {
             var rejoined = CompletableFuture.runAsync(() -> cluster.start(3));
 
             assertEquals(ALL, removeLosingAnAnswer(cluster.node(1), 3, rejoined::join));
-            var quorum = cluster.node(1).quorum().describeQuorum(DescribeQuorumRequest.getDefaultInstance());
+            var quorum = describedByActive(cluster.node(1));
             assertEquals(3, quorum.getControllersCount());
             assertTrue(quorum.getControllersList().stream().allMatch(it -> it.getRegistered()), quorum::toString);
 
             // The active controller hands over first, and that election must not count as the removal.
             var controllers = cluster.node(1).client().controllers();
             Await.await("all are in sync", () -> controllers.outOfSync().isEmpty());
-            int active = quorum.getActiveNodeId();
+            int active = describedByActive(cluster.node(1)).getActiveNodeId();
             var rest = IntStream.of(1, 2, 3).filter(id -> id != active).boxed().toList();
             assertEquals(rest, removeLosingAnAnswer(cluster.node(rest.getFirst()), active, () -> {}));
         }
+    }
+
+    /// Waits for the end of an election, during which a description lacks the active controller.
+    private static DescribeQuorumResponse describedByActive(TestNode node) {
+        var request = DescribeQuorumRequest.newBuilder().setActiveOnly(true).build();
+        var answer = new AtomicReference<DescribeQuorumResponse>();
+        Await.await("an active controller answers", () -> {
+            try {
+                answer.set(node.quorum().describeQuorum(request));
+                return true;
+            } catch (StatusRuntimeException e) {
+                assertEquals(Status.Code.UNAVAILABLE, e.getStatus().getCode(), e::toString);
+                return false;
+            }
+        });
+        return Objects.requireNonNull(answer.get());
     }
 
     /// Returns the voters that the client reports.

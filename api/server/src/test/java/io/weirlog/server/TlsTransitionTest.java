@@ -4,7 +4,6 @@ import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.grpc.StatusRuntimeException;
 import io.weirlog.client.NewTopic;
@@ -59,9 +58,14 @@ class TlsTransitionTest {
 
             change(cluster, "allow", 1);
             var warning = "Nodes still accept plain text, because tls.mode is allow on 1.";
+            // A broker leaves out a node that takes more than two seconds for its report.
             for (int broker : BROKERS) {
-                assertTrue(notice(cluster, broker).startsWith(warning), notice(cluster, broker));
-                assertEquals(List.of(warning), findings(cluster, broker));
+                await(
+                        () -> notice(cluster, broker),
+                        () -> notice(cluster, broker).startsWith(warning));
+                await(
+                        () -> findings(cluster, broker).toString(),
+                        () -> findings(cluster, broker).equals(List.of(warning)));
             }
             change(cluster, "allow", 2, 3);
             await(() -> notice(cluster, 2).matches(".*by port: .*internal \\d+, raft \\d+\\."));
@@ -70,9 +74,8 @@ class TlsTransitionTest {
             await(() -> notice(cluster, 2), () -> !notice(cluster, 2).matches(".*(internal|raft) \\d.*"));
 
             change(cluster, "on", 3, 2);
-            assertEquals(
-                    "Nodes still accept plain text, because tls.mode is prefer on 1. No open connection uses it.",
-                    notice(cluster, 2));
+            var unused = "Nodes still accept plain text, because tls.mode is prefer on 1. No open connection uses it.";
+            await(() -> notice(cluster, 2), () -> notice(cluster, 2).equals(unused));
             change(cluster, "on", 1);
             assertEquals("", notice(cluster, 2));
             assertThrows(StatusRuntimeException.class, () -> cluster.node(2).values(TOPIC, 0));

@@ -10,6 +10,7 @@ import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.testing.Await;
 import io.weirlog.v1.ErrorReason;
+import io.weirlog.v1.FetchRequest;
 import io.weirlog.wire.Problems;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -45,7 +46,11 @@ class UnknownTopicTest {
                 var topic = "new-" + i;
                 cluster.node(i % NODES + 1).createTopic(topic, 1, Map.of());
                 var other = cluster.node((i + 1) % NODES + 1);
-                assertFalse(other.fetch(topic, 0, 0).hasProblem());
+                // The fetch waits for no records. Without `max_wait` it would give the leader only a second to answer.
+                var fetch = FetchRequest.newBuilder().setMaxWait(ProtoTimes.duration(20_000));
+                fetch.addPartitionsBuilder().setTopic(topic);
+                var fetched = other.consumer().fetch(fetch.build()).getPartitions(0);
+                assertFalse(fetched.hasProblem(), fetched::toString);
                 assertTrue(other.append(topic, 0, "value").getFirst().hasAppended());
             }
         }

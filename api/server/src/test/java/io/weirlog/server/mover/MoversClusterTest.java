@@ -162,15 +162,12 @@ class MoversClusterTest extends MoverScenarios {
         }
         var large = queue.request(MONTH_MILLIS, "x".repeat(400_000)).setRequestId(Uuids.bytes(UUID.randomUUID()));
         queue.put(large);
-        await(() -> queue.node()
-                        .client()
-                        .admin()
-                        .access()
-                        .listCapacityQuotas()
-                        .getFirst()
-                        .used()
-                        .getOrDefault(CapacityKey.STORED_BYTES, 0L)
-                > 1_200_000);
+        // Each broker measures the use for itself, and refuses appends by its own figure.
+        for (int id = 1; id <= 3; id++) {
+            var access = cluster.node(id).client().admin().access();
+            await(() -> access.listCapacityQuotas().stream()
+                    .anyMatch(quota -> quota.used().getOrDefault(CapacityKey.STORED_BYTES, 0L) > 1_200_000));
+        }
         queue.awaitValues("limited", "due", "due", "due");
         assertEquals(
                 ErrorReason.ERROR_REASON_QUOTA_FULL, refusal(() -> queue.put(queue.request(MONTH_MILLIS, "more"))));

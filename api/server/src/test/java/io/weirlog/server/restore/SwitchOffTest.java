@@ -6,7 +6,6 @@ import static io.weirlog.server.restore.RestoreScene.restore;
 import static io.weirlog.server.restore.RestoreScene.write;
 import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -59,6 +58,13 @@ class SwitchOffTest {
         return node.client().admin().describeArchive(Optional.empty()).getBrokersList().stream()
                 .mapToLong(BrokerArchiveStatus::getDownloadRecords)
                 .sum();
+    }
+
+    /// A replica that has not taken its topic's configs yet misses no records, and reports a problem instead.
+    private static boolean isDownloaded(TestNode node) {
+        return node.client().admin().describeArchive(Optional.empty()).getBrokersList().stream()
+                .allMatch(broker -> broker.getDownloadRecords() == 0
+                        && broker.getDownloadProblem().isEmpty());
     }
 
     private static boolean isArchived(TestNode node) {
@@ -134,12 +140,11 @@ class SwitchOffTest {
             limit(node, 500);
             restore(client, RestoreOptions.deletedTopic("orders"));
 
-            await(() -> missing(node) == 0
-                    || client.admin()
-                            .describeArchive(Optional.empty())
-                            .getBrokers(0)
-                            .getDownloadProblem()
-                            .contains("quota"));
+            await(() -> client.admin()
+                    .describeArchive(Optional.empty())
+                    .getBrokers(0)
+                    .getDownloadProblem()
+                    .contains("quota"));
             assertEquals(100, missing(node));
             write(client, "orders", 0, 1);
 
@@ -149,10 +154,14 @@ class SwitchOffTest {
                     List.of(),
                     restore(client, RestoreOptions.deletedTopic("orders")).problems());
             limit(node, 1_000_000);
-            await(() -> missing(node) == 0);
+            await(() -> isDownloaded(node));
             assertTrue(isArchived(node), "a restore cancels a pending switch-off");
+            long begunNanos = System.nanoTime();
             alter(node, OFF);
-            assertFalse(isArchived(node));
+            // The answer waits two seconds at most for the switch-off.
+            boolean wasSlow = System.nanoTime() - begunNanos >= TimeUnit.SECONDS.toNanos(2);
+            assertTrue(wasSlow || !isArchived(node));
+            await(() -> !isArchived(node));
         }
     }
 

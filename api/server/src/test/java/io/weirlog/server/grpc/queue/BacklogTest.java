@@ -42,7 +42,8 @@ class BacklogTest {
         assertEquals(20_000, queue.figures().getBlocked());
         queue.done(held);
         assertEquals(1, queue.describe().getPartitions(0).getStartOffset());
-        assertEquals(List.of("hot 1"), texts(queue.poll()));
+        // The take waits, because a parked job is read from the log again.
+        assertEquals(List.of("hot 1"), texts(queue.take(queue.request().setMaxJobs(100))));
     }
 
     @Test

@@ -66,6 +66,7 @@ class QueueControlsTest {
         return QueuePosition.newBuilder().setTopic(queue.name()).setOffset(offset);
     }
 
+    /// A report names no queue if their listing takes more than two seconds.
     private boolean healthNames(String what, TestQueue queue) {
         return ClusterServiceGrpc.newBlockingStub(node.channel)
                 .checkHealth(CheckHealthRequest.getDefaultInstance())
@@ -83,7 +84,7 @@ class QueueControlsTest {
                 AlterQueueRequest.newBuilder().setSettings(TestQueue.settings().setMaxAttempts(9)));
         assertEquals(List.of(), queue.poll());
         assertEquals(List.of(), queue.done(running));
-        assertTrue(healthNames("paused", queue));
+        await(() -> healthNames("paused", queue));
         var waiting = CompletableFuture.supplyAsync(() -> queue.take(3), Thread::startVirtualThread);
         queue.awaitIdleWorkers(1);
         control(queue, request -> request.setResume(ControlQueueRequest.Resume.getDefaultInstance()));
@@ -165,7 +166,7 @@ class QueueControlsTest {
         request.addTopicsBuilder().setTopic(topic);
         assertTrue(queue.stub().createQueue(request.build()).getWarnings(0).contains("no dead topic"));
         assertEquals("300 attempts, 5 crashes, up to 60 s, jitter true", retries(queue));
-        assertTrue(healthNames("without a dead topic", queue));
+        await(() -> healthNames("without a dead topic", queue));
         queue.alter(AlterQueueRequest.newBuilder()
                 .setSettings(QueueSettings.newBuilder()
                         .setDeadTopic(withFourJobs("letters").name())));

@@ -145,7 +145,8 @@ class WorkStreamTest {
     @Tag("slow")
     void leasesLastAsLongAsTheStream() throws InterruptedException {
         var queue = queue("extended", "adopted", "own", "clock");
-        var lease = ProtoTimes.duration(4_000);
+        // The stream extends a lease after a third of it, so this one outlasts a pause of five seconds.
+        var lease = ProtoTimes.duration(8_000);
         var adopted = queue.take(queue.request().setLease(lease)).getFirst();
         try (var worker = new TestWorker(queue, credit(1).setLease(lease))) {
             worker.jobs();
@@ -154,7 +155,7 @@ class WorkStreamTest {
                             .setReceipt(adopted.getReceipt())
                             .setOutcome(JobOutcome.JOB_OUTCOME_EXTEND)));
             // A longer lease that began later ends first.
-            queue.take(queue.request().setLease(ProtoTimes.duration(7_000)));
+            queue.take(queue.request().setLease(ProtoTimes.duration(11_000)));
             assertEquals(List.of("clock"), texts(queue.take(1)));
             assertEquals(1, queue.figures().getExpired());
         }
