@@ -4,9 +4,11 @@ import io.weirlog.server.config.ArchiveKeys;
 import io.weirlog.server.config.NodeConfig;
 import io.weirlog.server.config.SecurityKeys;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
+import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -22,6 +24,8 @@ public final class SecretFiles {
             ArchiveKeys.ARCHIVE_S3_CREDENTIALS_FILE.name());
 
     private static final String LISTENER_KEYS = "kafka\\.listeners\\..+\\.(tls\\.key|kerberos\\.keytab)";
+
+    private static final Path MOUNTS = Path.of("/proc/self/mounts");
 
     private SecretFiles() {}
 
@@ -40,6 +44,26 @@ public final class SecretFiles {
         return Files.isSymbolicLink(folder.resolve("..data"));
     }
 
+    /// Containers get Docker's secrets and Kubernetes' `subPath` as mounts of one file. The container's users are not
+    /// the machine's, and the folders that protect the file on the machine cannot be seen.
+    ///
+    /// @param mounts the lines of the kernel's table: the source, the mount point with escaped spaces, and more
+    static boolean isMountPoint(Path file, List<String> mounts) {
+        var escaped = file.toString().replace(" ", "\\040");
+        return mounts.stream()
+                .map(line -> line.split(" ", 3))
+                .anyMatch(fields -> fields.length == 3 && fields[1].equals(escaped));
+    }
+
+    /// Only Linux has the table. Its names need not be valid UTF-8, which `readAllLines` would refuse.
+    private static List<String> mounts() throws IOException {
+        return Files.isReadable(MOUNTS)
+                ? new String(Files.readAllBytes(MOUNTS), StandardCharsets.UTF_8)
+                        .lines()
+                        .toList()
+                : List.of();
+    }
+
     static boolean isReadableByAll(Path file) {
         try {
             var real = file.toRealPath();
@@ -49,7 +73,8 @@ public final class SecretFiles {
                     return false;
                 }
             }
-            return Files.getPosixFilePermissions(real).contains(PosixFilePermission.OTHERS_READ);
+            return Files.getPosixFilePermissions(real).contains(PosixFilePermission.OTHERS_READ)
+                    && !isMountPoint(real, mounts());
         } catch (IOException | UnsupportedOperationException e) {
             // The file is missing or was a pipe, or its file system has no such permissions.
             return false;

@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -40,6 +41,17 @@ class SecretFilesTest {
         var closed = tokenIn("closed", "rwx------");
         assertTrue(SecretFiles.isReadableByAll(Files.createSymbolicLink(closed.resolveSibling("link"), open)));
         assertFalse(SecretFiles.isReadableByAll(Files.createSymbolicLink(open.resolveSibling("link"), closed)));
+    }
+
+    @Test
+    void onlyAFileThatIsMountedByItselfBelongsToAContainer() {
+        var mounts = List.of(
+                "tmpfs /run/secrets/token tmpfs ro,relatime 0 0",
+                "/dev/sda1 /etc/my\\040node/tls.key ext4 ro,relatime 0 0",
+                "/dev/sda2 /srv ext4 rw,relatime 0 0");
+        assertTrue(SecretFiles.isMountPoint(Path.of("/run/secrets/token"), mounts));
+        assertTrue(SecretFiles.isMountPoint(Path.of("/etc/my node/tls.key"), mounts));
+        assertFalse(SecretFiles.isMountPoint(Path.of("/srv/token"), mounts));
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.weirlog.cli.cluster;
 
 import com.google.common.base.Throwables;
 import com.google.common.net.HostAndPort;
+import com.google.common.net.InetAddresses;
 import io.weirlog.cli.support.BootstrapOption;
 import io.weirlog.cli.support.ErrorLines;
 import io.weirlog.cli.support.Quantities;
@@ -18,6 +19,8 @@ import io.weirlog.v1.BrokerListener;
 import io.weirlog.v1.ProductionCheck;
 import io.weirlog.v1.ProductionStatus;
 import java.io.IOException;
+import java.net.ConnectException;
+import java.net.UnknownHostException;
 import java.security.cert.CertificateException;
 import java.util.List;
 import java.util.Optional;
@@ -48,7 +51,34 @@ final class AddressCheck {
     /// The names of the listeners at which at least one broker has accepted a connection.
     private final Set<String> reachedListeners = ConcurrentHashMap.newKeySet();
 
-    private record Target(int broker, BrokerListener listener) {
+    /// @param notice the faults that a person should look at, also if the check passes
+    record Result(ProductionCheck check, Optional<String> notice) {}
+
+    /// A connection that could not be opened. The cause may be this machine's place in the network.
+    ///
+    /// @param internalHost the host at which the other nodes reach the broker
+    record Unreached(String host, String internalHost, IOException failure) {
+        /// Returns whether the address must be wrong for clients too. A firewall explains a missing answer, and also a
+        /// refusal at a host that other nodes use. A listener that is reached nowhere may serve
+        /// another network.
+        ///
+        /// @param reachesListener whether this machine reaches the same listener at another broker
+        /// @param isDirect whether the command has come to a broker's own host, and not through a load balancer
+        boolean isMistake(boolean reachesListener, boolean isDirect) {
+            boolean leadsNowhere = failure instanceof ConnectException || failure instanceof UnknownHostException;
+            return leadsNowhere
+                    && !host.equalsIgnoreCase(internalHost)
+                    && (reachesListener || (isDirect && isLoopback()));
+        }
+
+        private boolean isLoopback() {
+            return host.equalsIgnoreCase("localhost")
+                    || (InetAddresses.isInetAddress(host)
+                            && InetAddresses.forString(host).isLoopbackAddress());
+        }
+    }
+
+    private record Target(int broker, String internalHost, BrokerListener listener) {
         boolean is(String name) {
             return listener.getName().equals(name);
         }
@@ -67,7 +97,7 @@ final class AddressCheck {
         }
 
         Optional<Fault> fault(String error, String remedy) {
-            return Optional.of(new Fault(this, error, remedy, false));
+            return Optional.of(new Fault(this, error, remedy, Optional.empty()));
         }
 
         private String use() {
@@ -81,8 +111,8 @@ final class AddressCheck {
     }
 
     /// @param remedy empty if the fault may be intended, and so does not fail the check
-    /// @param isUnreached whether the connection itself has failed, which may be due to this machine's network
-    private record Fault(Target target, String error, String remedy, boolean isUnreached) {
+    /// @param unreached present if the connection itself has failed
+    private record Fault(Target target, String error, String remedy, Optional<Unreached> unreached) {
         String message() {
             return "Broker %d advertises %s for %s: %s."
                     .formatted(target.broker(), target.listener().getAddress(), target.use(), error);
@@ -97,7 +127,7 @@ final class AddressCheck {
         this.brokers = admin.describeBrokers();
     }
 
-    static ProductionCheck run(BootstrapOption bootstrap, Admin admin) {
+    static Result run(BootstrapOption bootstrap, Admin admin) {
         if (bootstrap.isBootstrapOnly()) {
             return result(ProductionStatus.PRODUCTION_STATUS_PASS, "With --bootstrap-only no address is tried.", "");
         }
@@ -111,27 +141,34 @@ final class AddressCheck {
         }
     }
 
-    private ProductionCheck run() {
+    private Result run() {
         var targets = brokers.stream()
                 .filter(broker -> !isAbsent(broker))
                 .flatMap(AddressCheck::targets)
                 .toList();
         var faults = faults(targets);
-        var failures = faults.stream()
-                .filter(one -> !one.remedy().isEmpty() && !isOutside(one))
-                .toList();
-        if (!failures.isEmpty()) {
-            return result(
-                    ProductionStatus.PRODUCTION_STATUS_FAIL,
-                    joined(failures, Fault::message),
-                    joined(failures, Fault::remedy));
-        }
+        var suspects = faults.stream().filter(one -> !one.remedy().isEmpty()).toList();
+        var failures = suspects.stream().filter(this::isMistake).toList();
+        var check = failures.isEmpty()
+                ? withoutMistakes(targets, faults)
+                : check(
+                        ProductionStatus.PRODUCTION_STATUS_FAIL,
+                        joined(failures, Fault::message),
+                        joined(failures, Fault::remedy));
+        return new Result(
+                check,
+                suspects.isEmpty()
+                        ? Optional.empty()
+                        : Optional.of(joined(suspects, Fault::message) + " " + joined(suspects, Fault::remedy)));
+    }
+
+    private ProductionCheck withoutMistakes(List<Target> targets, List<Fault> faults) {
         var absent = brokers.stream()
                 .filter(AddressCheck::isAbsent)
                 .map(broker -> "node " + broker.getBrokerId())
                 .collect(Collectors.joining(", "));
         if (!absent.isEmpty()) {
-            return result(
+            return check(
                     ProductionStatus.PRODUCTION_STATUS_UNKNOWN,
                     "Brokers that are absent: " + absent + ".",
                     "Start them.");
@@ -139,7 +176,7 @@ final class AddressCheck {
         var reached = "This machine reaches "
                 + Quantities.count(targets.size() - faults.size(), "advertised address", "advertised addresses") + ".";
         var rest = faults.isEmpty() ? "" : " Try the others from their own networks. " + joined(faults, Fault::message);
-        return result(ProductionStatus.PRODUCTION_STATUS_PASS, reached + rest, "");
+        return check(ProductionStatus.PRODUCTION_STATUS_PASS, reached + rest, "");
     }
 
     /// A broker that has crashed is silent for a while before it is fenced, and its addresses are not to blame.
@@ -147,12 +184,17 @@ final class AddressCheck {
         return broker.getFenced() || !broker.getError().isEmpty();
     }
 
-    /// Returns whether this machine seems outside a listener's network: it reaches that listener at no broker, and
-    /// has come through a load balancer or a port forward. The addresses may then be right for the clients.
-    private boolean isOutside(Fault fault) {
-        return fault.isUnreached()
-                && !reachedListeners.contains(fault.target().listener().getName())
-                && brokers.stream().map(Broker::getInternalAddress).noneMatch(bootstrap::namesHostOf);
+    private boolean isMistake(Fault fault) {
+        boolean reachesListener =
+                reachedListeners.contains(fault.target().listener().getName());
+        boolean isDirect = brokers.stream().map(Broker::getInternalAddress).anyMatch(bootstrap::namesHostOf);
+        return fault.unreached()
+                .map(one -> one.isMistake(reachesListener, isDirect))
+                .orElse(true);
+    }
+
+    private static String hostOf(String address) {
+        return HostAndPort.fromString(address).getHost();
     }
 
     private static Stream<Target> targets(Broker broker) {
@@ -161,7 +203,7 @@ final class AddressCheck {
                 .setAddress(broker.getAddress())
                 .build();
         return Stream.concat(Stream.of(grpc), broker.getListenersList().stream())
-                .map(listener -> new Target(broker.getBrokerId(), listener));
+                .map(listener -> new Target(broker.getBrokerId(), hostOf(broker.getInternalAddress()), listener));
     }
 
     private List<Fault> faults(List<Target> targets) {
@@ -177,7 +219,7 @@ final class AddressCheck {
     /// Finds the wrong addresses at which a connection may still succeed.
     private static Optional<Fault> misnamed(Target target, List<Target> all) {
         var address = target.listener().getAddress();
-        if (AdvertisedHosts.isWildcard(HostAndPort.fromString(address).getHost())) {
+        if (AdvertisedHosts.isWildcard(hostOf(address))) {
             return target.fault("other machines cannot reach a wildcard", ownName(target));
         }
         return all.stream()
@@ -211,7 +253,10 @@ final class AddressCheck {
                 probe.askKafka();
             }
         } catch (IOException e) {
-            return Optional.of(new Fault(target, BrokerLinks.describe(e), remedy(target, e), !isReached));
+            Optional<Unreached> unreached = isReached
+                    ? Optional.empty()
+                    : Optional.of(new Unreached(hostOf(listener.getAddress()), target.internalHost(), e));
+            return Optional.of(new Fault(target, BrokerLinks.describe(e), remedy(target, e), unreached));
         }
         return target.is(ListenerNames.CLIENT) ? call(target) : Optional.empty();
     }
@@ -259,7 +304,11 @@ final class AddressCheck {
                 + (all.size() > NAMED_MAX ? " There are " + (all.size() - NAMED_MAX) + " more." : "");
     }
 
-    private static ProductionCheck result(ProductionStatus status, String message, String remedy) {
+    private static Result result(ProductionStatus status, String message, String remedy) {
+        return new Result(check(status, message, remedy), Optional.empty());
+    }
+
+    private static ProductionCheck check(ProductionStatus status, String message, String remedy) {
         return ProductionCheck.newBuilder()
                 .setName("addresses")
                 .setStatus(status)

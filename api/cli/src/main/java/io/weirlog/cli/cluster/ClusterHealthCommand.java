@@ -38,7 +38,7 @@ final class ClusterHealthCommand extends ClientCommand {
             }
             if (production) {
                 var checks = new ArrayList<>(client.admin().checkProduction());
-                checks.add(AddressCheck.run(bootstrap, client.admin()));
+                checks.add(AddressCheck.run(bootstrap, client.admin()).check());
                 return printChecklist(health, checks);
             }
             print(() -> text(problems), () -> json(health));
@@ -52,10 +52,7 @@ final class ClusterHealthCommand extends ClientCommand {
     /// Only a person gets this check, because it can take seconds, and scripts call the command in loops.
     private void noticeWrongAddresses(Admin admin) {
         streams().out().flush();
-        var check = AddressCheck.run(bootstrap, admin);
-        if (check.getStatus() == ProductionStatus.PRODUCTION_STATUS_FAIL) {
-            notice(check.getMessage() + " " + check.getRemedy());
-        }
+        AddressCheck.run(bootstrap, admin).notice().ifPresent(this::notice);
     }
 
     private void notice(String text) {

@@ -27,6 +27,7 @@ import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
 import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
 
 /// Checks a snapshot against the list in docs/production.md.
 public final class ProductionChecks {
@@ -271,12 +272,18 @@ public final class ProductionChecks {
     /// A node of 0.4.0 does not prevent a pass, so a script that runs the checklist can finish a rolling upgrade.
     private ProductionCheck ofSetup(String name, List<SetupChecks.Mistake> mistakes, String passed) {
         var result = ofSettings(name, allNodes());
-        mistakes.forEach(one -> result.failIf(seesSettings, one.what(), one.remedy()));
+        mistakes.forEach(one -> result.failIf(seesSettings && !one.isHarmless(), one.what(), one.remedy()));
+        // Only a check that passes shows this message, so all its mistakes are harmless.
+        var message = mistakes.isEmpty()
+                ? passed
+                : mistakes.stream()
+                        .map(one -> one.what() + " This does no harm to a running cluster.")
+                        .collect(Collectors.joining(" "));
         var older = nodesWith(allNodes(), node -> node.setup().isEmpty());
         return result.orPass(
                 older.isEmpty()
-                        ? passed
-                        : passed + " This leaves out versions before 0.5.0, on " + SetupChecks.nodes(older) + ".");
+                        ? message
+                        : message + " This leaves out versions before 0.5.0, on " + SetupChecks.nodes(older) + ".");
     }
 
     private CheckResult ofTopics(String name) {

@@ -2,6 +2,7 @@ package io.weirlog.server.explain;
 
 import io.weirlog.common.BrokerId;
 import io.weirlog.internal.v1.SetupReport;
+import io.weirlog.server.config.ControllerKeys;
 import io.weirlog.server.config.KeyRules;
 import io.weirlog.server.config.SharedSettings;
 import java.util.ArrayList;
@@ -21,7 +22,13 @@ public final class SetupChecks {
     private SetupChecks() {}
 
     /// A mistake and its remedy, each as sentences.
-    record Mistake(String what, String remedy) {}
+    ///
+    /// @param isHarmless whether the checklist only names it
+    record Mistake(String what, String remedy, boolean isHarmless) {
+        Mistake(String what, String remedy) {
+            this(what, remedy, false);
+        }
+    }
 
     /// Returns the mistakes as notices, for a caller who may see the nodes' settings.
     public static List<String> notices(Snapshot snapshot) {
@@ -56,13 +63,16 @@ public final class SetupChecks {
             parts.add((SharedSettings.isHash(group.getKey()) ? hidden : group.getKey()) + " on "
                     + nodes(group.getValue()));
         }
+        // The quorum's log defines the voters, and `controller add` changes no node's list.
+        boolean isHarmless = key.equals(ControllerKeys.CONTROLLER_QUORUM.name());
         return new Mistake(
                 "The nodes differ in " + key + ": " + String.join("; ", parts) + ".",
                 KeyRules.changesAtRunTime(key)
                         ? "Run `weirlog config set " + key + "=VALUE`."
                         : key.endsWith(".file") || key.endsWith(".ca")
                                 ? "Give all nodes the same file for " + key + "."
-                                : "Give all nodes the same " + key + ", and restart those that change.");
+                                : "Give all nodes the same " + key + ", and restart those that change.",
+                isHarmless);
     }
 
     static List<Mistake> secrets(Snapshot snapshot) {

@@ -225,6 +225,21 @@ class ProductionChecksTest {
     }
 
     @Test
+    void listsOfControllersThatDifferAreOnlyNamed() {
+        setup(1).putSharedSettings("controller.quorum", "the ids 1,2");
+        setup(2).putSharedSettings("controller.quorum", "the ids 1,2");
+        setup(3).putSharedSettings("controller.quorum", "the ids 1,2,3");
+        assertEquals(Map.of(), unmet());
+        assertEquals(
+                "The nodes differ in controller.quorum: the ids 1,2 on nodes 1, 2; the ids 1,2,3 on node 3."
+                        + " This does no harm to a running cluster.",
+                check("settings").getMessage());
+        setup(1).putSharedSettings("num.partitions", "1");
+        setup(2).putSharedSettings("num.partitions", "6");
+        assertEquals(Map.of(FAIL, "settings"), unmet());
+    }
+
+    @Test
     void hashesAreNeverShown() {
         setup(1).putSharedSettings("auth.super.users", SharedSettings.hash("ann"));
         setup(2).putSharedSettings("auth.super.users", SharedSettings.hash("bob"));
