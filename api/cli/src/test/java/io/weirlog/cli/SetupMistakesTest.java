@@ -63,7 +63,9 @@ class SetupMistakesTest {
         cluster.start();
         cluster.restartFourth(UnaryOperator.identity());
         awaitFaults(Set.of());
-        assertEquals("healthy\n", cluster.run("cluster health").out());
+        await(
+                "the cluster is healthy",
+                () -> cluster.run("cluster health").out().equals("healthy\n"));
         assertSays(() -> cluster.run("cluster health --production").out(), "reaches 12 advertised addresses.");
     }
 
