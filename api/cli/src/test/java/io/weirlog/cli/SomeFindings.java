@@ -122,7 +122,8 @@ final class SomeFindings {
                         partition,
                         BROKER,
                         new ReplicaDamage(
-                                List.of(OffsetRange.of(2, 9)), List.of(OffsetRange.of(4, 6)), List.of(BROKER))),
+                                List.of(OffsetRange.of(2, 9)), List.of(OffsetRange.of(4, 6)), List.of(BROKER)),
+                        CONTACTS),
                 new PartitionFinding.TooFewInSync(partition, Optional.empty(), 1, 2),
                 new PartitionFinding.OutOfSync(
                         partition, BROKER, false, Optional.empty(), new ReplicaTrouble.Silent(CONTACTS)),

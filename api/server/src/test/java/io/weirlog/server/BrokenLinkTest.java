@@ -97,7 +97,10 @@ class BrokenLinkTest {
                 ErrorReason.ERROR_REASON_METADATA_UNAVAILABLE, reader.failure().getReason());
         var refused =
                 Problems.fromThrowable(assertThrows(StatusRuntimeException.class, () -> node.append("pinned", 0, "a")));
-        assertEquals("broker " + cut + " cannot reach broker " + active + "; use another broker", refused.getMessage());
+        var expected = "broker " + cut + " cannot reach broker " + active + "; use another broker";
+        assertTrue(
+                refused.getMessage().matches(expected + " \\(node " + active + " at \\S+:\\d+: .+\\)"),
+                refused.getMessage());
         assertEquals("NOT_APPENDED", refused.getMetadataOrThrow(Problems.OUTCOME_KEY));
 
         links.heal();

@@ -78,7 +78,8 @@ public final class Relay implements AutoCloseable {
     /// Returns the error for a client, if forwarding to the broker has been given up.
     public Optional<Problem> unreachable(BrokerId broker) {
         return connections.hasGivenUp(broker)
-                ? Optional.of(ServerProblems.isolated(identity.nodeId(), "cannot reach broker " + broker))
+                ? Optional.of(withContact(
+                        broker, ServerProblems.isolated(identity.nodeId(), "cannot reach broker " + broker)))
                 : Optional.empty();
     }
 

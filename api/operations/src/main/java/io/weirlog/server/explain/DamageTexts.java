@@ -1,6 +1,7 @@
 package io.weirlog.server.explain;
 
 import io.weirlog.log.OffsetRange;
+import io.weirlog.server.peer.Contact;
 import io.weirlog.v1.FindingKind;
 import java.util.List;
 import java.util.Map;
@@ -57,7 +58,8 @@ public final class DamageTexts {
         return "No replica has supplied a good copy of offsets " + ranges(damage.lost())
                 + (damage.unanswered().isEmpty()
                         ? ""
-                        : ". No answer came from " + FindingTexts.brokers(damage.unanswered()))
+                        : ". No answer came from " + FindingTexts.brokers(damage.unanswered())
+                                + Contact.suffix(one.contacts()))
                 + ".";
     }
 

@@ -6,6 +6,7 @@ import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.image.PartitionImage;
 import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.server.explain.PartitionFinding.ReplicaTrouble;
+import io.weirlog.server.peer.Contact;
 import io.weirlog.server.status.ReplicaReport.End;
 import io.weirlog.server.status.ReplicaReport.Outage;
 import java.util.ArrayList;
@@ -93,6 +94,10 @@ public final class PartitionCauses {
                 .toList();
     }
 
+    private static List<Contact> contacts(Snapshot snapshot, List<BrokerId> brokers) {
+        return brokers.stream().flatMap(id -> snapshot.contactsOf(id).stream()).toList();
+    }
+
     private static Stream<PartitionFinding.Damaged> damaged(
             Snapshot snapshot, TopicPartition id, Stream<BrokerId> replicas) {
         return replicas.flatMap(replica -> snapshot
@@ -100,7 +105,9 @@ public final class PartitionCauses {
                 .replica(replica, id)
                 .map(report -> report.damage())
                 .filter(damage -> !damage.isEmpty())
-                .flatMap(damage -> snapshot.name(id).map(name -> new PartitionFinding.Damaged(name, replica, damage)))
+                .flatMap(damage -> snapshot.name(id)
+                        .map(name -> new PartitionFinding.Damaged(
+                                name, replica, damage, contacts(snapshot, damage.unanswered()))))
                 .stream());
     }
 

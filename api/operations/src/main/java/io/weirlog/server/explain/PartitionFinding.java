@@ -49,7 +49,10 @@ public sealed interface PartitionFinding extends Finding {
             implements PartitionFinding {}
 
     /// A replica has damaged batches that are not repaired yet.
-    record Damaged(PartitionName partition, BrokerId replica, ReplicaDamage damage) implements PartitionFinding {
+    ///
+    /// @param contacts of the replicas that could not be asked for a copy, and are still missing
+    record Damaged(PartitionName partition, BrokerId replica, ReplicaDamage damage, List<Contact> contacts)
+            implements PartitionFinding {
         @Override
         public Optional<Since> since() {
             return Optional.empty();

@@ -8,7 +8,9 @@ import static io.weirlog.server.explain.Scene.TWO;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.weirlog.log.OffsetRange;
 import io.weirlog.replication.partition.ReplicaDamage;
+import io.weirlog.server.peer.Contact;
 import io.weirlog.server.status.ReplicaReport;
 import io.weirlog.server.status.ReplicaReport.End;
 import io.weirlog.v1.FindingKind;
@@ -37,6 +39,25 @@ class ReplicaTroubleTest {
         return Explanations.partition(scene.snapshot(), ORDERS).findings().stream()
                 .map(FindingTexts::of)
                 .toList();
+    }
+
+    @Test
+    void damageNamesTheAddressOfAReplicaThatCouldNotBeAsked() {
+        var offsets = List.of(OffsetRange.of(4, 6));
+        scene.says(
+                THREE,
+                new ReplicaReport(
+                        Optional.empty(),
+                        Optional.empty(),
+                        Map.of(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        new ReplicaDamage(offsets, offsets, List.of(TWO))));
+        var contacts = Map.of(TWO, new Contact(TWO, "node-2:7172", "Connection refused"));
+        var line = DamageTexts.line(
+                PartitionCauses.damaged(scene.snapshot().withContacts(contacts)).getFirst());
+        assertTrue(line.endsWith("No answer came from broker 2 (node 2 at node-2:7172: Connection refused)."), line);
     }
 
     @Test

@@ -1,6 +1,7 @@
 // Reloads data periodically while the page is visible.
 // @ts-nocheck
-import {Component, div, button, span, strong} from './dom.js';
+import {Component, div, button, h, span, strong} from './dom.js';
+import {rpc} from './api.js';
 
 /** Shows the broker's error message, with an optional retry button. */
 export const problem = (error, retry) => div({class: 'notice bad', role: 'alert'},
@@ -9,6 +10,14 @@ export const problem = (error, retry) => div({class: 'notice bad', role: 'alert'
 /** Warns that a list is incomplete if some brokers could not be queried. */
 export const missing = (problems = []) => problems.length > 0 && div({class: 'notice warn'},
   `Some may be missing: ${problems[0].message}`);
+
+/** Shows the addresses and last errors of silent brokers. They load apart, because that call waits for these brokers. */
+export const contacts = ids => ids.length > 0 && h(Live, {
+  quiet: true, every: 30, about: ids.join(),
+  load: () => rpc('ClusterService/DescribeCluster', {with_versions: true}).catch(() => ({})),
+  show: ({brokers = []}) => brokers.filter(one => ids.includes(one.broker_id ?? 0) && one.internal_address).map(one =>
+    div({class: 'faint'}, `node ${one.broker_id ?? 0} at ${one.internal_address}${one.error ? ': ' + one.error : ''}`)),
+});
 
 export const nothing = (what, ...more) => div({class: 'nothing'}, strong(what), ...more);
 

@@ -3,7 +3,7 @@
 import {Component, div, h, h1, header, p, span} from '../js/dom.js';
 import {rpc} from '../js/api.js';
 import {ago, count, plural} from '../js/format.js';
-import {Live, nothing} from '../js/live.js';
+import {Live, contacts, nothing} from '../js/live.js';
 import {contains, finder, page, pager, table} from '../js/table.js';
 
 const PAGE = 100;
@@ -28,7 +28,8 @@ class Clients extends Component {
     const found = clients.filter(one => [one.client_id, one.host, one.principal].some(text => contains(text, this.state.name)));
     const connections = found.reduce((sum, one) => sum + one.connections, 0);
     return div(
-      silent_brokers.length > 0 && div({class: 'notice warn'}, `No answer from broker ${silent_brokers.join(', ')}.`),
+      silent_brokers.length > 0 && div({class: 'notice warn'}, `No answer from broker ${silent_brokers.join(', ')}.`,
+        contacts(silent_brokers)),
       found.length === 0 ? nothing('No such client is connected.')
         : table({label: 'Clients', rows: page(found, this.state.skip, PAGE), key, columns}),
       found.length > 0 && p({class: 'faint'}, `${plural(connections, 'connection')} of ${plural(found.length, 'client')}.`),

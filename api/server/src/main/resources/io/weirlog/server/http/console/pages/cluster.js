@@ -3,7 +3,7 @@
 import {Component, a, button, div, h, h1, h2, header, link, p, section, span, strong} from '../js/dom.js';
 import {rpc} from '../js/api.js';
 import {ago, bytes, bytesRate, count, duration, number, plural} from '../js/format.js';
-import {Live} from '../js/live.js';
+import {Live, contacts} from '../js/live.js';
 import {may, offers} from '../js/rights.js';
 import {table} from '../js/table.js';
 import {why} from '../js/findings.js';
@@ -129,7 +129,8 @@ export const disks = ({directories = [], silent_brokers = []}) => div(
         wide: true},
     ],
   }),
-  silent_brokers.length > 0 && p({class: 'faint'}, `No answer from broker ${silent_brokers.join(', ')}.`));
+  silent_brokers.length > 0 && p({class: 'faint'}, `No answer from broker ${silent_brokers.join(', ')}.`),
+  contacts(silent_brokers));
 
 export const cluster = () => div(
   header({class: 'title'}, h1('Cluster')),

@@ -3,7 +3,7 @@
 import {Component, a, button, div, h, h1, header, link, span} from '../js/dom.js';
 import {rpc, serves} from '../js/api.js';
 import {bytes, bytesRate, count, number, rate} from '../js/format.js';
-import {Live, nothing} from '../js/live.js';
+import {Live, contacts, nothing} from '../js/live.js';
 import {may} from '../js/rights.js';
 import {finder, pager, table} from '../js/table.js';
 import {createTopic} from './topic-actions.js';
@@ -43,7 +43,8 @@ class Topics extends Component {
   show = ({topics = [], total = 0, silent_brokers = []}) => {
     return div(
       silent_brokers.length > 0 && div({class: 'notice warn'},
-        `No answer from broker ${silent_brokers.join(', ')}: sizes and rates omit the partitions that it leads.`),
+        `No answer from broker ${silent_brokers.join(', ')}: sizes and rates omit the partitions that it leads.`,
+        contacts(silent_brokers)),
       total === 0
         ? nothing(this.state.name ? `No topic has “${this.state.name}” in its name.` : may('DESCRIBE') ? 'There are no topics yet.'
           : 'There are no topics that you may see.')

@@ -4,7 +4,7 @@ import {a, button, code, div, h, h1, header, link, p, span, strong} from '../js/
 import {rpc, serves} from '../js/api.js';
 import {ago, bytes, count, duration, number, plural, seconds, sentence, time, word} from '../js/format.js';
 import {act, choice, field} from '../js/action.js';
-import {Live, nothing} from '../js/live.js';
+import {Live, contacts, nothing} from '../js/live.js';
 import {rightsTo} from '../js/rights.js';
 import {table} from '../js/table.js';
 
@@ -140,7 +140,8 @@ const none = ({keep, feature_level: level}) => level < TRASH_LEVEL
 function show(list) {
   const {entries = [], absent_brokers: absent = [], may} = list;
   return div(
-    absent.length > 0 && div({class: 'notice warn'}, `No answer from ${brokers(absent)}, which may hold more.`),
+    absent.length > 0 && div({class: 'notice warn'}, `No answer from ${brokers(absent)}, which may hold more.`,
+      contacts(absent)),
     entries.length === 0 ? none(list)
       : table({label: 'Trash', rows: entries.slice(0, ROWS_MAX), key: one => one.id, columns: columns(may)}),
     entries.length > ROWS_MAX && p({class: 'faint'}, `These are the first ${ROWS_MAX} entries. `, code('weirlog trash list'),
