@@ -68,6 +68,9 @@ class HelmValuesTest extends OnKubernetes {
     @Test
     void hooksRunOnTaintedMachines() throws Exception {
         assumeTrue(kubernetes.isDisposable(), "it would taint the machines of a cluster that is not its own");
+        // Helm's test demands a healthy cluster. Broker 1 is no controller, so after a restart by another test it
+        // serves before DNS has its new address. It is then demoted, which outlasts the old address by half a minute.
+        release.await("kubectl exec weirlog-0 -- weirlog cluster health");
         release.sh("""
             kubectl taint nodes --all weirlog-test=only:NoSchedule
             trap 'kubectl taint nodes --all weirlog-test-' EXIT
