@@ -81,8 +81,11 @@ final class FounderCalls {
                 : BrokerLinks.describe(failure);
     }
 
+    /// A controller before 0.5.0 cannot compare, and passes, because [VoterCalls#ask] does not fail for it.
+    ///
+    /// @throws ExecutionException if the comparison of `cluster.id` got no answer
     private Optional<String> mistake(BrokerId id, Endpoint address, DescribeQuorumResponse answer)
-            throws InterruptedException {
+            throws InterruptedException, ExecutionException {
         if (answer.getNodeId() != id.value()) {
             calls.connections().connectAnew(address);
             return Optional.of("answers as node %d: set node.id to %s there, or correct controller.quorum"
@@ -100,6 +103,7 @@ final class FounderCalls {
                                     SafeText.quoted(problem.getMetadataOrDefault("cluster_id", "")),
                                     SafeText.quoted(calls.identity().clusterId())));
                 }
+                throw e;
             }
         }
         return Optional.empty();
