@@ -122,6 +122,8 @@ final class BrokerWatcher {
 
     /// Acts on the difference from the last standings, and so on each verdict once.
     private void adopt(Standings next) {
+        // A watch names its broker only in its first message, which may arrive after the verdict.
+        watches.leave(next.fenced(), nowMillis);
         var before = standings;
         if (next.equals(before)) {
             return;
@@ -134,7 +136,6 @@ final class BrokerWatcher {
         aliases.values().removeIf(next::isSound);
         var fenced = without(next.fenced(), before.fenced());
         var shunned = without(next.shunned(), before.shunned());
-        watches.leave(fenced, nowMillis);
         var all = connections.all();
         var leavings = new ArrayList<Runnable>();
         for (var connection : all) {

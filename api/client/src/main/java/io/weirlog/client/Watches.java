@@ -92,7 +92,7 @@ final class Watches {
                                 && used.seen().equals(watch.connection.seen()));
     }
 
-    /// Gives up the watches at brokers that were just fenced, which may never report anything again.
+    /// Gives up the watches at fenced brokers, which may never report anything again.
     void leave(Set<Integer> fenced, long nowMillis) {
         for (var watch : List.copyOf(open)) {
             if (watch.leadsTo(watch.place.address(), fenced::contains)) {
