@@ -12,6 +12,7 @@ import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.v1.AppendFailure;
 import io.weirlog.v1.AppendOutcome;
 import io.weirlog.v1.Appended;
+import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.Leader;
 import io.weirlog.v1.Problem;
 import java.util.Map;
@@ -40,7 +41,24 @@ final class AppendAnswers {
             case LeaderAnswer.Own(AppendResult.NotAppended(AppendRefusal.ByBroker refusal)) ->
                 notAppended(id.partition(), AppendProblems.of(topics, topic, id, refusal)).toBuilder();
             case LeaderAnswer.Own(var result) -> decided(topic, id, result);
+            case LeaderAnswer.Unrouted(var last) -> withoutRedirect(topic, id, answer(topic, id, last));
         };
+    }
+
+    /// A client that leaves the routing to this broker may be unable to reach another, so it is told to try again.
+    static io.weirlog.v1.AppendResult.Builder withoutRedirect(
+            String topic, TopicPartition id, io.weirlog.v1.AppendResult.Builder refusal) {
+        if (refusal.getFailure().getProblem().getReason() != ErrorReason.ERROR_REASON_NOT_LEADER) {
+            return refusal;
+        }
+        var problem = ServerProblems.unavailable(
+                        ErrorReason.ERROR_REASON_NO_LEADER,
+                        "partition " + id.partition() + " of topic '" + topic + "' is changing its leader: try again")
+                .toBuilder()
+                .putMetadata("topic", topic)
+                .putMetadata("partition", Integer.toString(id.partition()))
+                .build();
+        return refusal.setFailure(notAppended(id.partition(), problem).getFailure());
     }
 
     private io.weirlog.v1.AppendResult.Builder decided(String topic, TopicPartition id, AppendResult result) {

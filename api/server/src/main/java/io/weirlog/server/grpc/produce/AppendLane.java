@@ -92,7 +92,8 @@ final class AppendLane {
         /// Releases the batch and delivers the answer.
         void finish(LeaderAnswer answer) {
             batch.append().batch().close();
-            answers.accept(answer);
+            var isUnrouted = !leaderOnly && answer.fate() == LeaderAnswer.Fate.NOT_HERE;
+            answers.accept(isUnrouted ? new LeaderAnswer.Unrouted(answer) : answer);
         }
     }
 

@@ -41,6 +41,14 @@ sealed interface LeaderAnswer {
     /// may run a later version.
     record Relayed(io.weirlog.v1.AppendResult result, Fate fate) implements LeaderAnswer {}
 
+    /// The last refusal of an append for which this broker was to find the leader, and has given up.
+    record Unrouted(LeaderAnswer last) implements LeaderAnswer {
+        @Override
+        public Fate fate() {
+            return Fate.NOT_HERE;
+        }
+    }
+
     Fate fate();
 
     /// Determines whether the append may be retried.

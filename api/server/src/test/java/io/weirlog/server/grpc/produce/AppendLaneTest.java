@@ -16,6 +16,9 @@ import io.weirlog.server.partition.BatchAppend;
 import io.weirlog.server.partition.CheckedBatch;
 import io.weirlog.server.partition.MemoryShare;
 import io.weirlog.server.request.RequestMemory;
+import io.weirlog.v1.AppendOutcome;
+import io.weirlog.v1.ErrorReason;
+import io.weirlog.v1.Problem;
 import io.weirlog.wire.Payload;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
@@ -37,6 +40,8 @@ class AppendLaneTest {
     private final AppendLane lane = new AppendLane(ways);
     /// "number outcome" in the order in which they are told.
     private final List<String> told = new ArrayList<>();
+
+    private final List<LeaderAnswer> answered = new ArrayList<>();
 
     private record Sent(int number, Optional<BrokerId> to, Consumer<LeaderAnswer> answers) {}
 
@@ -96,10 +101,10 @@ class AppendLaneTest {
                 false,
                 false);
         var memory = new MemoryShare(new RequestMemory(1, 1), Optional.empty(), 0, 1);
-        lane.append(
-                new CheckedBatch(append, "t", number, memory, Optional.empty()),
-                false,
-                answer -> told.add(number + outcome(answer)));
+        lane.append(new CheckedBatch(append, "t", number, memory, Optional.empty()), false, answer -> {
+            answered.add(answer);
+            told.add(number + outcome(answer));
+        });
     }
 
     private static String outcome(LeaderAnswer answer) {
@@ -148,6 +153,21 @@ class AppendLaneTest {
         answer(2, fenced());
         assertEquals(List.of("1 appended", "2 not"), told);
         assertTrue(lane.isIdle());
+    }
+
+    @Test
+    void aRefusalThatIsGivenUpSendsTheClientNowhereElse() {
+        append(1, SECOND_NANOS);
+        append(2, SECOND_NANOS);
+        answer(1, notLeader());
+        answer(2, appended());
+        assertEquals(List.of(new LeaderAnswer.Unrouted(notLeader()), appended()), answered);
+
+        var redirect = Problem.newBuilder().setReason(ErrorReason.ERROR_REASON_NOT_LEADER);
+        var refusal = AppendAnswers.notAppended(0, redirect.build()).toBuilder();
+        var failure = AppendAnswers.withoutRedirect("t", ID, refusal).getFailure();
+        assertEquals(ErrorReason.ERROR_REASON_NO_LEADER, failure.getProblem().getReason());
+        assertEquals(AppendOutcome.APPEND_OUTCOME_NOT_APPENDED, failure.getOutcome());
     }
 
     @Test
