@@ -185,7 +185,9 @@ final class TopicAlterCommand extends ClientCommand {
             var plan = all ? planGrowth(client, factor) : client.reassignments().planReplicationFactor(name, factor);
             // An earlier call may already have started all the reassignments.
             return plan.isEmpty() && options.waits() && !options.dryRun()
-                    ? moves.attach(partition -> all || partition.topic().equals(name))
+                    ? moves.attach(partition -> all
+                            ? !ReservedTopics.contains(partition.topic())
+                            : partition.topic().equals(name))
                     : moves.run(plan);
         }
     }
