@@ -190,7 +190,7 @@ class GroupDirectReadsTest {
         awaitDirect(member);
         var moves = new HashMap<PartitionRef, List<BrokerId>>();
         for (int i = 0; i < PARTITIONS; i++) {
-            var leader = nodes.node(1).fetch(topic, i, 0).getLeader().getBrokerId();
+            var leader = nodes.node(1).fetchAvailable(topic, i, 0).getLeader().getBrokerId();
             moves.put(
                     new PartitionRef(topic, i),
                     List.of(new BrokerId(leader % 3 + 1), new BrokerId((leader + 1) % 3 + 1)));

@@ -56,7 +56,7 @@ class LateSoundReplicaTest {
             TOPICS.forEach(topic -> create(node, topic));
             TOPICS.forEach(topic -> append(node, topic, Acks.ACKS_ALL, numbers(0, 30)));
             for (var topic : TOPICS) {
-                Folders.copy(log(topic), folder.resolve(topic));
+                Folders.copyLive(log(topic), folder.resolve(topic));
             }
             TOPICS.forEach(topic -> append(node, topic, Acks.ACKS_ALL, numbers(30, 60)));
             crashBoth(cluster);
@@ -96,7 +96,7 @@ class LateSoundReplicaTest {
 
     private void crashBoth(TestCluster cluster) throws IOException {
         for (var id : List.of(SHORT, SOUND)) {
-            Folders.copy(folder.resolve("node-" + id), folder.resolve("crashed-" + id));
+            Folders.copyLive(folder.resolve("node-" + id), folder.resolve("crashed-" + id));
         }
         for (var id : List.of(SHORT, SOUND)) {
             cluster.stop(id);

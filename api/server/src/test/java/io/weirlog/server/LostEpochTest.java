@@ -52,7 +52,7 @@ class LostEpochTest extends StreamRelay {
         }
         assertEquals(1, readOneInGroup());
         assertEquals(2, readOneInGroup());
-        var epoch = cluster.node(1).fetch(orders, 0, 2).getLastLeaderEpoch();
+        var epoch = cluster.node(1).fetchAvailable(orders, 0, 2).getLastLeaderEpoch();
 
         replaceLeader(3, 2);
 

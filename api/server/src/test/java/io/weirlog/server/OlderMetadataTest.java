@@ -163,7 +163,7 @@ class OlderMetadataTest {
         awaitInSync("jobs");
         cluster.node(1).client().queues().create("jobs");
         cluster.node(1).write("jobs", 0, 0, 100);
-        int lostEpoch = cluster.node(1).fetch("jobs", 0, 99).getLastLeaderEpoch();
+        int lostEpoch = cluster.node(1).fetchAvailable("jobs", 0, 99).getLastLeaderEpoch();
         assertEquals(numbers(0, 100), workUntil("99"));
         commit("jobs", 100);
         await(() -> !deletesFinishedJobs || isDeleted(99));
@@ -171,7 +171,7 @@ class OlderMetadataTest {
         putBack("node-1");
         cluster.start(1);
         cluster.node(1).write("jobs", 0, 1_000, 1_120);
-        int currentEpoch = cluster.node(1).fetch("jobs", 0, 99).getLastLeaderEpoch();
+        int currentEpoch = cluster.node(1).fetchAvailable("jobs", 0, 99).getLastLeaderEpoch();
 
         cluster.start(2);
 

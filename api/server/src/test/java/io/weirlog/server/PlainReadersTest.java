@@ -50,7 +50,7 @@ class PlainReadersTest extends StreamRelay {
     @ValueSource(ints = {1, 2})
     void aReaderThatReturnsBeyondTheEndOfItsEpochLearnsOfTheTruncation(int node) throws InterruptedException {
         write(0, "v", 3);
-        var fetched = cluster.node(node).fetch(orders, 0, 0);
+        var fetched = cluster.node(node).fetchAvailable(orders, 0, 0);
         var position = partition(0)
                 .setStart(StartPosition.newBuilder().setOffset(5))
                 .setLastLeaderEpoch(fetched.getLastLeaderEpoch());

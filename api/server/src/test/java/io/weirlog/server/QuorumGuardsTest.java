@@ -227,11 +227,17 @@ class QuorumGuardsTest {
     }
 
     /// As an operator does, who is told to try again while controllers change.
+    /// `seen_commit_end` makes the request safe to repeat after an unknown outcome.
     private static void remove(TestNode node, int controller) throws Exception {
-        var request = RemoveControllerRequest.newBuilder().setNodeId(controller).build();
+        var request = RemoveControllerRequest.newBuilder().setNodeId(controller);
+        var activeOnly = DescribeQuorumRequest.newBuilder().setActiveOnly(true).build();
         Await.await("controller " + controller + " is removed", () -> {
             try {
-                return node.quorum().removeController(request) != null;
+                if (!request.hasSeenCommitEnd()) {
+                    request.setSeenCommitEnd(
+                            node.quorum().describeQuorum(activeOnly).getCommitEnd());
+                }
+                return node.quorum().removeController(request.build()) != null;
             } catch (StatusRuntimeException e) {
                 assertEquals(Status.Code.UNAVAILABLE, e.getStatus().getCode(), e::toString);
                 return false;

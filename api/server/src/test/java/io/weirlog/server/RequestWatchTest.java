@@ -80,7 +80,8 @@ class RequestWatchTest {
             await(0, cluster, 1, "weirlog_streams_open", "ProducerService/Produce");
             assertTrue(value(cluster, 1, "weirlog_request_seconds_count", "AdminService/CreateTopic") > 0);
             // The leader has the records as they were sent, whatever their headers are called.
-            var read = cluster.node(2).fetch("orders", 0, 0).getRecords().getRecords(0);
+            var read =
+                    cluster.node(2).fetchAvailable("orders", 0, 0).getRecords().getRecords(0);
             assertEquals(List.of(HEADER), read.getHeadersList());
         }
     }

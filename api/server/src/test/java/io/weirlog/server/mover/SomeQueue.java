@@ -116,7 +116,7 @@ record SomeQueue(TestNode node, String name) {
         IntStream.range(0, PARTITIONS)
                 .forEach(partition ->
                         request.addPartitionsBuilder().setTopic(topic).setPartition(partition));
-        return node.consumer().fetch(request.build()).getPartitionsList().stream()
+        return node.fetchAvailable(request.build()).getPartitionsList().stream()
                 .flatMap(partition -> partition.getRecords().getRecordsList().stream())
                 .toList();
     }

@@ -19,6 +19,7 @@ import io.weirlog.server.config.ArchiveKeys;
 import io.weirlog.server.fixture.NodeSetup;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.storage.v1.CheckpointDelays;
+import io.weirlog.testing.Folders;
 import io.weirlog.v1.AlterTopicRequest;
 import io.weirlog.v1.RestoreRequest;
 import java.io.IOException;
@@ -59,19 +60,38 @@ class DelayRestoreTest {
                 .start();
     }
 
+    /// Starts over if a pause has let the jobs become due before both were put.
+    private TestNode startWithTwoJobsDueSoon() throws Exception {
+        while (true) {
+            var old = start("old");
+            var isInTime = false;
+            try {
+                old.create("mail", 1, TIERED);
+                put(old, "mail", 5, LONG);
+                // This delay takes two steps. The jobs are equal in everything but their ids.
+                var due = Instant.now().plusSeconds(3);
+                for (int i = 0; i < 2; i++) {
+                    old.client().queues().put(List.of(ProducerRecord.of("mail", "soon")), due);
+                }
+                isInTime = Instant.now().isBefore(due);
+                if (isInTime) {
+                    return old;
+                }
+            } finally {
+                if (!isInTime) {
+                    old.close();
+                }
+            }
+            Folders.delete(folder);
+            Files.createDirectory(folder);
+        }
+    }
+
     @Test
     void aJobReturnsOnceWhereverItsDeliveryLiesBetweenUploadsAndCheckpoints() throws Exception {
         var times = new ArrayList<Instant>();
         String backup;
-        Instant due;
-        try (var old = start("old")) {
-            old.create("mail", 1, TIERED);
-            put(old, "mail", 5, LONG);
-            // This delay takes two steps. The jobs are equal in everything but their ids.
-            due = Instant.now().plusSeconds(3);
-            for (int i = 0; i < 2; i++) {
-                old.client().queues().put(List.of(ProducerRecord.of("mail", "soon")), due);
-            }
+        try (var old = startWithTwoJobsDueSoon()) {
             times.add(flush(old));
             await(() -> {
                 checkpoint(old);

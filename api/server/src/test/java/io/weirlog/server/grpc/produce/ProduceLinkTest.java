@@ -32,6 +32,7 @@ import io.weirlog.server.request.ProblemException;
 import io.weirlog.server.request.RequestMemory;
 import io.weirlog.testing.Await;
 import io.weirlog.testing.Callbacks;
+import io.weirlog.testing.FreePorts;
 import io.weirlog.v1.AppendOutcome;
 import io.weirlog.v1.AppendResult;
 import io.weirlog.v1.ErrorReason;
@@ -164,9 +165,7 @@ class ProduceLinkTest {
 
     @Test
     void whoCannotBeReachedHasAppendedNothing() throws Exception {
-        try (var closed = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            use(closed.getLocalPort());
-        }
+        use(FreePorts.next());
         assertFailed(
                 append(link(), 5 * SECOND_NANOS),
                 AppendOutcome.APPEND_OUTCOME_NOT_APPENDED,
