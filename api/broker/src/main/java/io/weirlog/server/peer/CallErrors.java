@@ -9,6 +9,7 @@ import io.grpc.ForwardingClientCallListener.SimpleForwardingClientCallListener;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import io.weirlog.metadata.image.Endpoint;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.wire.Problems;
@@ -54,7 +55,7 @@ final class CallErrors implements ClientInterceptor {
     private Status ended(Status status, Metadata trailers) {
         if (status.isOk()) {
             last = Optional.empty();
-        } else if (status.getCode() == Status.Code.UNAVAILABLE && status.getCause() != null) {
+        } else if (isFailedConnection(status)) {
             var error = BrokerLinks.describe(status.asRuntimeException());
             last = Optional.of(error);
             return status.withDescription(address + ": " + error);
@@ -70,5 +71,12 @@ final class CallErrors implements ClientInterceptor {
             }
         }
         return status;
+    }
+
+    /// A call that [PendingCalls] has ended has a status as its cause, and says nothing about the connection.
+    private static boolean isFailedConnection(Status status) {
+        return status.getCode() == Status.Code.UNAVAILABLE
+                && status.getCause() != null
+                && !(status.getCause() instanceof StatusRuntimeException);
     }
 }
