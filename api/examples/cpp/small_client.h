@@ -219,7 +219,8 @@ class Client {
                 wait(*request.mutable_timeout(), millis);
                 check(v1::ProducerService::NewStub(channel())->Append(&context, request, &response));
                 for (auto& result : response.results()) {
-                    if (result.has_failure()) {  // Brokers before 0.5.0 ignore fail_if_any_fails.
+                    // Brokers before 0.5.0 ignore fail_if_any_fails.
+                    if (result.has_failure()) {
                         auto refused = explain(result.failure().problem());
                         refused.outcome = "UNKNOWN";  // Other partitions may have appended their records.
                         throw refused;

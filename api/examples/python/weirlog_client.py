@@ -73,7 +73,8 @@ def append(channel, topic, partition):
             topic=topic, partition=partition, acks=common_pb2.ACKS_ALL, fail_if_any_fails=True,
             records=common_pb2.RecordList(records=records)), timeout=TIMEOUT_SECONDS)
         for result in response.results:
-            if result.HasField("failure"):  # Brokers before 0.5.0 ignore fail_if_any_fails.
+            # Brokers before 0.5.0 ignore fail_if_any_fails.
+            if result.HasField("failure"):
                 outcome = common_pb2.AppendOutcome.Name(result.failure.outcome)
                 sys.exit(f"partition {result.partition}: {result.failure.problem.message} ({outcome})")
             count += result.appended.record_count
