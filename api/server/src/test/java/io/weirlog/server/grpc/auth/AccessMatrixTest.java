@@ -227,12 +227,15 @@ class AccessMatrixTest {
         var all = needs.stream().map(List::getFirst).collect(Collectors.toSet());
         refused(name + " by nobody", ErrorReason.ERROR_REASON_NOT_LOGGED_IN, node.channel, method, requests);
         if (!needs.isEmpty() && method.getType().clientSendsOneMessage()) {
-            refused(
-                    name + " without a right",
-                    ErrorReason.ERROR_REASON_NOT_ALLOWED,
-                    holder(node, Set.of()),
-                    method,
-                    requests);
+            var free = requests.stream()
+                    .filter(request -> words.contains("if it names one")
+                            && SomeRequest.named(request, RESOURCE).isEmpty())
+                    .toList();
+            var guarded =
+                    requests.stream().filter(request -> !free.contains(request)).toList();
+            var stranger = holder(node, Set.of());
+            refused(name + " without a right", ErrorReason.ERROR_REASON_NOT_ALLOWED, stranger, method, guarded);
+            served(name + " without a name", stranger, method, free);
         }
         if (words.equals("a login by password")) {
             refused(name + " by token", ErrorReason.ERROR_REASON_NOT_ALLOWED, node.admin(), method, requests);

@@ -39,7 +39,7 @@ final class SomeRequest {
     }
 
     /// The paths of fields that have the name.
-    private static Set<String> named(Message message, String resource) {
+    static Set<String> named(Message message, String resource) {
         var paths = new TreeSet<String>();
         message.getAllFields().forEach((field, value) -> {
             for (var one : value instanceof List<?> list ? list : List.of(value)) {
