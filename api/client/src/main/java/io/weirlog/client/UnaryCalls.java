@@ -143,8 +143,8 @@ final class UnaryCalls {
         return connections.brokerCount() + (WeirlogException.isFromProxy(last) ? PROXY_RETRIES_MAX : 0);
     }
 
-    /// Makes a server-streaming call, and passes on the responses in order. It fails over, or waits for a busy
-    /// broker, only before the first response.
+    /// Makes a server-streaming call, and passes on the responses in order. It fails over only before the first
+    /// response.
     ///
     /// @throws WeirlogException if no broker can be reached, the answer breaks off, or time is up
     <Q, R> void stream(MethodDescriptor<Q, R> method, Q request, Duration timeout, Consumer<R> parts) {
@@ -152,8 +152,7 @@ final class UnaryCalls {
         // Find a responsive broker first, because a hanging one would use up the whole timeout. This also renews an
         // expired login.
         call(ClusterServiceGrpc.getDescribeClusterMethod(), DescribeClusterRequest.getDefaultInstance(), timeout);
-        var unreached = 0;
-        for (var attempts = 1; ; attempts++) {
+        for (var unreached = 1; ; unreached++) {
             var address = connections.any();
             var channel = connections.channel(address);
             var begun = false;
@@ -168,15 +167,14 @@ final class UnaryCalls {
                 return;
             } catch (StatusRuntimeException e) {
                 var failure = CallFailures.of(method, address, timeout, e);
-                var isBusy = failure.problem().getReason() == ErrorReason.ERROR_REASON_OVERLOADED;
-                if (!begun && (isBusy || ClientLogin.isMissing(failure.problem()))) {
-                    pauseOrThrow(failure, attempts, deadlineNanos);
+                if (!begun && ClientLogin.isMissing(failure.problem())) {
+                    pauseOrThrow(failure, unreached, deadlineNanos);
                     continue;
                 }
                 connections.failed(address, channel, failure.problem());
                 var isGone = RetryPolicy.isConnectionLoss(failure.problem())
                         || RetryPolicy.isOutOfService(failure.problem());
-                if (begun || !isGone || ++unreached >= unreachedMax(e)) {
+                if (begun || !isGone || unreached >= unreachedMax(e)) {
                     throw failure;
                 }
             }
