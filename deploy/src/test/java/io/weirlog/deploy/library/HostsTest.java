@@ -138,7 +138,7 @@ class HostsTest {
             issueToken(Duration.ofHours(1));
             hosts.forEach(WebHost::awaitProgress);
 
-            hosts.forEach(host -> host.process.terminate());
+            hosts.forEach(WebHost::terminate);
             for (var host : hosts) {
                 assertEquals(
                         host.topic.equals("spring") ? JVM_EXIT_AT_SIGTERM : 0, host.awaitExit(), host.process::output);
@@ -159,6 +159,8 @@ class HostsTest {
                 List.of(),
                 host.succeeded.stream().filter(id -> !stored.contains(id)).toList(),
                 host.topic);
+        assertEquals(
+                List.of(), host.turnedAway.stream().filter(stored::contains).toList(), host.topic);
         host.refused.forEach((id, answer) -> assertTrue(
                 answer.startsWith("503 UNKNOWN ") || (answer.startsWith("503 NOT_APPENDED ") && !stored.contains(id)),
                 () -> host.topic + " answered request " + id + " with " + answer));

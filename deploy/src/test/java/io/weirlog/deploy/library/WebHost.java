@@ -30,12 +30,15 @@ final class WebHost implements AutoCloseable {
     final Set<String> succeeded = ConcurrentHashMap.newKeySet();
     /// The other answers, by id.
     final Map<String, String> refused = new ConcurrentHashMap<>();
+    /// The requests that the stopping web server answered with its own error page, as Tomcat can.
+    final Set<String> turnedAway = ConcurrentHashMap.newKeySet();
 
     private final int port = FreePorts.next();
     private final HttpClient http =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private final AtomicInteger requests = new AtomicInteger();
     private final List<Thread> callers = new ArrayList<>();
+    private volatile boolean stopping;
 
     WebHost(Installation installation, String topic, String command) {
         this.topic = topic;
@@ -65,6 +68,10 @@ final class WebHost implements AutoCloseable {
                 var answer = call("POST", "/records/" + id);
                 if (answer.statusCode() == 200) {
                     succeeded.add(id);
+                } else if (stopping
+                        && answer.statusCode() == 400
+                        && answer.body().startsWith("<!doctype html>")) {
+                    turnedAway.add(id);
                 } else {
                     refused.put(id, answer.statusCode() + " " + answer.body());
                 }
@@ -101,6 +108,11 @@ final class WebHost implements AutoCloseable {
                     assertTrue(process.isAlive() && callers.stream().allMatch(Thread::isAlive), process::output);
                     return condition.getAsBoolean();
                 });
+    }
+
+    void terminate() {
+        stopping = true;
+        process.terminate();
     }
 
     /// Returns the exit code, once the last answer has been counted.
