@@ -127,6 +127,8 @@ class SetupPageTest {
     }
 
     private void addNode() throws Exception {
+        // All nodes share the disk of the test's machine, and a rebalance moves nothing to a disk that is 80 % full.
+        hosts.run("weirlog config set balance.disk.percent=100");
         for (var command : commandsOf("## Adding a node")) {
             hosts.run(command.replace("node-4 sudo ", "node-4 "));
         }
