@@ -1,7 +1,7 @@
 # The configuration of this node. All keys, with what they mean: weirlog server --help
 #
 # As it stands, this file runs a single node without TLS or logins. For a cluster, let weirlog cluster init write a
-# bundle for each node, and give it to the installer: see /opt/weirlog/share/doc/setup.md.
+# bundle for each node, and give it to the installer: see /opt/weirlog/share/doc/guides/setup.md.
 
 # Unique in the cluster, and this node's own for ever.
 node.id: 1
@@ -9,7 +9,7 @@ node.id: 1
 # Made up once for the first start, and the same on all nodes.
 cluster.id: my-cluster
 
-# Recommended for a new cluster: see "Safe defaults" in configuration.md.
+# Recommended for a new cluster: see "Safe defaults" in reference/configuration.md.
 #cluster.defaults: safe
 
 # The nodes that keep the metadata, the same on all nodes. Without it, this node is a cluster by itself.

@@ -62,7 +62,7 @@ from weirlog.v1 import producer_pb2, producer_pb2_grpc  # noqa: E402
 def append(channel, topic, partition):
     """Sends the lines in order, a request at a time, and ends at the first failure.
 
-    A retry of Append could store records twice. A program that retries uses Write: see docs/languages.md.
+    A retry of Append could store records twice. A program that retries uses Write: see docs/guides/languages.md.
     """
     producer = producer_pb2_grpc.ProducerServiceStub(channel)
     lines = (line.rstrip(b"\n") for line in sys.stdin.buffer)

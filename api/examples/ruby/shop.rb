@@ -1,6 +1,6 @@
 # frozen_string_literal: true
 
-# A producer, a group consumer and a worker. docs/languages.md explains them.
+# A producer, a group consumer and a worker. docs/guides/languages.md explains them.
 require 'securerandom'
 require 'weirlog/v1/consumer_services_pb'
 require 'weirlog/v1/queue_services_pb'

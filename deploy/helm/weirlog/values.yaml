@@ -18,17 +18,17 @@ image:
 # again on the volumes of the one before finds its data.
 clusterId: ""
 
-# "safe" switches on the safe defaults, which new clusters should have: docs/configuration.md#safe-defaults.
+# "safe" switches on the safe defaults, which new clusters should have: docs/reference/configuration.md#safe-defaults.
 # The cluster stores the value, so only `weirlog config set cluster.defaults=compatible` switches them off again.
 clusterDefaults: ""
 
 # The domain of the cluster's names.
 clusterDomain: cluster.local
 
-# How many brokers there are. To have fewer, empty the last ones before: see docs/kubernetes.md.
+# How many brokers there are. To have fewer, empty the last ones before: see docs/guides/kubernetes.md.
 replicas: 3
 
-# The nodes that keep the metadata: 1, 3 or 5. To have fewer, remove the last ones before: see docs/kubernetes.md.
+# The nodes that keep the metadata: 1, 3 or 5. To have fewer, remove the last ones before: see docs/guides/kubernetes.md.
 controllers:
   replicas: 3
   # false: the first brokers are controllers too. true: controllers are pods of their own. For the first installation only.
@@ -47,7 +47,7 @@ controllers:
   # Unless given, a preference for different machines.
   affinity: {}
 
-# The history of topics in an object store: docs/archive.md. Further keys archive.* go into config.
+# The history of topics in an object store: docs/guides/archive.md. Further keys archive.* go into config.
 archive:
   # s3://BUCKET[/FOLDER], or a directory that extraVolumes gives to all brokers. Empty: no archive.
   url: ""
@@ -116,7 +116,7 @@ external:
   # true silences the warning about outside addresses without logins or source ranges, those for Kafka too.
   allowAnyone: false
 
-# A port for clients that speak Kafka's protocol: see docs/kafka.md. Inside the cluster they start at the Service for clients
+# A port for clients that speak Kafka's protocol: see docs/guides/kafka.md. Inside the cluster they start at the Service for clients
 # and go to each broker by the name of its pod.
 kafka:
   enabled: false
@@ -137,7 +137,7 @@ kafka:
     annotations: {}
     loadBalancerSourceRanges: []
 
-# The schema registry, at the Service for clients: see docs/schemas.md.
+# The schema registry, at the Service for clients: see docs/guides/schemas.md.
 schemas:
   enabled: false
   port: 8081
@@ -147,7 +147,7 @@ schemas:
 persistence:
   # false: data are gone with the pod. For trying it out only.
   enabled: true
-  # Of each volume. Where a release runs, a change takes more than an upgrade: see docs/kubernetes.md.
+  # Of each volume. Where a release runs, a change takes more than an upgrade: see docs/guides/kubernetes.md.
   size: 100Gi
   # How many volumes each broker has; its partitions are spread over them.
   volumes: 1
@@ -201,7 +201,7 @@ rack:
     # Weirlog's own unless given. Another image must have kubectl and sh.
     image: ""
 
-# A job judges each upgrade and rollback before a pod stops: see docs/kubernetes.md.
+# A job judges each upgrade and rollback before a pod stops: see docs/guides/kubernetes.md.
 check:
   enabled: true
   # The job waits this long for nodes that are down or behind.
@@ -267,7 +267,7 @@ networkPolicy:
 # TLS on the ports for clients, nodes and Raft. Nodes read a renewed secret without a restart.
 tls:
   enabled: false
-  # To switch TLS on where a release runs, upgrade with allow, then prefer, then on: see docs/kubernetes.md.
+  # To switch TLS on where a release runs, upgrade with allow, then prefer, then on: see docs/guides/kubernetes.md.
   mode: "on"
   # TLS on the port for metrics and the console too. Without it a cluster with TLS has no console.
   # If the ServiceMonitor cannot use HTTPS, true fails, and auto lets it read /metrics without TLS.
@@ -296,7 +296,7 @@ tls:
   clientAuth: none
   minVersion: "1.3"
 
-# Clients log in and need a right for what they do: see docs/security.md. The secret NAME-admin has the token of the first
+# Clients log in and need a right for what they do: see docs/guides/security.md. The secret NAME-admin has the token of the first
 # super user, 'admin', and NAME-metrics a token that reads only /metrics.
 auth:
   enabled: false
@@ -329,7 +329,7 @@ metrics:
     labels: {grafana_dashboard: "1"}
     annotations: {}
 
-# A pod that keeps writing records and reading them back: see docs/canary.md. It runs on the machines of `hooks`.
+# A pod that keeps writing records and reading them back: see docs/guides/canary.md. It runs on the machines of `hooks`.
 canary:
   enabled: false
   # With auth.enabled: a secret with the canary's own token under the key `token`.

@@ -10,7 +10,7 @@ import io.weirlog.client.TransactionalProducer;
 import io.weirlog.client.WeirlogClient;
 import java.time.Duration;
 
-/// `Transfers` with Weirlog's Java client, written as `docs/client.md` says. It runs until it is killed, or
+/// `Transfers` with Weirlog's Java client, written as `docs/guides/client.md` says. It runs until it is killed, or
 /// gets an error that no passing fault should cause. Arguments: the brokers with commas between them, the topic
 /// with the numbers, the one for the results, the group, and a transactional id.
 public final class GrpcTransfers {

@@ -56,7 +56,7 @@ volumes.
 {{- define "weirlog.checkVolumes" -}}
 {{- $running := include "weirlog.running" . | fromJson -}}
 {{- if $running -}}
-{{- $how := "is not changed by an upgrade alone: see 'Larger volumes' in docs/kubernetes.md" -}}
+{{- $how := "is not changed by an upgrade alone: see 'Larger volumes' in docs/guides/kubernetes.md" -}}
 {{- $claims := dig "spec" "volumeClaimTemplates" list $running -}}
 {{- if ne (len $claims) (ternary (int .volumes) 0 .root.Values.persistence.enabled) -}}
 {{- fail (printf "the pods of %s have %d volumes each, and that %s" .name (len $claims) $how) -}}

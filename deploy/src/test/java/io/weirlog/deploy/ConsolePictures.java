@@ -10,12 +10,12 @@ import java.nio.file.StandardCopyOption;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
-/// The pictures of `docs/console.md`, which tests take. `-Dweirlog.screenshots=true` renews them.
+/// The pictures of `docs/guides/console.md`, which tests take. `-Dweirlog.screenshots=true` renews them.
 final class ConsolePictures {
     static final Predicate<String> OF_THE_INCIDENT = name -> name.startsWith("incident-");
     static final Predicate<String> OF_THE_TEAM = name -> name.startsWith("team-");
 
-    private static final Path PAGE = Repository.ROOT.resolve("docs/console.md");
+    private static final Path PAGE = Repository.ROOT.resolve("docs/guides/console.md");
     private static final Pattern PICTURE = Pattern.compile("]\\(console/([a-z-]+\\.png)\\)");
 
     private ConsolePictures() {}

@@ -38,7 +38,7 @@ class DevArchiveTest {
         try (var node =
                 Run.of(Run.weirlogBuilder("dev", "--archive", "--port", "0").directory(folder.toFile()))) {
             var address = node.awaitReady();
-            for (var step : Repository.shellCommands(Repository.ROOT.resolve("docs/archive.md"), "## Try it")) {
+            for (var step : Repository.shellCommands(Repository.ROOT.resolve("docs/guides/archive.md"), "## Try it")) {
                 Command.runWithInput(numbers, (step.replaceFirst(".*weirlog ", "") + " -b " + address).split(" "))
                         .success();
             }

@@ -155,19 +155,19 @@ class DocumentedCommandsTest {
     /// The README starts the node, and the page of tasks goes on with its topic.
     private static List<Path> pages() throws IOException {
         var docs = Repository.ROOT.resolve("docs");
-        var pages = new ArrayList<>(List.of(Repository.ROOT.resolve("README.md"), docs.resolve("tasks.md")));
+        var pages = new ArrayList<>(List.of(Repository.ROOT.resolve("README.md"), docs.resolve("guides/tasks.md")));
         try (var files = Files.walk(docs)) {
             pages.addAll(files.filter(file -> file.toString().endsWith(".md") && !pages.contains(file))
                     .sorted(Comparator.comparing(Path::getFileName))
                     .toList());
         }
-        assertTrue(pages.remove(docs.resolve("setup.md")), "it needs several hosts: SetupPageTest has them");
+        assertTrue(pages.remove(docs.resolve("guides/setup.md")), "it needs several hosts: SetupPageTest has them");
         return pages;
     }
 
     private static List<String> commands(Path page) throws IOException {
         var commands = new ArrayList<String>();
-        if (page.endsWith("tasks.md")) {
+        if (page.endsWith("guides/tasks.md")) {
             TASK.matcher(Files.readString(page)).results().forEach(task -> commands.add(task.group(1)));
         }
         Repository.shellCommands(page).stream()

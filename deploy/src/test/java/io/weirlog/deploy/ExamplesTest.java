@@ -87,7 +87,7 @@ class ExamplesTest {
         try (var run = Run.shell(linked.replace("LOCAL", local), repository)) {
             run.success();
         }
-        var install = Repository.shellCommands(Repository.ROOT.resolve("docs/client.md"))
+        var install = Repository.shellCommands(Repository.ROOT.resolve("docs/guides/client.md"))
                 .getFirst();
         try (var run = Run.shell(withJava17(install, repository), Repository.ROOT)) {
             assertEquals(0, run.exitCode(BUILD_SECONDS), run.output());

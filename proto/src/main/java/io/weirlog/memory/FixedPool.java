@@ -1,6 +1,6 @@
 package io.weirlog.memory;
 
-/// The pools of a node's `MemoryPlan` that no key configures. `docs/limits.md` says what each holds.
+/// The pools of a node's `MemoryPlan` that no key configures. `docs/reference/limits.md` says what each holds.
 public enum FixedPool {
     REPLICATION,
     FRESH_WRITES,

@@ -46,7 +46,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// elsewhere.
 @Timeout(120)
 class ClientGuideTest {
-    private static final Path GUIDE = Path.of("../../docs/client.md");
+    private static final Path GUIDE = Path.of("../../docs/guides/client.md");
     private static final Path THIS = Path.of("src/test/java/io/weirlog/cli/ClientGuideTest.java");
     private static final Pattern SNIPPET = Pattern.compile("```java\n(.*?)```", Pattern.DOTALL);
 

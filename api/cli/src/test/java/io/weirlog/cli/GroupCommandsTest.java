@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(120)
 class GroupCommandsTest extends CommandsBase {
-    private static final Path DOCS = Path.of("../../docs/groups.md");
+    private static final Path DOCS = Path.of("../../docs/guides/groups.md");
 
     @TempDir
     private static Path folder;

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The steps of "Switching it on" in `docs/security.md`, while a producer and a consumer run.
+/// The steps of "Switching it on" in `docs/guides/security.md`, while a producer and a consumer run.
 @Timeout(180)
 class RollingAuthChangeTest {
     private static final int PARTITIONS = 3;

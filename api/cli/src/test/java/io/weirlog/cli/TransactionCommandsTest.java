@@ -33,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(120)
 class TransactionCommandsTest extends CommandsBase {
-    private static final Path DOCS = Path.of("../../docs/transactions.md");
+    private static final Path DOCS = Path.of("../../docs/guides/transactions.md");
 
     @TempDir
     private static Path folder;

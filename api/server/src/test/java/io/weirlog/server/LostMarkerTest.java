@@ -44,7 +44,7 @@ import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
 /// An unclean election keeps the records of transactions and loses their markers. The operator ends these
-/// transactions as `docs/transactions.md` says.
+/// transactions as `docs/guides/transactions.md` says.
 @Timeout(120)
 @Tag("slow")
 class LostMarkerTest {

@@ -44,7 +44,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(120)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class RecordsOverHttpTest {
-    private static final Path PAGE = Path.of("../../docs/shell.md");
+    private static final Path PAGE = Path.of("../../docs/guides/shell.md");
     private static final int PARTITIONS = 4;
     /// As many as are served at a time.
     private static final int REQUESTS_MAX = 32;

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("slow")
 class ReflectionTest {
-    private static final Path PAGE = Path.of("../../docs/shell.md");
+    private static final Path PAGE = Path.of("../../docs/guides/shell.md");
     private static final Pattern COMMAND =
             Pattern.compile("grpcurl -plaintext (?:-d '(.*)' )?127\\.0\\.0\\.1:7171 (\\S+)(?: (\\S+))?");
 

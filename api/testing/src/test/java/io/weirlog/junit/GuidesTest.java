@@ -20,7 +20,7 @@ class GuidesTest {
     private static final Pattern SNIPPET = Pattern.compile("```java\n(.*?)```", Pattern.DOTALL);
 
     @ParameterizedTest
-    @ValueSource(strings = {"testing-programs.md", "spring.md"})
+    @ValueSource(strings = {"guides/testing-programs.md", "guides/spring.md"})
     void everySnippetIsCodeOfATest(String page) throws IOException {
         var tests = sources();
         var snippets = SNIPPET.matcher(Files.readString(DOCS.resolve(page)))
@@ -63,7 +63,7 @@ class GuidesTest {
                 .map(MatchResult::group)
                 .toList();
         assertEquals(1, used.size());
-        var named = Files.readString(DOCS.resolve("testing-programs.md"));
+        var named = Files.readString(DOCS.resolve("guides/testing-programs.md"));
         assertTrue(named.contains(used.get(0)), () -> "not named: " + used);
     }
 }

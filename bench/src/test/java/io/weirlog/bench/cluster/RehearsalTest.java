@@ -44,7 +44,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Moves a team from a real, secured Kafka by the commands of `docs/moving.md`, with the unpacked tarball.
+/// Moves a team from a real, secured Kafka by the commands of `docs/guides/moving.md`, with the unpacked tarball.
 @Tag("long")
 @EnabledOnOs(OS.LINUX)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)

@@ -46,7 +46,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A cluster is killed under load, and restored and adopted elsewhere with the commands of `docs/backups.md`. Then it
+/// A cluster is killed under load, and restored and adopted elsewhere with the commands of `docs/guides/backups.md`. Then it
 /// gets power again, and deletes its records. All nodes are processes, and the store is SeaweedFS.
 /// `-Dweirlog.drill.nodes=3` sets the size of the old cluster.
 @Tag("long")
@@ -261,7 +261,7 @@ class DisasterDrillTest {
 
     /// Runs the matching commands of a section of the manual, and returns their output.
     private static String follow(String heading, String pattern, String options) throws IOException {
-        var output = Repository.shellCommands(Repository.ROOT.resolve("docs/backups.md"), heading).stream()
+        var output = Repository.shellCommands(Repository.ROOT.resolve("docs/guides/backups.md"), heading).stream()
                 .filter(Pattern.compile(pattern).asPredicate())
                 .map(line -> "$ " + line + "\n"
                         + String.join(

@@ -40,7 +40,7 @@ class AlertsTest {
 
     @Test
     void eachSaysWhatToDo() {
-        var operations = Documents.text(Repository.ROOT.resolve("docs/metrics.md"));
+        var operations = Documents.text(Repository.ROOT.resolve("docs/reference/metrics.md"));
         var sections = new TreeSet<>(Documents.matches("^### (Weirlog\\w+)$", operations));
         var names = new TreeSet<String>();
         for (var alert : alerts()) {
@@ -51,7 +51,7 @@ class AlertsTest {
                     alert::toString);
             assertTrue(!Documents.string(alert, "annotations.summary").isBlank(), alert::toString);
             assertEquals(
-                    "docs/metrics.md#" + name.toLowerCase(Locale.ROOT), Documents.string(alert, "annotations.runbook"));
+                    "docs/reference/metrics.md#" + name.toLowerCase(Locale.ROOT), Documents.string(alert, "annotations.runbook"));
             var explain = Documents.string(alert, "annotations.explain");
             var documented = explain.replaceAll("-- '\\{\\{[^}]*}}'", "NAME").replaceAll("\\{\\{[^}]*}}", "ID");
             var section = operations.split("### " + name + "\n", 2)[1].split("\n### ", 2)[0];

@@ -236,7 +236,7 @@ class ChartTest {
     void theDocumentedUpgradeChangesTheImage() {
         var value = Documents.match(
                 "`helm upgrade weirlog deploy/helm/weirlog --reuse-values --set (\\S+)`",
-                Documents.text(Repository.ROOT.resolve("docs/upgrading.md")));
+                Documents.text(Repository.ROOT.resolve("docs/guides/upgrading.md")));
         var images = Documents.matches("^ +image: (.*)$", Chart.text(value.replace("VERSION", "9.8.7")));
         assertFalse(images.isEmpty());
         images.forEach(image -> assertTrue(image.contains(":9.8.7"), image));
@@ -244,7 +244,7 @@ class ChartTest {
 
     @Test
     void thePageNamesValuesThatAreThere() {
-        var page = Documents.text(Repository.ROOT.resolve("docs/kubernetes.md"));
+        var page = Documents.text(Repository.ROOT.resolve("docs/guides/kubernetes.md"));
         var named = new TreeSet<>(Documents.matches("`([a-z]\\w*(?:\\.\\w+)+)(?:=[^`]*)?`", page));
         named.addAll(Documents.matches("--set '?([\\w.]+)=", page));
         named.removeIf(name -> name.matches(".*\\.(yaml|crt|key|local)"));

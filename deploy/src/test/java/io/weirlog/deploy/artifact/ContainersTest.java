@@ -51,7 +51,7 @@ class ContainersTest {
     void load(@TempDir Path folder) throws Exception {
         podman = Podman.in(folder);
         BuiltImage.get();
-        var commands = Repository.shellCommands(Repository.ROOT.resolve("docs/install.md"), "## In containers");
+        var commands = Repository.shellCommands(Repository.ROOT.resolve("docs/guides/install.md"), "## In containers");
         var network = commands.indexOf("podman network create streams");
         forOne = commands.subList(0, network).stream()
                 .map(command -> command.replace("-p 7171:", "-p 127.0.0.1:" + port + ":"))
@@ -89,7 +89,7 @@ class ContainersTest {
     void aNodeRunsFromItsBundle(@TempDir Path cluster) throws Exception {
         Command.run("cluster", "init", "127.0.0.1=a", "--kafka", "--schemas", "--out", cluster.toString())
                 .success();
-        var commands = Repository.shellCommands(Repository.ROOT.resolve("docs/setup.md"), "### In containers").stream()
+        var commands = Repository.shellCommands(Repository.ROOT.resolve("docs/guides/setup.md"), "### In containers").stream()
                 .map(command -> command.replace("--network host", "--network none")
                         .replace(
                                 "node-1.bundle",

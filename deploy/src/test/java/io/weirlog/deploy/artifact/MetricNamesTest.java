@@ -127,8 +127,8 @@ class MetricNamesTest {
 
     @Test
     void thoseOfTheDocumentation() throws Exception {
-        var page = Documents.text(Repository.ROOT.resolve("docs/metrics.md"))
-                + Documents.text(Repository.ROOT.resolve("docs/canary.md"));
+        var page = Documents.text(Repository.ROOT.resolve("docs/reference/metrics.md"))
+                + Documents.text(Repository.ROOT.resolve("docs/guides/canary.md"));
         var names = Documents.matches("`((?:weirlog|process|jvm)_[a-z_]+)(?:\\{[a-z,]+})?`", page);
         assertTrue(names.size() > 30, names.toString());
         assertTold(new TreeSet<>(names));

@@ -29,12 +29,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// An administrator types the commands of `docs/setup.md`, and has only the tarball. The fourth machine gives no root.
+/// An administrator types the commands of `docs/guides/setup.md`, and has only the tarball. The fourth machine gives no root.
 @Tag("long")
 @Timeout(1_200)
 @Needs({Tool.NETWORK_NAMESPACES, Tool.MOUNTS, Tool.SYSTEMD_ANALYZE})
 class SetupPageTest {
-    private static final Path PAGE = Repository.ROOT.resolve("docs/setup.md");
+    private static final Path PAGE = Repository.ROOT.resolve("docs/guides/setup.md");
     private static final int COMMANDS_MAX = 12;
     private static final int NODES = 4;
     private static final int HANDSHAKE_MILLIS = 30_000;

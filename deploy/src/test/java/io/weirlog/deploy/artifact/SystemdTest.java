@@ -43,7 +43,7 @@ class SystemdTest {
 
     @Test
     void theDocumentedUpgradeNamesTheShippedUnit() {
-        var page = Documents.text(Repository.ROOT.resolve("docs/upgrading.md"));
+        var page = Documents.text(Repository.ROOT.resolve("docs/guides/upgrading.md"));
         var names = Documents.matches("`sudo systemctl (?:stop|start) (\\S+)`", page);
         assertEquals(2, names.size());
         names.forEach(name -> assertTrue(Files.exists(FOLDER.resolve(name + ".service")), name));
@@ -60,7 +60,7 @@ class SystemdTest {
     @Test
     @EnabledOnOs(value = OS.LINUX, disabledReason = "the command is for a node on Linux")
     void onlyItsOwnerCanReadTheDocumentedToken() throws Exception {
-        var command = Repository.shellCommands(Repository.ROOT.resolve("docs/security.md"), "### Switching it on")
+        var command = Repository.shellCommands(Repository.ROOT.resolve("docs/guides/security.md"), "### Switching it on")
                 .getFirst()
                 .replaceAll("sudo |-o weirlog |/etc/weirlog/", "")
                 .replace("openssl rand -hex 32", "echo token");

@@ -90,7 +90,7 @@ class TarballTest {
     void itHasTheManualTheContractAndTheLicences() throws Exception {
         for (var file : List.of(
                 "README.md",
-                "share/doc/install.md",
+                "share/doc/guides/install.md",
                 "share/doc/internals/formats.md",
                 "share/proto/weirlog/v1/quorum.proto",
                 "runtime/legal/java.base/LICENSE")) {
@@ -217,7 +217,7 @@ class TarballTest {
                 "etc/sysctl.d/60-weirlog.conf",
                 "etc/weirlog/weirlog.env",
                 "opt/weirlog/bin/weirlog",
-                "opt/weirlog/share/doc/operations.md",
+                "opt/weirlog/share/doc/guides/operations.md",
                 "opt/weirlog/share/alerts/weirlog.rules.yml")) {
             assertTrue(Files.exists(root.resolve(file)), file);
         }
@@ -229,9 +229,9 @@ class TarballTest {
     void itInstallsOverAnyOther() throws Exception {
         var name = "weirlog-" + Settings.version();
         run("mkdir -p versions/opt && cp -R --preserve=timestamps '" + home + "' versions/opt/" + name);
-        run("echo more >>versions/opt/" + name + "/share/doc/operations.md");
+        run("echo more >>versions/opt/" + name + "/share/doc/guides/operations.md");
         var install = "DESTDIR=\"$PWD/versions\" ";
-        var back = Repository.inlineCommands(Repository.ROOT.resolve("docs/upgrading.md")).stream()
+        var back = Repository.inlineCommands(Repository.ROOT.resolve("docs/guides/upgrading.md")).stream()
                 .filter(command -> command.startsWith("sudo /"))
                 .findFirst()
                 .orElseThrow();

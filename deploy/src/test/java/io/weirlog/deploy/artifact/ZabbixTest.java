@@ -52,7 +52,7 @@ class ZabbixTest {
         for (var trigger : objectsWith("expression")) {
             var alert = Documents.string(Documents.objects(trigger, "tags").getFirst(), "value");
             assertTrue(triggers.add(alert), () -> alert + " has two triggers");
-            var section = "docs/metrics.md#" + alert.toLowerCase(Locale.ROOT);
+            var section = "docs/reference/metrics.md#" + alert.toLowerCase(Locale.ROOT);
             assertTrue(Documents.string(trigger, "description").endsWith(section), trigger::toString);
         }
         triggers.addAll(ALERTS_WITHOUT_TRIGGER);

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What becomes of a running cluster when `controllers.…` of the chart change, as docs/kubernetes.md says: its
+/// What becomes of a running cluster when `controllers.…` of the chart change, as docs/guides/kubernetes.md says: its
 /// nodes are restarted from the last one down, each with the new list of controllers.
 @Timeout(900)
 @Tag("side-by-side")

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A node without `controller.quorum` grows to three as docs/scaling.md says, and then each node restarts. The nodes
+/// A node without `controller.quorum` grows to three as docs/guides/scaling.md says, and then each node restarts. The nodes
 /// listen on addresses of their own, so `localhost` leads to none of them.
 @Timeout(1_500)
 @Tag("long")

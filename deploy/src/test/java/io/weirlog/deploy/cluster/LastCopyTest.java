@@ -86,7 +86,7 @@ class LastCopyTest {
         servers.start(1, both);
         assertHealth(1, "t-1");
         for (var line :
-                Repository.shellCommands(Repository.ROOT.resolve("docs/disks.md"), "## A directory is missing")) {
+                Repository.shellCommands(Repository.ROOT.resolve("docs/guides/disks.md"), "## A directory is missing")) {
             var command = line.replace("/var/lib/weirlog", servers.dataDir(1).toString())
                     .replace("/disk2/weirlog", second.toString());
             try (var run = Run.shell("./" + command, Repository.ROOT)) {

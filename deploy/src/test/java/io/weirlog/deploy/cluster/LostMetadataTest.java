@@ -126,7 +126,7 @@ class LostMetadataTest {
     }
 
     private void followTheManual(WeirlogClient client) throws Exception {
-        var page = Repository.ROOT.resolve("docs/controllers.md");
+        var page = Repository.ROOT.resolve("docs/guides/controllers.md");
         for (var line : Repository.shellCommands(page, "## When most controllers are lost for good")) {
             var command = line.contains("weirlog-data")
                     ? line.replace("weirlog-data", servers.dataDir(3).toString())

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Three brokers become five and then three again under load, by the commands of `docs/scaling.md`. A Prometheus
+/// Three brokers become five and then three again under load, by the commands of `docs/guides/scaling.md`. A Prometheus
 /// evaluates the product's alerts as they are shipped. Latencies are printed: they depend on the machine.
 @Tag("long")
 @Needs(Tool.PROMETHEUS)
@@ -121,7 +121,7 @@ class ScalingTest {
 
     private static void run(ServerProcesses servers, String documented, String... more) throws IOException {
         assertTrue(
-                Files.readAllLines(Repository.ROOT.resolve("docs/scaling.md")).stream()
+                Files.readAllLines(Repository.ROOT.resolve("docs/guides/scaling.md")).stream()
                         .anyMatch(line -> line.strip().equals("weirlog " + documented)),
                 documented);
         var arguments = new ArrayList<>(List.of(documented.split(" ", -1)));

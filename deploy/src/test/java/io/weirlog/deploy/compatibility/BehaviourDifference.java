@@ -3,7 +3,7 @@ package io.weirlog.deploy.compatibility;
 import java.util.List;
 import java.util.Optional;
 
-/// A deliberate difference from the behaviour of a release. `docs/upgrading.md` names each one.
+/// A deliberate difference from the behaviour of a release. `docs/guides/upgrading.md` names each one.
 ///
 /// @param option restores the former results; empty if those were wrong, or are only a declared value
 record BehaviourDifference(Cause cause, String reason, String option, List<Change> changes) {

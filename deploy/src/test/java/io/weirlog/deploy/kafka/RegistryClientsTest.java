@@ -167,7 +167,7 @@ class RegistryClientsTest {
             var schema = HOME.resolve("shop/money.avsc").toString();
             Command.run("schema", "register", "prices-value", schema, "-b", broker)
                     .success();
-            var page = Files.readString(Repository.ROOT.resolve("docs/schemas.md"))
+            var page = Files.readString(Repository.ROOT.resolve("docs/guides/schemas.md"))
                     .replace("127.0.0.1:7171", broker)
                     .replace("http://127.0.0.1:8081", registry);
 

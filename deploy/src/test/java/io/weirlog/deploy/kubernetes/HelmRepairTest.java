@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// The repairs of `docs/kubernetes.md` work with the commands on that page.
+/// The repairs of `docs/guides/kubernetes.md` work with the commands on that page.
 @Tag("long")
 @Needs(Tool.KUBERNETES)
 class HelmRepairTest extends OnKubernetes {
@@ -67,7 +67,7 @@ class HelmRepairTest extends OnKubernetes {
     }
 
     private void follow(String heading) throws Exception {
-        var page = Files.readString(Repository.ROOT.resolve("docs/kubernetes.md"));
+        var page = Files.readString(Repository.ROOT.resolve("docs/guides/kubernetes.md"));
         var blocks = Arrays.stream(page.split("\n## ", -1))
                 .filter(section -> section.startsWith(heading + "\n"))
                 .flatMap(section ->

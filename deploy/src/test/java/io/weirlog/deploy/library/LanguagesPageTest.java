@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 /// The page for other languages shows the code and the commands that [LanguagesTest] runs.
 class LanguagesPageTest {
-    static final Path PAGE = Repository.ROOT.resolve("docs/languages.md");
+    static final Path PAGE = Repository.ROOT.resolve("docs/guides/languages.md");
     static final Path EXAMPLES = Repository.ROOT.resolve("api/examples");
 
     private static List<String> matches(String pattern, Path file) throws IOException {

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The programs of `docs/languages.md` run side by side in Go and Ruby, at three nodes with TLS and logins.
+/// The programs of `docs/guides/languages.md` run side by side in Go and Ruby, at three nodes with TLS and logins.
 @Needs({Tool.GO_GRPC, Tool.RUBY_GRPC})
 @Tag("long")
 @Timeout(600)

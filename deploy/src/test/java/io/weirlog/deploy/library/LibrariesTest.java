@@ -46,7 +46,7 @@ class LibrariesTest {
     @Needs({Tool.PYTHON_GRPC, Tool.PYTHON_PROTOC, Tool.PYTHON_BUILD, Tool.GIT})
     void python() throws Exception {
         installation.installPython();
-        runSnippets("docs/python.md", "python", PYTHON, "snippet.py");
+        runSnippets("docs/guides/python.md", "python", PYTHON, "snippet.py");
         runSnippets("README.md", "python", PYTHON, "snippet.py");
         var tests = installation.run(PYTHON + "-m unittest discover -v -s \"$ROOT/api/python/tests\"");
         assertTrue(tests.contains("OK"), () -> String.join("\n", tests));
@@ -63,7 +63,7 @@ class LibrariesTest {
         installation.installNode();
         assertEquals(List.of("function"), installation.run("node -p \"typeof require('weirlog').WeirlogError\""));
 
-        runSnippets("docs/node.md", "js", "node ", "snippet.mjs");
+        runSnippets("docs/guides/node.md", "js", "node ", "snippet.mjs");
         installation.run("npm test --prefix \"$ROOT/api/node\"");
     }
 

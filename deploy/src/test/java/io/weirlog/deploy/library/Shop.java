@@ -19,7 +19,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/// One language's programs from `docs/languages.md`, which all use one topic.
+/// One language's programs from `docs/guides/languages.md`, which all use one topic.
 final class Shop implements AutoCloseable {
     private static final int KEYS = 20;
     /// The wait is shorter than the rebalance timeout, after which a group goes on without an acknowledged revocation.

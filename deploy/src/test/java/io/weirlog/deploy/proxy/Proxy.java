@@ -19,7 +19,7 @@ import java.util.function.BiFunction;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/// nginx or HAProxy with the configuration of `docs/proxies.md`, in which only addresses and paths are replaced.
+/// nginx or HAProxy with the configuration of `docs/guides/proxies.md`, in which only addresses and paths are replaced.
 public final class Proxy implements AutoCloseable {
     /// The name that the proxies demand of a node's certificate. Nobody resolves it.
     public static final String NAME = "weirlog.example.org";
@@ -95,7 +95,7 @@ public final class Proxy implements AutoCloseable {
                 folder.resolve("proxy.pem"),
                 Files.readString(folder.resolve("proxy.crt")) + Files.readString(folder.resolve("proxy.key")));
         var manual = Pattern.compile("(?ms)^```" + language + "\n(.*?)^```")
-                .matcher(Files.readString(Repository.ROOT.resolve("docs/proxies.md")))
+                .matcher(Files.readString(Repository.ROOT.resolve("docs/guides/proxies.md")))
                 .results()
                 .map(block -> block.group(1))
                 .collect(Collectors.joining("\n"));

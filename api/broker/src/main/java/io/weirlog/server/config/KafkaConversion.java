@@ -141,8 +141,8 @@ public final class KafkaConversion {
                 "These keys were not converted:",
                 source.unused().stream().map(KafkaConversion::note).toList());
         lines.add("");
-        lines.add("# A node also opens ports for gRPC, HTTP and other nodes: see docs/security.md.");
-        lines.add("# Kafka stores its ACLs and SCRAM users in the cluster: see docs/moving.md.");
+        lines.add("# A node also opens ports for gRPC, HTTP and other nodes: see docs/guides/security.md.");
+        lines.add("# Kafka stores its ACLs and SCRAM users in the cluster: see docs/guides/moving.md.");
         return lines;
     }
 

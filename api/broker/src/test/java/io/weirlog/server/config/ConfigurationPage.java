@@ -5,7 +5,7 @@ import io.weirlog.metadata.image.FeatureRange;
 import java.time.Duration;
 import java.util.Map;
 
-/// Writes the tables of `docs/configuration.md` from the definitions of all keys and topic configs.
+/// Writes the tables of `docs/reference/configuration.md` from the definitions of all keys and topic configs.
 final class ConfigurationPage {
     /// Each heading stands before the key with which its section begins, in the order of [ConfigKeys#ALL].
     private static final Map<ConfigKey<?>, String> SECTIONS = Map.ofEntries(

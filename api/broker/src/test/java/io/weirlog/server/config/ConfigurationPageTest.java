@@ -9,10 +9,10 @@ import org.junit.jupiter.api.Test;
 
 /// The tables of the page are what the code says. `-Dweirlog.pages.rewrite=true` writes them anew.
 class ConfigurationPageTest {
-    private static final Path PAGE = Path.of("../../docs/configuration.md");
+    private static final Path PAGE = Path.of("../../docs/reference/configuration.md");
 
     /// What stands before the tables is written by hand.
-    private static final String BEGIN = "<!-- Generated from here on: see docs/extending.md. -->\n\n";
+    private static final String BEGIN = "<!-- Generated from here on: see docs/internals/extending.md. -->\n\n";
 
     @Test
     void itsTablesAreWhatTheCodeSays() throws IOException {

@@ -88,7 +88,7 @@ class MemoryPlanTest {
 
     @Test
     void theManualListsThePlan() throws IOException {
-        var page = Files.readString(Path.of("../../docs/limits.md"));
+        var page = Files.readString(Path.of("../../docs/reference/limits.md"));
         var listed = page.substring(page.indexOf("## Memory"), page.indexOf("## Windows"))
                 .lines()
                 .filter(line -> line.startsWith("| `"))

@@ -110,7 +110,7 @@ public final class ClusterInitCommand extends BaseCommand {
             streams()
                     .report(
                             "the authority expires at " + authorityExpiry
-                                    + ", and clients then refuse all its certificates: replace it before, as setup.md describes");
+                                    + ", and clients then refuse all its certificates: replace it before, as docs/guides/setup.md describes");
         }
         streams().out().println((before.isEmpty() ? "created" : "updated") + " cluster " + plan.id() + " in " + path);
         explain(folder, plan, written);

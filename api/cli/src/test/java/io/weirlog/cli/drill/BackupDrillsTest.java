@@ -32,10 +32,10 @@ class BackupDrillsTest extends DrillBase {
 
     @Test
     @Drill(
-            of = "backups.md#records-from-a-copy",
+            of = "guides/backups.md#records-from-a-copy",
             runs = {"log export", "topic create", "produce"})
     @Drill(
-            of = "backups.md#a-deleted-topic",
+            of = "guides/backups.md#a-deleted-topic",
             runs = {"archive list", "archive restore"})
     void aDeletedTopicReturnsFromACopyAndFromTheArchive() throws Exception {
         var records = beginWithInvoices();
@@ -67,14 +67,14 @@ class BackupDrillsTest extends DrillBase {
     }
 
     @Test
-    @Drill(of = "backups.md#records-from-the-archive", runs = "log export invoices")
+    @Drill(of = "guides/backups.md#records-from-the-archive", runs = "log export invoices")
     @Drill(
-            of = "backups.md#a-lost-cluster",
+            of = "guides/backups.md#a-lost-cluster",
             runs = {"archive list", "archive restore"})
-    @Drill(of = "backups.md#delayed-jobs")
-    @Drill(of = "backups.md#if-a-restore-fails")
+    @Drill(of = "guides/backups.md#delayed-jobs")
+    @Drill(of = "guides/backups.md#if-a-restore-fails")
     @Drill(
-            of = "backups.md#releasing-the-old-backup",
+            of = "guides/backups.md#releasing-the-old-backup",
             runs = {"archive release", "archive adopt"})
     void aLostClusterIsRestoredOnFewerBrokers() throws Exception {
         var records = beginWithInvoices();
@@ -122,7 +122,7 @@ class BackupDrillsTest extends DrillBase {
     }
 
     @Test
-    @Drill(of = "backups.md#another-history-in-the-archive", runs = "archive resume --newer-heads")
+    @Drill(of = "guides/backups.md#another-history-in-the-archive", runs = "archive resume --newer-heads")
     void copiesOfAllNodesContinueAfterTheNewerRecords() throws Exception {
         Files.createDirectory(store());
         beginIdle(archived(3));
@@ -156,7 +156,7 @@ class BackupDrillsTest extends DrillBase {
 
     @Test
     @Drill(
-            of = "backups.md#an-earlier-time",
+            of = "guides/backups.md#an-earlier-time",
             runs = {"archive checkpoints", "archive restore"})
     void deletedRecordsReturnBesideTheirTopic() throws Exception {
         var records = beginWithInvoices();

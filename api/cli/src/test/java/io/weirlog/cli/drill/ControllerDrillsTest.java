@@ -21,8 +21,8 @@ import org.junit.jupiter.api.Test;
 /// One controller loses its log or a part of it.
 @Tag("slow")
 class ControllerDrillsTest extends DrillBase {
-    private static final String LOST_DISK = "controllers.md#when-a-controllers-disk-is-lost";
-    private static final String DAMAGED_LOG = "controllers.md#when-its-log-is-damaged";
+    private static final String LOST_DISK = "guides/controllers.md#when-a-controllers-disk-is-lost";
+    private static final String DAMAGED_LOG = "guides/controllers.md#when-its-log-is-damaged";
     private static final String DATA = "weirlog-data";
 
     @Test
@@ -44,7 +44,7 @@ class ControllerDrillsTest extends DrillBase {
     }
 
     @Test
-    @Drill(of = "controllers.md#when-a-controller-comes-back-from-an-older-copy")
+    @Drill(of = "guides/controllers.md#when-a-controller-comes-back-from-an-older-copy")
     @Drill(
             of = LOST_DISK,
             runs = {"metadata set-aside", "controller remove", "controller add"})
@@ -71,7 +71,7 @@ class ControllerDrillsTest extends DrillBase {
 
     @Test
     @Drill(
-            of = "controllers.md#when-controllers-disagree",
+            of = "guides/controllers.md#when-controllers-disagree",
             runs = {"metadata hash", "metadata hash weirlog-data", "metadata dump", "metadata export"})
     @Drill(of = DAMAGED_LOG, runs = "metadata repair weirlog-data")
     @Drill(of = LOST_DISK, runs = "controller remove")

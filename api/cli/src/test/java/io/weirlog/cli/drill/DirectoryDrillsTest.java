@@ -13,11 +13,11 @@ import org.junit.jupiter.api.Test;
 /// A data directory of broker 2 fails, is missing, or is older than it should be.
 @Tag("slow")
 class DirectoryDrillsTest extends DrillBase {
-    private static final String MISSING = "disks.md#a-directory-is-missing";
-    private static final String OLDER = "disks.md#a-data-directory-from-an-older-copy";
+    private static final String MISSING = "guides/disks.md#a-directory-is-missing";
+    private static final String OLDER = "guides/disks.md#a-data-directory-from-an-older-copy";
 
     @Test
-    @Drill(of = "disks.md#a-disk-fails")
+    @Drill(of = "guides/disks.md#a-disk-fails")
     @Drill(
             of = MISSING,
             runs = {"cluster health", "explain cluster", "disk list"})
@@ -74,7 +74,7 @@ class DirectoryDrillsTest extends DrillBase {
     @Test
     @Drill(of = OLDER)
     @Drill(
-            of = "disks.md#repairing-files",
+            of = "guides/disks.md#repairing-files",
             runs = {"disk set-aside", "disk copy", "disk delete-stray"})
     void anOlderCopyStartsBeforeTheCompleteReplica() throws Exception {
         begin(cluster(3, 1));
@@ -120,7 +120,7 @@ class DirectoryDrillsTest extends DrillBase {
     }
 
     @Test
-    @Drill(of = "disks.md#syncs", runs = "disk accept-loss")
+    @Drill(of = "guides/disks.md#syncs", runs = "disk accept-loss")
     void aJournalIsMissing() throws Exception {
         var partitions = beginWithTwoDisks().getFirst().resolve("partitions");
         nodes.stop(2);

@@ -12,11 +12,14 @@ import java.lang.annotation.Target;
 @Retention(RetentionPolicy.RUNTIME)
 @Repeatable(Drill.Several.class)
 public @interface Drill {
-    /// The section as in a link, such as `disks.md#no-good-copy`.
+    /// The section as in a link, such as `guides/disks.md#no-good-copy`.
     String of();
 
     /// The first words of each command, after `weirlog`.
     String[] runs() default {};
+
+    /// Whether the test runs all `sh` blocks of the section in their order, and compares their output with the page.
+    boolean withOutput() default false;
 
     @Target(ElementType.METHOD)
     @Retention(RetentionPolicy.RUNTIME)

@@ -17,42 +17,42 @@ import org.junit.jupiter.api.Test;
 /// Each section of the recovery pages has a [Drill] that runs its commands, or a reason why it has none.
 class EachProcedureTest {
     private static final List<String> PAGES =
-            List.of("backups.md", "controllers.md", "disks.md", "operations.md", "recovery.md");
+            List.of("guides/backups.md", "guides/controllers.md", "guides/disks.md", "guides/operations.md", "runbooks/recovery.md");
 
     private static final Set<String> NO_RECOVERY = Set.of(
-            "backups.md#verifying-a-backup", // EachObjectTest
-            "controllers.md#how-a-quorum-begins",
-            "controllers.md#adding-and-removing",
-            "controllers.md#elections",
-            "disks.md#data-directories",
-            "disks.md#cordons",
-            "disks.md#emptying-a-disk",
-            "disks.md#scrubbing",
-            "disks.md#the-trash", // UndoTest
-            "disks.md#recovery",
-            "operations.md#measuring-a-cluster",
-            "operations.md#checking-a-change", // CheckChangeTest
-            "operations.md#moving-partitions",
-            "operations.md#stopping-a-node", // PlannedStopTest
-            "operations.md#health",
-            "operations.md#a-wrong-clock",
-            "operations.md#logs",
-            "operations.md#log-levels",
-            "operations.md#looking-into-a-node",
-            "recovery.md#readers-go-back-to-the-fork"); // OlderMetadataTest
+            "guides/backups.md#verifying-a-backup", // EachObjectTest
+            "guides/controllers.md#how-a-quorum-begins",
+            "guides/controllers.md#adding-and-removing",
+            "guides/controllers.md#elections",
+            "guides/disks.md#data-directories",
+            "guides/disks.md#cordons",
+            "guides/disks.md#emptying-a-disk",
+            "guides/disks.md#scrubbing",
+            "guides/disks.md#the-trash", // UndoTest
+            "guides/disks.md#recovery",
+            "guides/operations.md#measuring-a-cluster",
+            "guides/operations.md#checking-a-change", // CheckChangeTest
+            "guides/operations.md#moving-partitions",
+            "guides/operations.md#stopping-a-node", // PlannedStopTest
+            "guides/operations.md#health",
+            "guides/operations.md#a-wrong-clock",
+            "guides/operations.md#logs",
+            "guides/operations.md#log-levels",
+            "guides/operations.md#looking-into-a-node",
+            "runbooks/recovery.md#readers-go-back-to-the-fork"); // OlderMetadataTest
 
     /// The cluster recovers once the cause is gone. The named tests show that with real nodes.
     private static final Set<String> NO_PROCEDURE = Set.of(
-            "controllers.md#when-its-log-cannot-be-written", // MetadataDiskFullTest
-            "disks.md#a-disk-hangs", // FrozenDiskTest
-            "disks.md#a-disk-fills-up", // DiskFullTest
-            "operations.md#broken-links-and-slow-brokers", // ClosedPortTest
-            "operations.md#a-broker-that-is-cut-off", // BrokenLinkTest
-            "operations.md#without-controllers"); // ControllersAwayTest
+            "guides/controllers.md#when-its-log-cannot-be-written", // MetadataDiskFullTest
+            "guides/disks.md#a-disk-hangs", // FrozenDiskTest
+            "guides/disks.md#a-disk-fills-up", // DiskFullTest
+            "guides/operations.md#broken-links-and-slow-brokers", // ClosedPortTest
+            "guides/operations.md#a-broker-that-is-cut-off", // BrokenLinkTest
+            "guides/operations.md#without-controllers"); // ControllersAwayTest
 
     /// `LostMetadataTest` of `deploy` runs every command of these sections.
     private static final Set<String> ON_PROCESSES = Set.of(
-            "controllers.md#when-most-controllers-are-lost-for-good", "controllers.md#when-lost-controllers-return");
+            "guides/controllers.md#when-most-controllers-are-lost-for-good", "guides/controllers.md#when-lost-controllers-return");
 
     @Test
     void hasADrill() throws Exception {
@@ -63,7 +63,7 @@ class EachProcedureTest {
             Stream.of(drill.runs()).map(section::command).forEach(commands::add);
         }
         var links = new TreeSet<>(drilled.keySet());
-        links.add("transactions.md#after-an-unclean-election");
+        links.add("guides/transactions.md#after-an-unclean-election");
         for (var page : PAGES) {
             Section.allOf(page).forEach(section -> links.add(section.link()));
         }

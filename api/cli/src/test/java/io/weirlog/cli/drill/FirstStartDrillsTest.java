@@ -71,7 +71,7 @@ class FirstStartDrillsTest extends DrillBase {
 
     @Test
     @Drill(
-            of = "scaling.md#from-one-node-to-three",
+            of = "guides/scaling.md#from-one-node-to-three",
             runs = {"cluster info", "topic alter", "cluster rebalance", "cluster health"})
     void oneNodeGrowsToThreeAndOutlivesTheFirst() throws Exception {
         beginAlone(1);
@@ -105,7 +105,7 @@ class FirstStartDrillsTest extends DrillBase {
     /// The third node has also made up its own `cluster.id`.
     @Test
     @Drill(
-            of = "controllers.md#when-nodes-began-as-separate-clusters",
+            of = "guides/controllers.md#when-nodes-began-as-separate-clusters",
             runs = {"cluster health", "disk set-aside", "disk copy"})
     void threeSeparateClustersBecomeOneWithoutADeletion() throws Exception {
         nodes.with(3, NodeKeys.CLUSTER_ID, "its-own");
@@ -143,7 +143,7 @@ class FirstStartDrillsTest extends DrillBase {
     }
 
     @Test
-    @Drill(of = "controllers.md#a-wrong-node-id-or-cluster-id")
+    @Drill(of = "guides/controllers.md#a-wrong-node-id-or-cluster-id")
     void aFounderWithWrongIdsIsNamedAndKeepsItsDirectory() throws Exception {
         var founders = List.of(launch(1), launch(2));
         var third = "controller 3 at 127.0.0.4:" + internalPort;
@@ -161,7 +161,7 @@ class FirstStartDrillsTest extends DrillBase {
 
     /// This start gets further than a founder's: it creates data directories, and a Raft directory.
     @Test
-    @Drill(of = "controllers.md#a-wrong-node-id-or-cluster-id")
+    @Drill(of = "guides/controllers.md#a-wrong-node-id-or-cluster-id")
     void aFurtherNodeWithAWrongIdKeepsItsDirectories() throws Exception {
         nodes.with(ControllerKeys.CONTROLLER_QUORUM, "1@127.0.0.2").start(1);
         nodes.with(3, NodeKeys.NODE_ID, "1000")

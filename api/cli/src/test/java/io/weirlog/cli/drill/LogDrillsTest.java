@@ -18,13 +18,13 @@ import org.junit.jupiter.api.Test;
 /// A log is damaged or missing, and no other replica is complete.
 @Tag("slow")
 class LogDrillsTest extends DrillBase {
-    private static final String MISSING = "disks.md#a-missing-or-shortened-log";
+    private static final String MISSING = "guides/disks.md#a-missing-or-shortened-log";
     private static final String FIRST_SEGMENT = "00000000000000000000.log";
 
     @Test
-    @Drill(of = "disks.md#a-damaged-log")
+    @Drill(of = "guides/disks.md#a-damaged-log")
     @Drill(
-            of = "disks.md#no-good-copy",
+            of = "guides/disks.md#no-good-copy",
             runs = {"cluster health", "explain cluster", "topic skip-lost", "explain partition"})
     void damageIsRepairedWhileAGoodCopyExistsAndSkippedWithConsentOtherwise() throws Exception {
         begin(cluster(3, 1));
@@ -69,7 +69,7 @@ class LogDrillsTest extends DrillBase {
 
     @Test
     @Drill(of = MISSING, runs = "topic elect-leaders")
-    @Drill(of = "disks.md#repairing-files", runs = "disk copy")
+    @Drill(of = "guides/disks.md#repairing-files", runs = "disk copy")
     void oneMissingLogIsRestoredAndAnotherYieldsToALaggingReplica() throws Exception {
         stopTheLastCompleteReplica(List.of(ORDERS, "restored"));
         moveAway(log(2, ORDERS));

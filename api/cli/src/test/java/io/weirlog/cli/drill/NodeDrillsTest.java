@@ -16,8 +16,8 @@ import org.junit.jupiter.api.Test;
 /// Nodes are lost, for a time or for good.
 @Tag("slow")
 class NodeDrillsTest extends DrillBase {
-    private static final String REPLACING = "operations.md#replacing-a-node";
-    private static final String LEADERLESS = "operations.md#partitions-without-a-leader";
+    private static final String REPLACING = "guides/operations.md#replacing-a-node";
+    private static final String LEADERLESS = "guides/operations.md#partitions-without-a-leader";
 
     @Test
     @Drill(of = REPLACING)
@@ -41,11 +41,11 @@ class NodeDrillsTest extends DrillBase {
     }
 
     @Test
-    @Drill(of = "disks.md#cordons", runs = "broker cordon")
+    @Drill(of = "guides/disks.md#cordons", runs = "broker cordon")
     @Drill(
             of = REPLACING,
             runs = {"broker evacuate", "topic reassign", "controller remove", "broker unregister"})
-    @Drill(of = "controllers.md#which-quorum-a-node-belongs-to", runs = "disk set-aside")
+    @Drill(of = "guides/controllers.md#which-quorum-a-node-belongs-to", runs = "disk set-aside")
     void theTargetOfAMoveIsGoneForGoodAndReturnsAsANewBroker() throws Exception {
         begin(cluster(4, 3));
         topics.create(ORDERS, Map.of(), 3, 2);
@@ -83,10 +83,10 @@ class NodeDrillsTest extends DrillBase {
             of = LEADERLESS,
             runs = {"cluster health", "topic elect-leaders"})
     @Drill(
-            of = "transactions.md#after-an-unclean-election",
+            of = "guides/transactions.md#after-an-unclean-election",
             runs = {"explain partition orders", "transaction abort", "explain topic"})
     @Drill(
-            of = "operations.md#records-that-were-cut",
+            of = "guides/operations.md#records-that-were-cut",
             runs = {"cluster health", "log export", "log dump", "produce", "disk delete-stray"})
     void anUncleanElectionLosesAMarkerAndRecordsThatReturnLater() throws Exception {
         begin(cluster(4, 1));

@@ -5,14 +5,17 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.cli.Console;
+import io.weirlog.testing.PageCommand;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -29,6 +32,9 @@ final class Operator {
     private final List<Section> sections = new ArrayList<>();
     private final Map<String, String> linesByFirstWords = new TreeMap<>();
     private final Set<String> done = new TreeSet<>();
+    private final Queue<PageCommand> blocks = new ArrayDeque<>();
+    private final List<Map.Entry<String, String>> namesOnPages = new ArrayList<>();
+    private final List<String> varying = new ArrayList<>();
 
     /// @param folder holds the files of `<` and `>`
     Operator(Path folder, Supplier<String[]> brokers, Drill... drills) throws IOException {
@@ -37,6 +43,9 @@ final class Operator {
         for (var drill : drills) {
             var section = Section.at(drill.of());
             sections.add(section);
+            if (drill.withOutput()) {
+                blocks.addAll(section.blocks());
+            }
             for (var words : drill.runs()) {
                 var line = section.command(words);
                 assertEquals(line, linesByFirstWords.computeIfAbsent(words, _ -> line), "give more words");
@@ -56,6 +65,68 @@ final class Operator {
     /// As [#run], for a command that may fail.
     Console attempt(String firstWords, Object... replacements) throws IOException {
         var line = Objects.requireNonNull(linesByFirstWords.get(firstWords), "no @Drill declares " + firstWords);
+        done.add(firstWords);
+        return type(line, replacements);
+    }
+
+    /// Declares the name that the pages' output has for a value of this run, such as a temporary folder. Earlier
+    /// declarations apply first.
+    Operator showing(Object value, String onPages) {
+        namesOnPages.add(Map.entry(value.toString(), onPages));
+        return this;
+    }
+
+    /// Declares a regular expression for output that differs between runs, such as a count of the load's records.
+    Operator varying(String expression) {
+        varying.add(expression);
+        return this;
+    }
+
+    /// Runs the next block of the sections [Drill#withOutput] once. It must succeed, and print what the page shows.
+    String step(String firstWords, Object... replacements) throws IOException {
+        var block = nextBlock(firstWords);
+        var result = type(withoutProgram(block), replacements);
+        assertEquals(0, result.code(), result::toString);
+        block.assertPrinted(asOnPages(result), varying.toArray(String[]::new));
+        return result.out() + result.err();
+    }
+
+    /// Repeats the next block until it prints what the page shows, with any exit code.
+    ///
+    /// @param sign a part of that output, by which a run that rewrites the page recognises it
+    String awaitStep(String firstWords, String sign, Object... replacements) throws IOException {
+        var block = nextBlock(firstWords);
+        var masks = varying.toArray(String[]::new);
+        var results = new ArrayList<Console>();
+        await(() -> "'" + sign + "' in " + block.difference(asOnPages(results.getLast())), () -> {
+            results.add(type(withoutProgram(block), replacements));
+            var printed = asOnPages(results.getLast());
+            return printed.contains(sign) && (PageCommand.IS_REWRITING || block.hasPrinted(printed, masks));
+        });
+        block.assertPrinted(asOnPages(results.getLast()), masks);
+        return results.getLast().out() + results.getLast().err();
+    }
+
+    private PageCommand nextBlock(String firstWords) {
+        var block = blocks.remove();
+        assertTrue(withoutProgram(block).startsWith(firstWords), () -> "the next command is " + block.text());
+        return block;
+    }
+
+    private static String withoutProgram(PageCommand block) {
+        assertTrue(block.text().matches("weirlog .+"), () -> "a block must have one command: " + block.text());
+        return block.text().substring("weirlog ".length());
+    }
+
+    private String asOnPages(Console result) {
+        var printed = result.out() + result.err();
+        for (var name : namesOnPages) {
+            printed = printed.replace(name.getKey(), name.getValue());
+        }
+        return printed;
+    }
+
+    private Console type(String line, Object... replacements) throws IOException {
         var onPage = List.of(line.split(" "));
         var words = new ArrayList<>(onPage);
         for (int i = 0; i < replacements.length; i += 2) {
@@ -63,12 +134,12 @@ final class Operator {
             assertTrue(at >= 0, line + " lacks " + replacements[i]);
             words.set(at, replacements[i + 1].toString());
         }
-        done.add(firstWords);
         var from = takeRedirection(words, "<");
         var to = takeRedirection(words, ">");
         var result = execute(from.isPresent() ? Files.readString(from.get()) : "yes\n", words);
         if (to.isPresent()) {
             Files.writeString(to.get(), result.out());
+            return new Console(result.code(), "", result.err());
         }
         return result;
     }
@@ -101,6 +172,7 @@ final class Operator {
 
     void assertAllRan() {
         assertEquals(linesByFirstWords.keySet(), done, "the declared commands");
+        assertEquals(List.of(), blocks.stream().map(PageCommand::text).toList(), "the blocks that have not run");
     }
 
     private Optional<Path> takeRedirection(List<String> words, String sign) {

@@ -31,9 +31,9 @@ class RecoveryDrillsTest extends DrillBase {
     /// The copy has a shorter retention, and does not know broker 4.
     @Test
     @Timeout(300)
-    @Drill(of = "backups.md#the-only-controller", runs = FORCE)
-    @Drill(of = "recovery.md#start-all-brokers", runs = STATUS)
-    @Drill(of = "recovery.md#end-the-recovery", runs = END)
+    @Drill(of = "guides/backups.md#the-only-controller", runs = FORCE)
+    @Drill(of = "runbooks/recovery.md#start-all-brokers", runs = STATUS)
+    @Drill(of = "runbooks/recovery.md#end-the-recovery", runs = END)
     void theOnlyControllerIsRestored() throws Exception {
         beginIdle(cluster(4, 1));
         nodes.stop(4);
@@ -70,8 +70,8 @@ class RecoveryDrillsTest extends DrillBase {
 
     /// The operator neither stops the brokers nor runs `force-single`.
     @Test
-    @Drill(of = "recovery.md#start-all-brokers", runs = STATUS)
-    @Drill(of = "recovery.md#end-the-recovery", runs = END)
+    @Drill(of = "runbooks/recovery.md#start-all-brokers", runs = STATUS)
+    @Drill(of = "runbooks/recovery.md#end-the-recovery", runs = END)
     void aCopyOfTheControllerMeetsRunningBrokers() throws Exception {
         begin(cluster(3, 1));
         var copy = copyOf(1);
@@ -102,15 +102,15 @@ class RecoveryDrillsTest extends DrillBase {
     }
 
     @Test
-    @Drill(of = "backups.md#the-only-controller", runs = FORCE)
-    @Drill(of = "recovery.md#start-all-brokers", runs = STATUS)
+    @Drill(of = "guides/backups.md#the-only-controller", runs = FORCE)
+    @Drill(of = "runbooks/recovery.md#start-all-brokers", runs = STATUS)
     @Drill(
-            of = "recovery.md#continue-without-lost-brokers",
+            of = "runbooks/recovery.md#continue-without-lost-brokers",
             runs = {CONTINUE, "explain partition"})
     @Drill(
-            of = "recovery.md#choose-a-log",
+            of = "runbooks/recovery.md#choose-a-log",
             runs = {CHOOSE, CHOOSE_ALL, "log export", "produce"})
-    @Drill(of = "recovery.md#end-the-recovery", runs = END)
+    @Drill(of = "runbooks/recovery.md#end-the-recovery", runs = END)
     void aSkippedBrokerReturnsWithOtherRecords() throws Exception {
         beginIdle(cluster(3, 1));
         assertContains(operator.run(STATUS), "no recovery is open");
@@ -153,7 +153,7 @@ class RecoveryDrillsTest extends DrillBase {
     }
 
     private void chooseBroker1() throws IOException {
-        var example = Section.at("recovery.md#choose-a-log").text().split("```(text)?\n", -1)[1];
+        var example = Section.at("runbooks/recovery.md#choose-a-log").text().split("```(text)?\n", -1)[1];
         operator.awaitOutput(STATUS, example);
         assertContains(
                 operator.improvise(STATUS + " -o json").out(),
@@ -170,11 +170,11 @@ class RecoveryDrillsTest extends DrillBase {
     /// The controller's copy is the oldest, and each later one has more records.
     @Test
     @Drill(
-            of = "backups.md#copies-of-nodes",
+            of = "guides/backups.md#copies-of-nodes",
             runs = {"log verify", "metadata export"})
-    @Drill(of = "backups.md#all-nodes", runs = STATUS)
-    @Drill(of = "backups.md#the-only-controller", runs = FORCE)
-    @Drill(of = "recovery.md#end-the-recovery", runs = END)
+    @Drill(of = "guides/backups.md#all-nodes", runs = STATUS)
+    @Drill(of = "guides/backups.md#the-only-controller", runs = FORCE)
+    @Drill(of = "runbooks/recovery.md#end-the-recovery", runs = END)
     void allNodesAreRestoredFromCopiesOfDifferentTimes() throws Exception {
         beginIdle(cluster(3, 1));
         topics.create(ORDERS, Map.of(), 1, 2, 3);

@@ -2,25 +2,25 @@ package io.weirlog.cli.drill;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.weirlog.testing.PageCommand;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Locale;
 import java.util.regex.Pattern;
 
 /// A part of a page of the manual, from a heading to the next one of any level.
 ///
-/// @param link such as `disks.md#no-good-copy`
+/// @param link such as `guides/disks.md#no-good-copy`
 record Section(String link, String text) {
-    private static final Path DOCS = Path.of("../../docs");
-    private static final Pattern COMMAND = Pattern.compile("(?m)(?<=`weirlog )[^`]+|(?<=^weirlog ).+");
+    static final Path DOCS = Path.of("../../docs");
+    private static final Pattern COMMAND = Pattern.compile("(?m)(?<=`weirlog )[^`]+|(?<=^ {0,8}weirlog ).+");
 
     static List<Section> allOf(String page) throws IOException {
         return Pattern.compile("(?m)^##+ ")
                 .splitAsStream(Files.readString(DOCS.resolve(page)))
                 .skip(1)
-                .map(text -> new Section(page + "#" + anchor(text.substring(0, text.indexOf('\n'))), text))
+                .map(text -> new Section(page + "#" + PageCommand.anchor(text.substring(0, text.indexOf('\n'))), text))
                 .toList();
     }
 
@@ -31,8 +31,11 @@ record Section(String link, String text) {
                 .orElseThrow(() -> new AssertionError("the manual has no section " + link));
     }
 
-    private static String anchor(String heading) {
-        return heading.toLowerCase(Locale.ROOT).replaceAll("[^\\w -]", "").replace(' ', '-');
+    List<PageCommand> blocks() throws IOException {
+        var parts = link.split("#", 2);
+        return PageCommand.allOf(DOCS.resolve(parts[0])).stream()
+                .filter(block -> block.section().equals(parts[1]))
+                .toList();
     }
 
     /// Returns the commands in code blocks and in the prose, without the word `weirlog`.

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 
 /// Runs the Java snippets and the HTTP requests of the page on queues.
 class QueueGuideTest extends QueueNode {
-    private static final Path GUIDE = Path.of("../../docs/queues.md");
+    private static final Path GUIDE = Path.of("../../docs/guides/queues.md");
     private static final Path THIS = Path.of("src/test/java/io/weirlog/cli/queue/QueueGuideTest.java");
 
     private final List<String> mails = new CopyOnWriteArrayList<>();

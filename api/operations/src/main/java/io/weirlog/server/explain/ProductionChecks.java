@@ -29,7 +29,7 @@ import java.util.function.ToIntFunction;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 
-/// Checks a snapshot against the list in docs/production.md.
+/// Checks a snapshot against the list in docs/guides/production.md.
 public final class ProductionChecks {
     /// Three copies leave a majority after the loss of one.
     private static final int COPIES_MIN = 3;
@@ -108,7 +108,7 @@ public final class ProductionChecks {
                 .failFor(
                         racksThatTheQuorumNeeds(),
                         "Racks whose loss leaves no majority of the controllers",
-                        "Spread the controllers over three racks: see docs/controllers.md.")
+                        "Spread the controllers over three racks: see docs/guides/controllers.md.")
                 .orPass(count);
     }
 
@@ -176,11 +176,11 @@ public final class ProductionChecks {
                                 node -> !node.authMode().isEmpty()
                                         && !node.authMode().equals("on")),
                         "Brokers that let every client do everything",
-                        "Create users and rules, then set auth.mode=on: see docs/security.md.")
+                        "Create users and rules, then set auth.mode=on: see docs/guides/security.md.")
                 .failFor(
                         nodesWith(brokers, node -> node.openListeners().stream().anyMatch(OpenListener::isSuperUser)),
                         "Brokers with a Kafka listener whose clients are super users without a login",
-                        "Give the listener another user, with rules: see docs/listeners.md.")
+                        "Give the listener another user, with rules: see docs/guides/listeners.md.")
                 .orPass("Each broker has auth.mode=on.");
     }
 
@@ -201,12 +201,12 @@ public final class ProductionChecks {
                                         .filter(mode -> mode != TlsMode.ON)
                                         .isPresent()),
                         "Nodes that accept plain text",
-                        "Take tls.mode through allow and prefer to on: see docs/tls.md.")
+                        "Take tls.mode through allow and prefer to on: see docs/guides/tls.md.")
                 .failFor(nodesWith(nodes, NodeReport::plaintextHttp), "Nodes with plain HTTP", "Set http.tls=true.")
                 .failFor(
                         nodesWith(nodes, NodeReport::plaintextListener),
                         "Nodes with a Kafka listener without TLS",
-                        "Set the listener's tls.mode=on: see docs/listeners.md.")
+                        "Set the listener's tls.mode=on: see docs/guides/listeners.md.")
                 .orPass("Each node has tls.mode=on, and TLS on its HTTP port, if any.");
     }
 
@@ -244,7 +244,7 @@ public final class ProductionChecks {
                 .failIf(
                         archived.isEmpty() && !hasHiddenTopics,
                         "No topic is archived.",
-                        "Set archive.url on each broker, and remote.storage.enable=true on topics: see docs/backups.md.")
+                        "Set archive.url on each broker, and remote.storage.enable=true on topics: see docs/guides/backups.md.")
                 .unknownFor(
                         unverified,
                         "Topics without a known verification",

@@ -97,7 +97,7 @@ class ProducerOwnersTest {
         return outcome.get(20, TimeUnit.SECONDS);
     }
 
-    /// The limit that `docs/security.md` states.
+    /// The limit that `docs/guides/security.md` states.
     @Test
     void usersWithTheSameMarkAreNotToldApart() {
         long id = ProducerOwners.ofClient(7, NOBODY.provedToBe("svc-an"));

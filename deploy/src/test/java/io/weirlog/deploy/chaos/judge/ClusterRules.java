@@ -16,7 +16,7 @@ final class ClusterRules {
     private static final int FILES_SLACK = 30;
     private static final long HEAP_BYTES_SLACK = 48 << 20;
 
-    /// The archive's cache keeps files open up to its own bound, which docs/limits.md states.
+    /// The archive's cache keeps files open up to its own bound, which docs/reference/limits.md states.
     private static final int BLOCKS_MAX = 256;
 
     private ClusterRules() {}

@@ -1,4 +1,4 @@
-// The broker's HTTP/JSON calls, which docs/shell.md describes for everybody.
+// The broker's HTTP/JSON calls, which docs/guides/shell.md describes for everybody.
 // @ts-nocheck
 
 const BASE = '../v1/';
