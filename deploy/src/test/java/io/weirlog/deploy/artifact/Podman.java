@@ -73,7 +73,7 @@ final class Podman implements AutoCloseable {
     void needsToRun(String image) throws InterruptedException {
         run("network", "create", network);
         var probe = start("run", "--rm", "--network", network, image, "--version");
-        assumeTrue(probe.exitCode() == 0, () -> "podman can run no container here: " + probe.output());
+        assumeTrue(probe.exitCode() == 0, () -> "this machine cannot run a container: " + probe.output());
         run("network", "rm", network);
     }
 

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ReleaseScriptTest {
     private static final String NEXT = "98.7.6";
     private static final String KEPT = "deploy/src/test/resources/released/";
+    private static final int BUILD_FAILED = 7;
 
     private Checkout checkout = new Checkout(Path.of(""));
     private String current = "";
@@ -114,15 +115,64 @@ class ReleaseScriptTest {
     }
 
     @Test
-    void aFailedBuildKeepsTheEarlierPackages() throws Exception {
+    void itDemandsAWholeAndPassedRunOfAllTests() throws Exception {
+        standInForToolsAndTests();
+        var release = "; deploy/release " + current;
+        assertRefuses("./check all --part 1/1; ./check all -pl log" + release, "./check all has not run");
+        assertRefuses("./check all --minutes 0" + release, "is unfinished");
+        assertRefuses("FAILING=SLOW ./check all" + release, "has failed");
+        assertBuilds("NOTE='skipped ATest: another voter was faster' ./check all" + release);
+
+        var lacking = "skipped ATest: not installed: kcat";
+        assertRefuses("NOTE='" + lacking + "' ./check all" + release, "for want of tools:\n" + lacking);
+        assertRefuses("./check all -Dweirlog.model.seeds=1" + release, "with -Dweirlog.model.seeds=1");
+    }
+
+    @Test
+    void itDemandsThatAllResultsAreOfTheCommitThatItPackages() throws Exception {
+        standInForToolsAndTests();
+        var release = "; deploy/release " + NEXT;
+        assertRefuses("./check all" + release, "deploy/release --set " + NEXT);
+        assertCleanWithCommits(1);
+        assertRefuses("deploy/release --set " + NEXT + release, "other sources");
+
+        var commit = "git commit -q --allow-empty -m mend";
+        assertRefuses("./check all --minutes 0; " + commit + "; ./check all" + release, "other sources");
+        assertRefuses("MEANWHILE='" + commit + "' ./check all" + release, "other sources");
+        assertRefuses("touch notes; ./check all; rm notes" + release, "with uncommitted changes");
+        assertBuilds("./check all --anew" + release);
+    }
+
+    /// The real `./check all` then runs with a pool that only writes a summary, and a release's build fails at npm.
+    private void standInForToolsAndTests() throws Exception {
         for (var tool : List.of("mvn", "node", "jlink", "python3")) {
             checkout.program("jdk/bin/" + tool, "");
         }
-        checkout.program("jdk/bin/npm", "pwd; exit 7");
+        checkout.program("jdk/bin/npm", "pwd; exit " + BUILD_FAILED);
+        checkout.program(".ci/pool", """
+            cat >/dev/null
+            mkdir -p "$2"
+            echo "$NOTE" >"$2/summary"
+            $MEANWHILE
+            [ "$1" != "$FAILING" ]
+            """);
+        checkout.testClass("log", "ATest", "long");
+        checkout.run("git add . && git commit -q --amend --no-edit").success();
+    }
+
+    private void assertBuilds(String command) throws InterruptedException {
+        var run = checkout.run(command);
+        assertEquals(BUILD_FAILED, run.exitCode(), run::output);
+    }
+
+    @Test
+    void aFailedBuildKeepsTheEarlierPackages() throws Exception {
+        standInForToolsAndTests();
+        checkout.run("./check all").success();
         var sums = "target/release/" + current + "/SHA256SUMS";
         checkout.write(sums, "earlier");
         var run = checkout.run("deploy/release " + current);
-        assertEquals(7, run.exitCode(), run::output);
+        assertEquals(BUILD_FAILED, run.exitCode(), run::output);
         assertFalse(Files.exists(Path.of(run.lines().getLast())), "the build's clone is left");
         assertEquals(List.of("earlier"), checkout.lines(sums));
     }
