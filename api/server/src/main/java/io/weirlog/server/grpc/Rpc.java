@@ -12,7 +12,7 @@ import java.util.function.Function;
 
 /// A method that clients may call: its rights, whether HTTP offers it, and its quotas.
 ///
-/// @param words the rights as readable text, as in `docs/guides/security.md`
+/// @param words the rights as readable text, as in `docs/reference/rights.md`
 /// @param needs returns all permissions that a request requires; topic ids are resolved in the image
 /// @param quotas the quotas that a call is charged to
 public record Rpc(

@@ -36,7 +36,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// One row for each method that clients may call. Authorization, quotas and the HTTP port all read it, and
-/// `docs/guides/security.md` shows its rights. A node does not start with a method that has no row.
+/// `docs/reference/rights.md` shows its rights. A node does not start with a method that has no row.
 public final class RpcTable {
     private static final String OLDER_REFLECTION = "grpc.reflection.v1alpha.ServerReflection/ServerReflectionInfo";
     private static final String LOGIN = "a login";

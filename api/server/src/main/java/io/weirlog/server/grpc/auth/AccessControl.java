@@ -99,7 +99,8 @@ public final class AccessControl implements AutoCloseable {
                 var name = method.getMethodDescriptor().getFullMethodName();
                 if (RpcTable.row(method.getMethodDescriptor()).isEmpty()) {
                     throw new IllegalStateException(name
-                            + " has no row in RpcTable: say there what clients need for it, and in docs/guides/security.md");
+                            + " has no row in RpcTable: say there what clients need for it, and in"
+                            + " docs/reference/rights.md");
                 }
             }
         }

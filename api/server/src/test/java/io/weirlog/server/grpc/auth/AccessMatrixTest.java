@@ -65,8 +65,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Each method, called by nobody, by somebody without rights, by somebody who has just those that `docs/guides/security.md`
-/// names, and by somebody who lacks one of them.
+/// Each method, called by nobody, by somebody without rights, by somebody who has just those that
+/// `docs/reference/rights.md` names, and by somebody who lacks one of them.
 @Timeout(180)
 class AccessMatrixTest {
     private static final String RESOURCE = "matrix";
@@ -156,7 +156,7 @@ class AccessMatrixTest {
         assertEquals(
                 RpcTable.table().stream().collect(Collectors.toMap(Rpc::shortName, Rpc::words, (a, _) -> a)),
                 rows,
-                "docs/guides/security.md has: | `Service.Method`, `OtherMethod` | what each takes |");
+                "docs/reference/rights.md has: | `Service.Method`, `OtherMethod` | what each takes |");
         try (var node = new Callers(Callers.setup(folder, "on").start())) {
             for (var method : METHODS.values()) {
                 check(node, method, Objects.requireNonNull(rows.get(Rpc.shortName(method.getFullMethodName()))));
@@ -339,11 +339,11 @@ class AccessMatrixTest {
 
     private static Map<String, String> documented() throws IOException {
         var page = Path.of("").toAbsolutePath();
-        while (!Files.exists(page.resolve("docs/guides/security.md"))) {
+        while (!Files.exists(page.resolve("docs/reference/rights.md"))) {
             page = Objects.requireNonNull(page.getParent());
         }
         return Pattern.compile("^\\| `([A-Z]\\w+\\.)([A-Z][\\w`, ]+)` \\| (.+) \\|$", Pattern.MULTILINE)
-                .matcher(Files.readString(page.resolve("docs/guides/security.md")))
+                .matcher(Files.readString(page.resolve("docs/reference/rights.md")))
                 .results()
                 .flatMap(row -> Pattern.compile("`, `")
                         .splitAsStream(row.group(2))
