@@ -23,6 +23,7 @@ import io.weirlog.deploy.Tool;
 import io.weirlog.deploy.cluster.ServerProcesses;
 import io.weirlog.log.archive.ArchiveKey;
 import io.weirlog.log.store.ObjectStore;
+import io.weirlog.testing.PageCommand;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -46,14 +47,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A cluster is killed under load, and restored and adopted elsewhere with the commands of `docs/guides/backups.md`. Then it
-/// gets power again, and deletes its records. All nodes are processes, and the store is SeaweedFS.
+/// A cluster is killed under load, and restored and adopted elsewhere with the commands of the manual. Then it gets
+/// power again, and deletes its records. All nodes are processes, and the store is SeaweedFS.
 /// `-Dweirlog.drill.nodes=3` sets the size of the old cluster.
 @Tag("long")
 @Timeout(1800)
 class DisasterDrillTest {
     private static final String TOKEN = "0123456789abcdef0123456789abcdef";
     private static final String PASSWORD = "ann's password";
+    private static final String VERIFYING = "guides/backups.md#verifying-a-backup";
 
     @TempDir
     private Path folder;
@@ -90,23 +92,23 @@ class DisasterDrillTest {
             var bucket = service.settings().entrySet().stream()
                     .map(setting -> " --set=" + setting)
                     .collect(Collectors.joining());
-            follow("## Verifying a backup", "verify$", bucket);
+            follow(VERIFYING, "verify$", bucket);
             var archived = exported(bucket);
 
             fresh.startAll();
             Checkpoints.awaitStore(client);
             var cluster = " --token " + TOKEN + " -b " + fresh.address(1);
-            follow("## A lost cluster", "list|restore", cluster);
+            follow("runbooks/cluster-lost.md#steps", "list|restore", cluster);
             await(
                     "the compacted topic is archived again",
                     () -> run("archive adopt shop" + cluster).output().contains("nothing was adopted"));
-            follow("### Releasing the old backup", "adopt", cluster);
+            follow("runbooks/cluster-lost.md#releasing-the-old-backup", "adopt", cluster);
 
             var adopted = keys(store, outage.backup() + "/");
             returnAndDelete(old, refusal);
             awaitSweeps(client, store, outage.backup());
             assertEquals(Set.of(), without(keys(store, outage.backup() + "/"), adopted), "uploads of the old cluster");
-            assertTrue(follow("## Verifying a backup", "--repair", bucket + cluster)
+            assertTrue(follow(VERIFYING, "--repair", bucket + cluster)
                     .contains("no problems"));
             assertServes(client, archived);
             // The checkpoints of version 0.3.0 do not say how far its uploads lagged.
@@ -260,8 +262,11 @@ class DisasterDrillTest {
     }
 
     /// Runs the matching commands of a section of the manual, and returns their output.
-    private static String follow(String heading, String pattern, String options) throws IOException {
-        var output = Repository.shellCommands(Repository.ROOT.resolve("docs/guides/backups.md"), heading).stream()
+    private static String follow(String link, String pattern, String options) throws IOException {
+        var parts = link.split("#", 2);
+        var output = PageCommand.allOf(Repository.ROOT.resolve("docs").resolve(parts[0])).stream()
+                .filter(block -> block.section().equals(parts[1]))
+                .flatMap(block -> block.text().lines())
                 .filter(Pattern.compile(pattern).asPredicate())
                 .map(line -> "$ " + line + "\n"
                         + String.join(
@@ -269,7 +274,7 @@ class DisasterDrillTest {
                                 run(line.substring("weirlog ".length()) + options)
                                         .success()))
                 .collect(Collectors.joining("\n"));
-        assertFalse(output.isEmpty(), heading);
+        assertFalse(output.isEmpty(), link);
         System.out.println(output);
         return output;
     }

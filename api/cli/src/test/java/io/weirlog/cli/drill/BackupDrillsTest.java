@@ -13,30 +13,120 @@ import io.weirlog.client.TransactionOptions;
 import io.weirlog.server.config.ArchiveKeys;
 import io.weirlog.server.config.NodeKeys;
 import io.weirlog.server.fixture.TestCluster;
+import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CancellationException;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// A topic or the whole cluster is lost while a transaction is open in that topic.
+/// Records, a topic, the whole cluster or the store of its archive are lost, mostly while a transaction is open.
 @Tag("slow")
 class BackupDrillsTest extends DrillBase {
     private static final String INVOICES = "invoices";
+    private static final String STORE = "/mnt/archive";
+
+    @BeforeEach
+    void hideValuesOfThisRun() {
+        operator.showing(store(), STORE)
+                .varying("(?<=shop\\.)\\p{XDigit}+")
+                .varying("(?<=read )\\d+(?= objects)")
+                .varying("(?<=producer )\\d+");
+    }
+
+    @Test
+    @Drill(of = "runbooks/deleted-records.md#symptoms", withOutput = true)
+    @Drill(of = "runbooks/deleted-records.md#a-deleted-topic-from-the-trash", withOutput = true)
+    @Drill(of = "runbooks/deleted-records.md#deleted-records-from-the-trash", withOutput = true)
+    @Drill(of = "runbooks/deleted-records.md#verify", withOutput = true)
+    void theTrashReturnsATopicAndRecords() throws Exception {
+        beginIdle(cluster(1, 1));
+        for (var topic : List.of(ORDERS, "payments")) {
+            topics.create(topic, Map.of(), 1);
+            for (var item : List.of("book", "pen", "lamp", "desk", "cup")) {
+                write(ProducerRecord.of(topic, item));
+            }
+        }
+        succeed("group seek billing --topic orders --to 3 --yes");
+        succeed("topic delete-records payments --before 4 --yes");
+        succeed("topic delete orders --yes");
+        await(() -> operator.improvise("trash list").lines().stream()
+                        .filter(line -> line.contains(" complete "))
+                        .count()
+                == 2);
+
+        operator.step("trash list");
+        operator.step("trash restore orders");
+        operator.step("trash restore payments");
+
+        operator.step("consume");
+        operator.awaitStep("group describe", ORDERS);
+        topics.assertHolds("payments.restored", Isolation.READ_COMMITTED, List.of("book", "pen", "lamp", "desk"));
+        operator.assertAllRan();
+    }
+
+    @Test
+    @Drill(of = "runbooks/archive-fails.md#symptoms", runs = "cluster health", withOutput = true)
+    @Drill(of = "runbooks/archive-fails.md#the-store-fails", withOutput = true)
+    @Drill(of = "runbooks/archive-fails.md#uploads-are-late", withOutput = true)
+    @Drill(of = "runbooks/archive-fails.md#the-store-has-lost-records", withOutput = true)
+    @Drill(of = "runbooks/archive-fails.md#verify", withOutput = true)
+    void theStoreVanishesLagsAndLosesAnObject() throws Exception {
+        Files.createDirectory(store());
+        beginIdle(archived(1));
+        await(() -> operator.improvise("archive flush").code() == 0);
+        topics.create(INVOICES, Map.of("remote.storage.enable", "true"), 1);
+        var objects = new LinkedHashSet<Path>();
+        for (int offset = 0; offset < 2; offset++) {
+            topics.write(INVOICES, offset, offset + 1);
+            succeed("archive flush");
+            recordsBelow(store().toFile()).forEach(objects::add);
+        }
+
+        var unmounted = moveAway(store());
+        topics.write(INVOICES, 2, 3);
+        operator.awaitStep("explain broker", "cannot use the archive's store");
+        operator.run("cluster health");
+        operator.awaitStep("archive status", "partition 0: the folder");
+        Files.move(unmounted, store());
+        var config = Files.writeString(folder.resolve("weirlog.yaml"), "archive.url: " + store());
+        operator.step("archive check", "/etc/weirlog/weirlog.yaml", config);
+        await(() -> operator.improvise("archive flush").code() == 0);
+
+        try (var producer = topics.client().transactions("billing")) {
+            producer.run(transaction -> {
+                writeUncommitted(transaction);
+                operator.awaitStep("explain topic", "A transaction is still open");
+            });
+        }
+
+        await(() -> operator.improvise("archive flush").code() == 0);
+        succeed("topic alter invoices -c local.retention.bytes=0");
+        await(() -> !Files.exists(log(1, INVOICES).resolve("00000000000000000000.log")));
+        Files.delete(objects.getLast());
+        operator.awaitStep("archive repair", objects.getLast().getFileName().toString());
+        operator.step("archive repair");
+
+        operator.step("archive flush");
+        operator.awaitStep("archive status", "ok; 1 given up");
+        topics.assertHolds(INVOICES, Isolation.READ_COMMITTED, List.of("0", "2", "uncommitted"));
+        operator.assertAllRan();
+    }
 
     @Test
     @Drill(
             of = "guides/backups.md#records-from-a-copy",
             runs = {"log export", "topic create", "produce"})
-    @Drill(
-            of = "guides/backups.md#a-deleted-topic",
-            runs = {"archive list", "archive restore"})
+    @Drill(of = "runbooks/deleted-records.md#a-deleted-topic-from-the-archive", withOutput = true)
     void aDeletedTopicReturnsFromACopyAndFromTheArchive() throws Exception {
         var records = beginWithInvoices();
         try (var producer = topics.client().transactions("billing")) {
@@ -51,12 +141,12 @@ class BackupDrillsTest extends DrillBase {
                         operator.run("topic create");
                         operator.run("produce");
 
-                        assertContains(operator.run("archive list"), INVOICES);
+                        assertContains(operator.step("archive list"), INVOICES);
                         var declined =
                                 operator.improvise("archive restore invoices").toString();
                         assertContains(declined, "planned");
                         assertContains(declined, "nothing was restored");
-                        assertContains(operator.run("archive restore"), "restored 1 topic");
+                        assertContains(operator.step("archive restore"), "restored 1 topic");
                         throw new CancellationException();
                     }));
         }
@@ -68,14 +158,12 @@ class BackupDrillsTest extends DrillBase {
 
     @Test
     @Drill(of = "guides/backups.md#records-from-the-archive", runs = "log export invoices")
-    @Drill(
-            of = "guides/backups.md#a-lost-cluster",
-            runs = {"archive list", "archive restore"})
+    @Drill(of = "runbooks/cluster-lost.md#symptoms", withOutput = true)
+    @Drill(of = "runbooks/cluster-lost.md#steps", runs = "archive restore", withOutput = true)
+    @Drill(of = "runbooks/cluster-lost.md#verify", withOutput = true)
     @Drill(of = "guides/backups.md#delayed-jobs")
-    @Drill(of = "guides/backups.md#if-a-restore-fails")
-    @Drill(
-            of = "guides/backups.md#releasing-the-old-backup",
-            runs = {"archive release", "archive adopt"})
+    @Drill(of = "runbooks/cluster-lost.md#if-a-restore-fails")
+    @Drill(of = "runbooks/cluster-lost.md#releasing-the-old-backup", runs = "archive list", withOutput = true)
     void aLostClusterIsRestoredOnFewerBrokers() throws Exception {
         var records = beginWithInvoices();
         var reminder = ProducerRecord.of(INVOICES, "reminder");
@@ -102,17 +190,24 @@ class BackupDrillsTest extends DrillBase {
                 Files.readAllLines(folder.resolve("invoices.jsonl")).stream()
                         .sorted()
                         .toList());
+        operator.step("archive verify", STORE, store());
         beginIdle(archived(1));
-        operator.awaitOutput("archive list", "shop");
-        assertContains(operator.run("archive restore"), "restored 5 topics, 2 delayed jobs");
+        await(() -> operator.improvise("archive flush").code() == 0);
+        // The list is ordered by the random names.
+        operator.varying("this one|another");
+        var backups = operator.awaitStep("archive list", "another");
+        assertContains(backups, "this one");
+        assertContains(operator.step("archive restore"), "restored 5 topics, 2 delayed jobs");
         assertContains(
                 operator.improvise("archive restore --from shop -o json").out(), "\"state\":\"restored before\"");
         operator.run("archive restore");
+        operator.step("consume");
         // A discarded cluster of version 0.3.0 has left this mark.
         Files.writeString(find(store(), "restored-by").getFirst().resolve("trial.5f1c09a2d7"), "trial.5f1c09a2d7");
-        operator.run("archive release");
+        assertContains(operator.run("archive list"), "trial.5f1c09a2d7");
+        operator.step("archive release");
         await(() -> operator.improvise("archive adopt shop").err().contains("nothing was adopted"));
-        operator.run("archive adopt");
+        operator.step("archive adopt");
 
         assertContinues(INVOICES, records);
         // This topic of the load had no archive, and `min.insync.replicas=2`.
@@ -122,7 +217,7 @@ class BackupDrillsTest extends DrillBase {
     }
 
     @Test
-    @Drill(of = "guides/backups.md#another-history-in-the-archive", runs = "archive resume --newer-heads")
+    @Drill(of = "runbooks/archive-fails.md#another-metadata-lineage-in-the-archive", withOutput = true)
     void copiesOfAllNodesContinueAfterTheNewerRecords() throws Exception {
         Files.createDirectory(store());
         beginIdle(archived(3));
@@ -146,7 +241,8 @@ class BackupDrillsTest extends DrillBase {
             await(line, () -> operator.improvise(line).toString().contains("--newer-heads"));
         }
 
-        assertContains(operator.run("archive resume --newer-heads"), "took 1 of 1 newer head");
+        operator.step("archive resume --newer-heads --dry-run");
+        assertContains(operator.step("archive resume --newer-heads"), "took 1 of 1 newer head");
 
         assertContinues(INVOICES, records);
         await(() -> operator.improvise("recovery end --yes").code() == 0);
@@ -155,13 +251,11 @@ class BackupDrillsTest extends DrillBase {
     }
 
     @Test
-    @Drill(
-            of = "guides/backups.md#an-earlier-time",
-            runs = {"archive checkpoints", "archive restore"})
+    @Drill(of = "runbooks/deleted-records.md#an-earlier-time", withOutput = true)
     void deletedRecordsReturnBesideTheirTopic() throws Exception {
         var records = beginWithInvoices();
         topics.client().admin().deleteRecords(Map.of(new PartitionRef(INVOICES, 0), 2L));
-        operator.awaitOutput("archive checkpoints", "a deletion of records in invoices");
+        operator.awaitStep("archive checkpoints", "a deletion of records in invoices");
         var line = operator.improvise("archive checkpoints --archive " + store()).lines().stream()
                 .filter(one -> one.contains(INVOICES))
                 .findFirst()
@@ -172,9 +266,22 @@ class BackupDrillsTest extends DrillBase {
                 operator.improvise("log export invoices --archive " + store() + " --at " + time)
                         .err(),
                 "exported 4 records");
-        assertContains(operator.run("archive restore", "2026-03-02T09:14:00Z", time), "restored 1 topic");
+        assertContains(operator.step("archive restore", "2027-01-02T17:07:06.664Z", time), "restored 1 topic");
         assertContinues("recovered", records);
         assertRecovered();
+    }
+
+    private void succeed(String line) {
+        var result = operator.improvise(line);
+        assertEquals(0, result.code(), result::toString);
+    }
+
+    /// `Files.walk` would fail at a checkpoint that the broker has just deleted.
+    private static Stream<Path> recordsBelow(File file) {
+        var children = file.listFiles();
+        return children == null
+                ? Stream.of(file.toPath()).filter(path -> path.toString().endsWith(".records"))
+                : Stream.of(children).flatMap(BackupDrillsTest::recordsBelow);
     }
 
     private Path store() {

@@ -1,0 +1,154 @@
+package io.weirlog.cli.drill;
+
+import static io.weirlog.testing.Await.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.weirlog.client.JobResult;
+import io.weirlog.client.NewTopic;
+import io.weirlog.client.ProducerRecord;
+import io.weirlog.server.config.NodeKeys;
+import io.weirlog.server.config.RequestKeys;
+import io.weirlog.v1.SchemaDefinition;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/// A group, a queue or the schema registry holds up the clients of one healthy node.
+@Tag("slow")
+class ReaderDrillsTest extends DrillBase {
+    private static final String MAIL = "mail";
+    private static final Duration WAIT = Duration.ofSeconds(30);
+
+    private final Instant earlier = Instant.now().minus(Duration.ofMinutes(40));
+
+    @Test
+    @Drill(of = "runbooks/group-lags.md#symptoms", withOutput = true)
+    @Drill(of = "runbooks/group-lags.md#no-consumer-runs", withOutput = true)
+    @Drill(of = "runbooks/group-lags.md#one-partition-lags", withOutput = true)
+    @Drill(of = "runbooks/group-lags.md#verify", withOutput = true)
+    void aGroupSkipsTheRecordOnWhichItFails() throws Exception {
+        beginIdle(cluster(1, 1).with(NodeKeys.GROUP_INITIAL_REBALANCE_DELAY_MS, "0"));
+        topics.client().admin().createTopic(new NewTopic(ORDERS, 2, 1, Map.of()));
+        write(0, "book", "pen");
+        write(1, "lamp", "desk");
+        succeed("group seek billing --topic orders --to latest --yes");
+        succeed("group seek old-reports --topic orders --to latest --yes");
+        write(1, "{\"item\": null}", "cup", "chair");
+
+        operator.awaitStep("explain group", "a lag of 3 records");
+        operator.step("group delete");
+        operator.step("group describe");
+        operator.step("consume");
+        operator.step("group seek");
+
+        assertEquals(
+                List.of("cup", "chair"),
+                operator.improvise("consume orders --group billing -n 2 --timeout 30s")
+                        .lines());
+        operator.awaitStep("explain group", "Its lag is 0 records");
+        operator.assertAllRan();
+    }
+
+    @Test
+    @Drill(of = "runbooks/queue-stuck.md#symptoms", runs = "explain cluster", withOutput = true)
+    @Drill(of = "runbooks/queue-stuck.md#jobs-wait", withOutput = true)
+    @Drill(of = "runbooks/queue-stuck.md#the-queue-is-full", withOutput = true)
+    @Drill(of = "runbooks/queue-stuck.md#jobs-die", withOutput = true)
+    @Drill(of = "runbooks/queue-stuck.md#jobs-are-gone", withOutput = true)
+    @Drill(of = "runbooks/queue-stuck.md#delayed-jobs-are-overdue", runs = "explain cluster", withOutput = true)
+    @Drill(of = "runbooks/queue-stuck.md#verify", withOutput = true)
+    void aQueueGetsPastEachObstacle() throws Exception {
+        beginIdle(cluster(1, 1));
+        var queues = topics.client().queues();
+        topics.create(MAIL, Map.of(), 1);
+        succeed("queue create mail --max-open-jobs 2 --lease 10m");
+        for (var name : List.of("ann", "bob", "cat", "dan")) {
+            write(ProducerRecord.of(MAIL, name + "@example.org").at(earlier));
+        }
+        for (int job = 0; job < 2; job++) {
+            queues.settle(queues.take(MAIL, 1, WAIT), JobResult.retry("mail server is down", Duration.ofHours(1)));
+        }
+        succeed("queue pause mail");
+
+        operator.awaitStep("explain queue", "is full");
+        operator.step("queue resume");
+        operator.step("queue retry");
+        operator.step("queue drop");
+        operator.step("queue alter");
+
+        queues.settle(queues.take(MAIL, 1, WAIT), JobResult.bury("unknown recipient"));
+        await(() -> operator.improvise("explain queue mail").out().contains("has 1 dead job"));
+        operator.step("consume");
+        operator.step("queue kick");
+        for (int job = 0; job < 3; job++) {
+            succeed("queue take mail --timeout 30s");
+        }
+
+        write(ProducerRecord.of(MAIL, "eve@example.org"));
+        succeed("topic delete-records mail --before 5 --yes");
+        await(() -> operator.improvise("explain queue mail").out().contains("has lost 1 unfinished job"));
+        operator.awaitStep("queue describe", MAIL);
+        operator.step("topic alter");
+
+        var large = "x".repeat(3_000);
+        queues.put(List.of(ProducerRecord.of(MAIL, large)), Duration.ofSeconds(1));
+        succeed("topic alter mail -c max.message.bytes=2048");
+        operator.attempt("explain cluster");
+        operator.step("topic alter");
+        assertEquals(
+                List.of(large),
+                operator.improvise("queue take mail --timeout 60s").lines());
+
+        operator.awaitStep("queue list", MAIL);
+        operator.assertAllRan();
+    }
+
+    @Test
+    @Drill(of = "runbooks/registry-full.md#symptoms", withOutput = true)
+    @Drill(of = "runbooks/registry-full.md#delete-versions", withOutput = true)
+    @Drill(of = "runbooks/registry-full.md#give-each-team-a-quota", withOutput = true)
+    @Drill(of = "runbooks/registry-full.md#verify", withOutput = true)
+    void aPermanentDeletionMakesRoomInTheRegistry() throws Exception {
+        beginIdle(cluster(1, 1).with(NodeKeys.SCHEMAS_PORT, "0").with(RequestKeys.SCHEMAS_MAX_BYTES, "1MiB"));
+        int size = 13_000;
+        for (var topic : List.of("trial", "orders", "carts", "invoices", "prices", "stock", "users", "visits")) {
+            var text = "{\"type\":\"fixed\",\"name\":\"%s\",\"size\":1,\"doc\":\"%s\"}"
+                    .formatted(topic, "x".repeat(size));
+            var _ = topics.client()
+                    .schemas()
+                    .register(
+                            topic + "-value",
+                            SchemaDefinition.newBuilder().setText(text).build());
+            size -= 1_000;
+        }
+
+        operator.awaitStep("explain broker", "trial-value");
+        operator.step("schema list");
+        operator.step("schema delete");
+        operator.step("schema delete");
+        operator.step("quota set", "'shop-*'", "shop-*");
+
+        operator.awaitStep("explain cluster", "no problems found");
+        operator.assertAllRan();
+    }
+
+    private void succeed(String line) {
+        var result = operator.improvise(line);
+        assertEquals(0, result.code(), result::toString);
+    }
+
+    private void write(int partition, String... values) {
+        for (var value : values) {
+            write(ProducerRecord.of(ORDERS, value).toPartition(partition).at(earlier));
+        }
+    }
+
+    private void write(ProducerRecord record) {
+        try (var producer = topics.client().producer()) {
+            producer.send(record).join();
+        }
+    }
+}
