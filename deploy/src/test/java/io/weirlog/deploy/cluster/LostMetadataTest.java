@@ -14,6 +14,7 @@ import io.weirlog.common.TopicId;
 import io.weirlog.deploy.Repository;
 import io.weirlog.deploy.Run;
 import io.weirlog.record.RecordBatch;
+import io.weirlog.testing.PageCommand;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -40,6 +41,7 @@ class LostMetadataTest {
     private static final int OLD_PRODUCERS = 20;
     private static final int NEW_PRODUCERS = 1_000;
     private static final String STEADY = "steady";
+    private static final String DATA = "/var/lib/weirlog";
 
     @TempDir
     private Path folder;
@@ -126,10 +128,14 @@ class LostMetadataTest {
     }
 
     private void followTheManual(WeirlogClient client) throws Exception {
-        var page = Repository.ROOT.resolve("docs/guides/controllers.md");
-        for (var line : Repository.shellCommands(page, "## When most controllers are lost for good")) {
-            var command = line.contains("weirlog-data")
-                    ? line.replace("weirlog-data", servers.dataDir(3).toString())
+        var lines = PageCommand.allOf(Repository.ROOT.resolve("docs/runbooks/controllers-lost.md")).stream()
+                .filter(block -> block.section().equals("most-controllers-are-lost-for-good"))
+                .map(PageCommand::text)
+                .toList();
+        assertFalse(lines.isEmpty(), "the runbook has the section");
+        for (var line : lines) {
+            var command = line.contains(DATA)
+                    ? line.replace(DATA, servers.dataDir(3).toString())
                     : line + " -b " + servers.address(4);
             if (line.endsWith("recovery continue")) {
                 await(
@@ -143,7 +149,7 @@ class LostMetadataTest {
             try (var run = Run.shell("./" + command, Repository.ROOT).input("yes\n")) {
                 System.out.println("$ " + line + "\n" + String.join("\n", run.success()));
             }
-            if (line.endsWith("force-single weirlog-data")) {
+            if (line.endsWith("force-single " + DATA)) {
                 servers.startEach(this::launchOfFive, 3, 4, 5);
             }
         }

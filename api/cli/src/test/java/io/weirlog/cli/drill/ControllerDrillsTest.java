@@ -18,12 +18,13 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// One controller loses its log or a part of it.
+/// Controllers lose their logs or a part of them.
 @Tag("slow")
 class ControllerDrillsTest extends DrillBase {
-    private static final String LOST_DISK = "guides/controllers.md#when-a-controllers-disk-is-lost";
-    private static final String DAMAGED_LOG = "guides/controllers.md#when-its-log-is-damaged";
-    private static final String DATA = "weirlog-data";
+    private static final String LOST_DISK = "runbooks/controller-lost.md#replace-the-controller";
+    private static final String DAMAGED_LOG = "runbooks/controller-lost.md#repair-the-log-of-the-only-controller";
+    private static final String DATA = "/var/lib/weirlog";
+    private static final String REPAIR = "metadata repair " + DATA;
 
     @Test
     @Drill(of = LOST_DISK, runs = "controller remove")
@@ -44,10 +45,10 @@ class ControllerDrillsTest extends DrillBase {
     }
 
     @Test
-    @Drill(of = "guides/controllers.md#when-a-controller-comes-back-from-an-older-copy")
-    @Drill(
-            of = LOST_DISK,
-            runs = {"metadata set-aside", "controller remove", "controller add"})
+    @Drill(of = "runbooks/controller-lost.md#a-controller-comes-back-from-an-older-copy")
+    @Drill(of = "runbooks/controller-lost.md#symptoms", withOutput = true)
+    @Drill(of = LOST_DISK, withOutput = true)
+    @Drill(of = "runbooks/controller-lost.md#verify", withOutput = true)
     void anOlderCopyReturnsWithAListThatDoesNotNameIt() throws Exception {
         begin(cluster(3, 3));
         topics.create(ORDERS, Map.of(), 3, 1);
@@ -59,21 +60,25 @@ class ControllerDrillsTest extends DrillBase {
         replace(dataDir(3), copy);
         nodes.withControllers(2).with(3, NodeKeys.ROLES, "broker,controller");
 
-        operator.run("metadata set-aside", DATA, dataDir(3));
+        operator.showing(dataDir(3), DATA);
+        operator.awaitStep("explain cluster", "controllers are unreachable");
+        operator.step("metadata set-aside", DATA, dataDir(3));
         var started = launch(3);
-        operator.awaitSuccess("controller remove");
-        operator.awaitSuccess("controller add", "node-3:7173", address);
+        operator.awaitStep("controller remove", "are now");
+        operator.awaitStep("controller add", "are now", "node-3:7173", address);
         started.join();
 
+        ControllerList.awaitThree(operator, topics.client());
         nodes.withControllers(3);
         assertThirdVotes();
     }
 
     @Test
     @Drill(
-            of = "guides/controllers.md#when-controllers-disagree",
-            runs = {"metadata hash", "metadata hash weirlog-data", "metadata dump", "metadata export"})
-    @Drill(of = DAMAGED_LOG, runs = "metadata repair weirlog-data")
+            of = "runbooks/controller-lost.md#the-controllers-disagree",
+            runs = {"metadata hash", "metadata dump", "metadata export"},
+            withOutput = true)
+    @Drill(of = DAMAGED_LOG, runs = REPAIR)
     @Drill(of = LOST_DISK, runs = "controller remove")
     void aControllerWithADamagedLogIsExaminedAndReplaced() throws Exception {
         begin(cluster(3, 3));
@@ -81,8 +86,9 @@ class ControllerDrillsTest extends DrillBase {
         topics.write(ORDERS, 0, 10);
         operator.run("metadata hash");
         var state = nodes.node(3).client().controllers().hash();
-        assertContains(
-                operator.run("metadata hash weirlog-data", DATA, dataDir(3), "120000", state.index()), state.hash());
+        operator.showing(state.index() + " " + state.hash(), "120000 " + state.hash())
+                .varying("\\b\\p{XDigit}{" + state.hash().length() + "}\\b");
+        assertContains(operator.step("metadata hash", DATA, dataDir(3), "120000", state.index()), state.hash());
         var logged = stopThirdWithATopicInItsLog();
         assertContains(operator.run("metadata export", DATA, dataDir(3)), ORDERS);
         var metadata = dataDir(3).resolve("metadata");
@@ -95,7 +101,7 @@ class ControllerDrillsTest extends DrillBase {
         assertRefusesToStart(3, "damaged");
         assertEquals(
                 1,
-                operator.attempt("metadata repair weirlog-data", DATA, dataDir(3))
+                operator.attempt(REPAIR, DATA, dataDir(3))
                         .code());
         moveAway(metadata);
         var started = launch(3);
@@ -120,16 +126,14 @@ class ControllerDrillsTest extends DrillBase {
     }
 
     @Test
-    @Drill(
-            of = DAMAGED_LOG,
-            runs = {"metadata repair --dry-run", "metadata repair weirlog-data"})
+    @Drill(of = DAMAGED_LOG, runs = REPAIR, withOutput = true)
     void theOnlyControllersLogIsTornWhileTheBrokersRun() throws Exception {
         begin(cluster(3, 1));
         topics.create(ORDERS, Map.of(), 1);
         topics.write(ORDERS, 0, 10);
         assertEquals(
                 1,
-                operator.attempt("metadata repair weirlog-data", DATA, dataDir(1))
+                operator.attempt(REPAIR, DATA, dataDir(1))
                         .code(),
                 "it runs");
         // Half an entry lies in space that was preallocated with zeros.
@@ -138,14 +142,49 @@ class ControllerDrillsTest extends DrillBase {
         // The first bytes of a write are missing, so the rest may as well be a damaged entry.
         stopFirstAndAppend(new byte[] {0, 0, 0, 16, 9, 42, 42});
 
-        operator.run("metadata repair --dry-run", DATA, dataDir(1));
+        operator.showing(dataDir(1), DATA).varying("\\d+ bytes at \\d+").varying("(?<=log_inprogress_)\\d+");
+        operator.step("metadata repair --dry-run", DATA, dataDir(1));
         assertRefusesToStart(1, "weirlog metadata repair");
-        operator.run("metadata repair weirlog-data", DATA, dataDir(1));
-        operator.run("metadata repair weirlog-data", DATA, dataDir(1));
+        operator.step(REPAIR, DATA, dataDir(1));
+        operator.run(REPAIR, DATA, dataDir(1));
         nodes.start(1);
 
         topics.assertContinues(ORDERS, 0, 10);
         assertRecovered();
+    }
+
+    /// `LostMetadataTest` of `deploy` follows the same steps with processes under load.
+    @Test
+    @Drill(of = "runbooks/controllers-lost.md#symptoms", withOutput = true)
+    @Drill(of = "runbooks/controllers-lost.md#most-controllers-are-lost-for-good", withOutput = true)
+    @Drill(of = "runbooks/controllers-lost.md#verify", withOutput = true)
+    void twoOfThreeControllersAreLostForGood() throws Exception {
+        beginIdle(cluster(3, 3));
+        topics.create(ORDERS, Map.of(), 3, 1, 2);
+        topics.write(ORDERS, 0, 10);
+        awaitHealthy();
+        for (int id : List.of(1, 2)) {
+            nodes.stop(id);
+            moveAway(dataDir(id));
+        }
+        operator.varying("(?<=node \\d at )[\\w.-]+:\\d+");
+        operator.awaitStep("explain cluster", "No controller is active");
+
+        nodes.stop(3);
+        operator.varying("entry \\d+ of term \\d+");
+        operator.step("metadata force-single --dry-run", DATA, dataDir(3));
+        operator.step("metadata force-single", DATA, dataDir(3));
+        nodes.start(3);
+        operator.awaitStep("recovery status", "Start brokers 1, 2.");
+        operator.step("recovery continue");
+        nodes.start(1, 2);
+        await(() -> operator.improvise("recovery status").out().contains("weirlog recovery end"));
+        operator.step("recovery end");
+
+        ControllerList.awaitThree(operator, topics.client());
+        operator.awaitStep("cluster health", "healthy");
+        topics.assertContinues(ORDERS, 0, 10);
+        operator.assertAllRan();
     }
 
     private void stopFirstAndAppend(byte[] bytes) throws IOException {

@@ -105,15 +105,23 @@ class FirstStartDrillsTest extends DrillBase {
     /// The third node has also made up its own `cluster.id`.
     @Test
     @Drill(
-            of = "guides/controllers.md#when-nodes-began-as-separate-clusters",
-            runs = {"cluster health", "disk set-aside", "disk copy"})
+            of = "runbooks/separate-clusters.md#symptoms",
+            runs = {"cluster health", "explain cluster"},
+            withOutput = true)
+    @Drill(of = "runbooks/separate-clusters.md#nodes-began-as-separate-clusters", runs = "disk set-aside", withOutput = true)
+    @Drill(of = "runbooks/separate-clusters.md#reading-the-topics-of-a-former-cluster", withOutput = true)
+    @Drill(of = "runbooks/separate-clusters.md#verify", withOutput = true)
     void threeSeparateClustersBecomeOneWithoutADeletion() throws Exception {
         nodes.with(3, NodeKeys.CLUSTER_ID, "its-own");
         for (int id = 1; id <= 3; id++) {
             beginAlone(id);
             restartWithList(id);
+            operator.showing("127.0.0." + (id + 1) + ":" + internalPort, "node-" + id + ":7172");
         }
-        operator.awaitOutput("cluster health", "2 nodes of controller.quorum belong to separate clusters: node ");
+        // Each node names the two others.
+        operator.varying("node (\\d) at node-\\1");
+        operator.awaitStep("cluster health", "2 nodes of controller.quorum belong to separate clusters: node ");
+        assertEquals("", operator.attempt("explain cluster").err());
         for (int id = 1; id <= 3; id++) {
             var admin = nodes.node(id).client().admin();
             await(
@@ -126,15 +134,17 @@ class FirstStartDrillsTest extends DrillBase {
         nodes.stop(3);
         nodes.with(3, NodeKeys.CLUSTER_ID, "test-cluster");
         assertRefusesToStart(3, "weirlog disk set-aside " + dataDir(3));
-        for (int id : List.of(1, 3)) {
-            operator.run("disk set-aside", "/var/lib/weirlog", dataDir(id));
-        }
         var copy = folder.resolve("former");
+        operator.showing(dataDir(1), "/var/lib/weirlog").showing(copy, "former-data");
+        operator.step("disk set-aside", "/var/lib/weirlog", dataDir(1));
+        operator.run("disk set-aside", "/var/lib/weirlog", dataDir(3));
         var aside = dataDir(1).resolve("all.removed1");
-        operator.run("disk copy", "/var/lib/weirlog/all.removed1", aside, "former-data", copy);
+        operator.step("disk copy", "/var/lib/weirlog/all.removed1", aside, "former-data", copy);
         nodes.start(1, 3);
 
         awaitThreeVoters();
+        ControllerList.awaitThree(operator, nodes.node(2).client());
+        operator.awaitStep("cluster health", "healthy");
         assertHoldsOnlyRecordOf(2, 1);
         try (var former = NodeSetup.in(copy).start()) {
             assertEquals(List.of("of node 1"), former.values(ORDERS, 0));
@@ -143,7 +153,7 @@ class FirstStartDrillsTest extends DrillBase {
     }
 
     @Test
-    @Drill(of = "guides/controllers.md#a-wrong-node-id-or-cluster-id")
+    @Drill(of = "runbooks/separate-clusters.md#a-wrong-node-id-or-cluster-id")
     void aFounderWithWrongIdsIsNamedAndKeepsItsDirectory() throws Exception {
         var founders = List.of(launch(1), launch(2));
         var third = "controller 3 at 127.0.0.4:" + internalPort;
@@ -161,7 +171,7 @@ class FirstStartDrillsTest extends DrillBase {
 
     /// This start gets further than a founder's: it creates data directories, and a Raft directory.
     @Test
-    @Drill(of = "guides/controllers.md#a-wrong-node-id-or-cluster-id")
+    @Drill(of = "runbooks/separate-clusters.md#a-wrong-node-id-or-cluster-id")
     void aFurtherNodeWithAWrongIdKeepsItsDirectories() throws Exception {
         nodes.with(ControllerKeys.CONTROLLER_QUORUM, "1@127.0.0.2").start(1);
         nodes.with(3, NodeKeys.NODE_ID, "1000")

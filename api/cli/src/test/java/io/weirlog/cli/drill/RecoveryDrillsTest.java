@@ -26,12 +26,14 @@ class RecoveryDrillsTest extends DrillBase {
     private static final String CHOOSE_ALL = "recovery choose-history";
     private static final String END = "recovery end";
     private static final String FORCE = "metadata force-single";
+    private static final String DATA = "/var/lib/weirlog";
+    private static final String ONLY_CONTROLLER = "runbooks/controllers-lost.md#the-only-controller-is-lost";
     private static final Map<String, String> SHORT_RETENTION = Map.of("retention.ms", "1", "segment.bytes", "4096");
 
     /// The copy has a shorter retention, and does not know broker 4.
     @Test
     @Timeout(300)
-    @Drill(of = "guides/backups.md#the-only-controller", runs = FORCE)
+    @Drill(of = ONLY_CONTROLLER, runs = FORCE)
     @Drill(of = "runbooks/recovery.md#start-all-brokers", runs = STATUS)
     @Drill(of = "runbooks/recovery.md#end-the-recovery", runs = END)
     void theOnlyControllerIsRestored() throws Exception {
@@ -102,15 +104,20 @@ class RecoveryDrillsTest extends DrillBase {
     }
 
     @Test
-    @Drill(of = "guides/backups.md#the-only-controller", runs = FORCE)
-    @Drill(of = "runbooks/recovery.md#start-all-brokers", runs = STATUS)
+    @Drill(of = ONLY_CONTROLLER, runs = FORCE)
+    @Drill(of = "runbooks/recovery.md#symptoms", withOutput = true)
+    @Drill(of = "runbooks/recovery.md#start-all-brokers", runs = STATUS, withOutput = true)
     @Drill(
             of = "runbooks/recovery.md#continue-without-lost-brokers",
-            runs = {CONTINUE, "explain partition"})
+            runs = {CONTINUE, "explain partition"},
+            withOutput = true)
     @Drill(
             of = "runbooks/recovery.md#choose-a-log",
-            runs = {CHOOSE, CHOOSE_ALL, "log export", "produce"})
-    @Drill(of = "runbooks/recovery.md#end-the-recovery", runs = END)
+            runs = {CHOOSE, CHOOSE_ALL},
+            withOutput = true)
+    @Drill(of = "runbooks/recovery.md#end-the-recovery", withOutput = true)
+    @Drill(of = "runbooks/recovery.md#verify", withOutput = true)
+    @Drill(of = "runbooks/recovery.md#saving-the-records-of-a-stray", withOutput = true)
     void aSkippedBrokerReturnsWithOtherRecords() throws Exception {
         beginIdle(cluster(3, 1));
         assertContains(operator.run(STATUS), "no recovery is open");
@@ -131,11 +138,13 @@ class RecoveryDrillsTest extends DrillBase {
         chooseBroker1();
         var stray = log(2, ORDERS).resolveSibling(operator.named("orders-0.stray"));
         await("the other log is set aside", () -> Files.exists(stray));
-        endRecovery();
-        operator.run("log export", "DIR", stray);
+        awaitLastStep();
+        operator.step(END);
+        operator.awaitStep(STATUS, "no recovery is open");
+        operator.step("log export", DATA + "/partitions/orders-0.stray", stray);
         var exported = folder.resolve("stray.jsonl");
         Files.write(exported, Files.readAllLines(exported).stream().skip(3).toList());
-        operator.run("produce");
+        operator.step("produce");
         topics.assertHolds(ORDERS, Isolation.READ_COMMITTED, List.of("0", "1", "2", "10", "3", "4", "5"));
         topics.assertContinues("lone", 0, 3);
         load.start();
@@ -144,17 +153,18 @@ class RecoveryDrillsTest extends DrillBase {
 
     private void continueWithoutBroker2() throws IOException {
         operator.awaitOutput(STATUS, "Start broker 2.");
+        operator.awaitStep("explain cluster", "A recovery is open");
+        operator.awaitStep(STATUS, "Start broker 2.");
         assertAdvice("once all brokers have reported");
         assertRefused(END + " --yes", CONTINUE);
         assertRefused(CHOOSE + " orders-0 --broker 1", "no conflict");
-        assertContains(operator.run(CONTINUE), "continues without broker 2");
+        assertContains(operator.step(CONTINUE), "continues without broker 2");
         operator.awaitOutput(STATUS, "partitions without a log: lone-0\n");
         assertContains(operator.attempt("explain partition", ORDERS, "lone").out(), "found no log");
     }
 
     private void chooseBroker1() throws IOException {
-        var example = Section.at("runbooks/recovery.md#choose-a-log").text().split("```(text)?\n", -1)[1];
-        operator.awaitOutput(STATUS, example);
+        operator.awaitStep(STATUS, "2   lost          0     6");
         assertContains(
                 operator.improvise(STATUS + " -o json").out(),
                 "\"lost_history\":true,\"log_start_offset\":0,\"log_end_offset\":6");
@@ -162,7 +172,7 @@ class RecoveryDrillsTest extends DrillBase {
         assertRefused(END + " --yes", CHOOSE + " orders-0");
         assertRefused(CHOOSE + " orders --broker 1", "is not a partition");
         assertRefused(CHOOSE + " orders-0 --broker 3", "has no replica");
-        assertContains(operator.run(CHOOSE), "resumes with the log of broker 1");
+        assertContains(operator.step(CHOOSE), "resumes with the log of broker 1");
         operator.awaitOutput(CHOOSE, "already leads");
         operator.awaitOutput(CHOOSE_ALL, "no partition has resumed");
     }
@@ -172,8 +182,8 @@ class RecoveryDrillsTest extends DrillBase {
     @Drill(
             of = "guides/backups.md#copies-of-nodes",
             runs = {"log verify", "metadata export"})
-    @Drill(of = "guides/backups.md#all-nodes", runs = STATUS)
-    @Drill(of = "guides/backups.md#the-only-controller", runs = FORCE)
+    @Drill(of = "runbooks/controllers-lost.md#all-nodes-come-back-from-copies", runs = STATUS)
+    @Drill(of = ONLY_CONTROLLER, withOutput = true)
     @Drill(of = "runbooks/recovery.md#end-the-recovery", runs = END)
     void allNodesAreRestoredFromCopiesOfDifferentTimes() throws Exception {
         beginIdle(cluster(3, 1));
@@ -190,7 +200,12 @@ class RecoveryDrillsTest extends DrillBase {
         operator.run("log verify", "FOLDER/partitions", third.resolve("partitions"));
         assertContains(operator.run("metadata export", "FOLDER", first), ORDERS);
 
-        restoreController(first, 2, 3);
+        List.of(1, 2, 3).forEach(nodes::stop);
+        operator.showing(dataDir(1), DATA).showing(first, "/backup/node-1");
+        operator.step("disk set-aside", DATA, dataDir(1));
+        operator.step("disk copy", "/backup/node-1", first, DATA, dataDir(1));
+        operator.step(FORCE, DATA, dataDir(1));
+        nodes.start(1);
         replace(dataDir(2), second);
         replace(dataDir(3), third);
         nodes.start(2, 3);
@@ -207,14 +222,18 @@ class RecoveryDrillsTest extends DrillBase {
         nodes.stop(1);
         List.of(brokers).forEach(nodes::stop);
         replace(dataDir(1), copy);
-        operator.run(FORCE, "weirlog-data", dataDir(1));
+        operator.run(FORCE, DATA, dataDir(1));
         nodes.start(1);
     }
 
     private void endRecovery() throws IOException {
+        awaitLastStep();
+        operator.run(END);
+    }
+
+    private void awaitLastStep() throws IOException {
         operator.awaitOutput(STATUS, "weirlog " + END);
         assertContains(operator.improvise("explain cluster").out(), "A recovery is open");
-        operator.run(END);
     }
 
     /// A held round leaves no trace. So this waits for the first round of a node that starts later, without a recovery.

@@ -76,7 +76,8 @@ public record SeparateClusters(Controllers controllers, NodeConnections connecti
                         + "\n  A node that first starts without controller.quorum begins its own cluster, and clusters"
                         + " do not merge."
                         + "\n  Choose the cluster to keep. Stop the other nodes, run `weirlog disk set-aside DIR` for"
-                        + " their data directories, and start them again: see docs/guides/controllers.md.")
+                        + " their data directories, and start them again: see"
+                        + " docs/runbooks/separate-clusters.md.")
                 .build());
     }
 }

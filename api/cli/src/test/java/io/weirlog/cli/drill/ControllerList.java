@@ -1,0 +1,27 @@
+package io.weirlog.cli.drill;
+
+import static io.weirlog.testing.Await.await;
+
+import io.weirlog.client.WeirlogClient;
+import java.io.IOException;
+
+/// The step `controller list`, with which the runbooks about controllers verify their result.
+final class ControllerList {
+    private ControllerList() {}
+
+    /// Waits until the list shows three voting controllers. An election decides which of them is active.
+    static void awaitThree(Operator operator, WeirlogClient client) throws IOException {
+        await(
+                "three controllers vote",
+                () -> client.controllers().describe().controllers().stream()
+                                .filter(one -> !one.joining())
+                                .count()
+                        == 3);
+        for (var controller : client.controllers().describe().controllers()) {
+            operator.showing(controller.address(), "node-" + controller.node() + ":7173");
+        }
+        operator.varying("term \\d+, committed up to \\d+ of \\d+")
+                .varying("(?<= {2})(active|voter) .*")
+                .awaitStep("controller list", "active");
+    }
+}
