@@ -71,7 +71,8 @@ import io.weirlog.server.listener.ServedBroker;
 import io.weirlog.server.security.Authorizer;
 import java.util.List;
 
-/// Lists the APIs that the port serves. The ApiVersions response and the table in `docs/guides/kafka.md` follow from it.
+/// Lists the APIs that the port serves. The ApiVersions response and the table in
+/// `docs/reference/kafka-differences.md` follow from it.
 final class ServedApis {
     private ServedApis() {}
 

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Sends the same requests to Apache Kafka and to Weirlog. Each difference between the answers must be in the table of
-/// `docs/guides/kafka.md`. With `-Dweirlog.differential.requests=100000` it continues with random
+/// `docs/reference/kafka-differences.md`. With `-Dweirlog.differential.requests=100000` it continues with random
 /// sequences until it has compared that many answers. `-Dweirlog.differential.seed` chooses the seed.
 /// `-Dweirlog.differential.scripts=filled-.*` leaves out the other scripts of the lanes, and the checks of coverage.
 ///

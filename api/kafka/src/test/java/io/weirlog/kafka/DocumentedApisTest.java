@@ -17,7 +17,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// The table of APIs in the documentation is the one that is served, and that of differences justifies its refusals.
 class DocumentedApisTest {
-    private static final Path PAGE = Path.of("../../docs/guides/kafka.md");
+    private static final Path PAGE = Path.of("../../docs/reference/kafka-differences.md");
     private static final String HEAD = "| Key | API | Versions | Needs |\n|---|---|---|---|\n";
 
     @RegisterExtension

@@ -6,9 +6,9 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/// The table of answers that differ from Kafka's, as `docs/guides/kafka.md` has it.
+/// The table of answers that differ from Kafka's, as `docs/reference/kafka-differences.md` has it.
 final class KnownDifferences {
-    private static final Path PAGE = Path.of("../../docs/guides/kafka.md");
+    private static final Path PAGE = Path.of("../../docs/reference/kafka-differences.md");
     private static final String HEAD = "| API | Request | Differs in | Reason |\n|---|---|---|---|\n";
     private static final Pattern CODE = Pattern.compile("`([^`]+)`");
 
