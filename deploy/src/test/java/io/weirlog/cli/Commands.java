@@ -37,7 +37,8 @@ public final class Commands {
         try (var in = Files.newInputStream(call.resolve("in"));
                 var out = Files.newOutputStream(call.resolve("out"));
                 var err = Files.newOutputStream(call.resolve("err"))) {
-            code = run(in, out, err, Arrays.copyOfRange(words, 1, words.length - 1));
+            var errors = Files.exists(call.resolve("merged")) ? out : err;
+            code = run(in, out, errors, Arrays.copyOfRange(words, 1, words.length - 1));
         }
         Files.writeString(call.resolve("code"), code + "\n");
     }

@@ -3,7 +3,6 @@ package io.weirlog.deploy;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.weirlog.cli.Commands;
 import io.weirlog.testing.FreePorts;
 import java.io.File;
 import java.io.IOException;
@@ -25,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// the repository's files and with the one node that the README starts. The environment switches its registry on, and
 /// gives it other ports, so that a node that runs on this machine is not disturbed.
 ///
-/// A real shell runs each line. Its `weirlog` is a stand-in that hands all commands but `dev` to one JVM.
+/// A real shell runs each line. Its `weirlog` is the [StandIn].
 @Timeout(600)
 @Tag("side-by-side")
 @Order(1)
@@ -96,8 +95,7 @@ class DocumentedCommandsTest {
     @Test
     void oneNodeAnswersThemAll() throws Exception {
         Files.createSymbolicLink(folder.resolve("README.md"), Repository.ROOT.resolve("README.md"));
-        Files.createSymbolicLink(
-                folder.resolve("weirlog"), Repository.ROOT.resolve("deploy/src/test/weirlog-stand-in"));
+        StandIn.link(folder);
         Files.writeString(folder.resolve("server.properties"), """
                 process.roles=broker,controller
                 node.id=1
@@ -126,7 +124,7 @@ class DocumentedCommandsTest {
         var wrong = new ArrayList<String>();
         var done = new HashSet<String>();
         List<Run> nodes = new ArrayList<>();
-        try (var _ = startCommands()) {
+        try (var _ = start(StandIn.jvm(calls))) {
             for (var page : pages()) {
                 for (var command : commands(page)) {
                     if (unused.removeIf(one -> one.test(command))
@@ -176,33 +174,13 @@ class DocumentedCommandsTest {
         return commands;
     }
 
-    /// The JVM behind the stand-in. It opens the queue for writing too, so that its input does not end after a call.
-    private Run startCommands() throws InterruptedException {
-        var queue = calls.resolve("queue").toString();
-        try (var making = Run.of(new ProcessBuilder("mkfifo", queue))) {
-            making.success();
-        }
-        var command = new ArrayList<>(List.of("sh", "-c", "exec \"$@\" <>\"$0\"", queue));
-        command.addAll(List.of(
-                Path.of(System.getProperty("java.home"), "bin/java").toString(),
-                "-XX:+UseSerialGC",
-                "-XX:TieredStopAtLevel=1",
-                "--enable-native-access=ALL-UNNAMED",
-                "--sun-misc-unsafe-memory-access=allow",
-                "-cp",
-                Repository.ROOT.resolve("deploy/target/weirlog/lib") + "/*" + File.pathSeparator
-                        + Repository.ROOT.resolve("deploy/target/test-classes"),
-                Commands.class.getName()));
-        return start(new ProcessBuilder(command));
-    }
-
     private Run start(String command) {
         return start(new ProcessBuilder("sh", "-c", command));
     }
 
     private Run start(ProcessBuilder builder) {
         var environment = Run.withWeirlog(builder.directory(folder.toFile())).environment();
-        environment.put("STAND_IN_CALLS", calls.toString());
+        environment.put(StandIn.CALLS, calls.toString());
         environment.put("WEIRLOG_CLIENT_PORT", Integer.toString(port));
         environment.put("WEIRLOG_SCHEMAS_PORT", Integer.toString(schemasPort));
         environment.put("WEIRLOG_BOOTSTRAP_SERVER", "127.0.0.1:" + port);
