@@ -4,10 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.testing.FreePorts;
+import io.weirlog.testing.PageCommand;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.SequencedSet;
@@ -16,10 +18,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A newcomer types every command of the manual's first pages into a shell, including those inside sentences.
+/// A newcomer types every command of the manual's first pages into a shell, including those inside sentences. The
+/// commands of the page of concepts must also print what that page shows.
 @Timeout(900)
 class FirstPagesTest {
-    private static final List<String> PAGES = List.of("concepts", "README", "guarantees", "production", "upgrading");
+    private static final List<String> PAGES =
+            List.of("concepts", "README", "guarantees", "guides/production", "guides/upgrading");
 
     private final int port = FreePorts.next();
     private final int httpPort = FreePorts.next();
@@ -53,6 +57,7 @@ class FirstPagesTest {
     @Tag("long")
     void everyCommandRuns() throws Exception {
         var commands = commands();
+        var shown = new ArrayList<>(PageCommand.allOf(Repository.ROOT.resolve("docs/concepts.md")));
         Files.createSymbolicLink(folder.resolve("weirlog"), Repository.ROOT.resolve("weirlog"));
         try (var node = start("exec " + commands.removeFirst())) {
             node.line(line -> line.equals("ready 127.0.0.1:" + port));
@@ -62,9 +67,13 @@ class FirstPagesTest {
                     assertEquals(isChecklist ? 1 : 0, run.exitCode(), () -> command + "\n" + run.output());
                     assertEquals(isChecklist, run.lines().contains("not ready for production"), run::output);
                     System.out.println("$ " + command + "\n" + run.output());
+                    if (!shown.isEmpty() && shown.getFirst().text().equals(command)) {
+                        Tutorial.assertInAnyOrder(shown.removeFirst(), run.output());
+                    }
                 }
             }
         }
+        assertEquals(List.of(), shown, "blocks whose output was not compared");
     }
 
     private Run start(String command) {
