@@ -16,11 +16,54 @@ import org.junit.jupiter.api.Test;
 /// Nodes are lost, for a time or for good.
 @Tag("slow")
 class NodeDrillsTest extends DrillBase {
-    private static final String REPLACING = "guides/operations.md#replacing-a-node";
-    private static final String LEADERLESS = "guides/operations.md#partitions-without-a-leader";
+    private static final String DOWN = "runbooks/node-down.md#";
+    private static final String LOST = "runbooks/node-lost.md#";
+    private static final String LEADERLESS = "runbooks/partition-without-leader.md#";
+    private static final String CUT = "runbooks/records-cut.md#";
+    private static final String DATA_DIR_ON_PAGES = "/var/lib/weirlog";
 
     @Test
-    @Drill(of = REPLACING)
+    @Drill(
+            of = DOWN + "symptoms",
+            runs = {"explain cluster", "explain broker ID"},
+            withOutput = true)
+    @Drill(of = DOWN + "a-replica-stays-out-of-sync", runs = "broker evacuate", withOutput = true)
+    @Drill(of = DOWN + "start-the-node", withOutput = true)
+    @Drill(of = DOWN + "the-node-keeps-restarting", withOutput = true)
+    @Drill(of = DOWN + "prometheus-finds-no-nodes", runs = "explain cluster")
+    @Drill(of = DOWN + "the-nodes-run-different-versions", runs = "explain cluster")
+    @Drill(of = DOWN + "verify", withOutput = true)
+    void aBrokerStopsReturnsAndRestarts() throws Exception {
+        beginIdle(cluster(3, 1));
+        Hosts.show(operator, nodes);
+        topics.create(ORDERS, Map.of("min.insync.replicas", "2"), 1, 2, 3);
+        topics.create("invoices", Map.of("min.insync.replicas", "2"), 2, 3);
+        topics.write(ORDERS, 0, 5);
+        nodes.stop(3);
+        topics.write(ORDERS, 5, 10);
+
+        operator.awaitStep("explain cluster", "refuses appends");
+        operator.awaitOutput("explain cluster", "Broker 3 is down");
+        assertContains(operator.attempt("explain broker ID", "ID", 3).out(), "Broker 3 is down");
+        operator.awaitStep("explain partition", "2 of 3 replicas in sync");
+        assertEquals(1, operator.attempt("broker evacuate", "ID", 3).code(), "no broker is left for a third replica");
+
+        nodes.start(3);
+        awaitHealthy();
+        operator.varying("(?m)(?<=service) +\\d+").awaitStep("broker list", "node-3");
+        nodes.restart(3);
+        awaitHealthy();
+        operator.awaitStep("explain broker", "has started 3 times");
+
+        operator.awaitStep("cluster health", "healthy");
+        topics.assertContinues(ORDERS, 0, 10);
+        operator.assertAllRan();
+    }
+
+    @Test
+    @Drill(of = LOST + "move-the-disk-to-another-machine")
+    @Drill(of = LOST + "start-the-broker-with-empty-directories")
+    @Drill(of = LEADERLESS + "bring-the-brokers-back")
     void oneBrokerLosesItsMachineAndAnotherItsDisk() throws Exception {
         begin(cluster(3, 1));
         topics.create(ORDERS, Map.of("min.insync.replicas", "2"), 2, 3);
@@ -41,25 +84,29 @@ class NodeDrillsTest extends DrillBase {
     }
 
     @Test
-    @Drill(of = "guides/disks.md#cordons", runs = "broker cordon")
-    @Drill(
-            of = REPLACING,
-            runs = {"broker evacuate", "topic reassign", "controller remove", "broker unregister"})
-    @Drill(of = "guides/controllers.md#which-quorum-a-node-belongs-to", runs = "disk set-aside")
+    @Drill(of = LOST + "symptoms", withOutput = true)
+    @Drill(of = LOST + "remove-the-node-for-good", withOutput = true)
+    @Drill(of = LOST + "verify", withOutput = true)
+    @Drill(of = LOST + "an-unregistered-broker-comes-back", withOutput = true)
     void theTargetOfAMoveIsGoneForGoodAndReturnsAsANewBroker() throws Exception {
         begin(cluster(4, 3));
+        Hosts.show(operator, nodes);
         topics.create(ORDERS, Map.of(), 3, 2);
         topics.write(ORDERS, 0, 10);
         nodes.stop(3);
         load.liftThrottle();
 
-        operator.run("broker cordon", "4", 3);
-        assertContains(operator.attempt("broker evacuate", "ID", 3).err(), Load.MOVING);
-        operator.run("topic reassign", "NAME", Load.MOVING);
-        operator.run("broker evacuate", "ID", 3);
-        operator.awaitSuccess("controller remove", "ID", 3);
-        operator.run("broker unregister", "ID", 3);
+        operator.showing(Load.MOVING, "invoices").showing(dataDir(3), DATA_DIR_ON_PAGES);
+        operator.varying("(?m)(?<=service) +\\d+ +\\d+$");
+        operator.awaitStep("broker list", "out of service");
+        operator.step("broker cordon");
+        assertContains(operator.improvise("broker evacuate 3 --yes").err(), Load.MOVING);
+        operator.step("topic reassign", "invoices", Load.MOVING);
+        operator.varying("\\d+(?= partitions)|(?<=3,2) +\\d,2").step("broker evacuate");
+        operator.awaitStep("controller remove", "are now");
+        operator.step("broker unregister");
         awaitHealthy();
+        operator.awaitStep("cluster health", "healthy");
 
         // The broker may follow either controller, and one of them learns of each commit a heartbeat later.
         for (int id : List.of(1, 2)) {
@@ -71,7 +118,7 @@ class NodeDrillsTest extends DrillBase {
         nodes.withControllers(2);
         moveAway(dataDir(3).resolve("metadata"));
         assertRefusesToStart(3, "partitions");
-        operator.run("disk set-aside", "DIR/partitions", dataDir(3).resolve("partitions"));
+        operator.step("disk set-aside", DATA_DIR_ON_PAGES + "/partitions", dataDir(3).resolve("partitions"));
         nodes.start(3);
 
         topics.assertContinues(ORDERS, 0, 10);
@@ -79,17 +126,17 @@ class NodeDrillsTest extends DrillBase {
     }
 
     @Test
-    @Drill(
-            of = LEADERLESS,
-            runs = {"cluster health", "topic elect-leaders"})
-    @Drill(
-            of = "guides/transactions.md#after-an-unclean-election",
-            runs = {"explain partition orders", "transaction abort", "explain topic"})
-    @Drill(
-            of = "guides/operations.md#records-that-were-cut",
-            runs = {"cluster health", "log export", "log dump", "produce", "disk delete-stray"})
+    @Drill(of = LEADERLESS + "symptoms", runs = "explain cluster", withOutput = true)
+    @Drill(of = LEADERLESS + "run-an-unclean-election", withOutput = true)
+    @Drill(of = LEADERLESS + "after-an-unclean-election", runs = "transaction abort", withOutput = true)
+    @Drill(of = LEADERLESS + "verify", withOutput = true)
+    @Drill(of = LEADERLESS + "if-the-abort-is-refused", runs = "explain topic")
+    @Drill(of = CUT + "symptoms", runs = "explain cluster", withOutput = true)
+    @Drill(of = CUT + "steps", withOutput = true)
+    @Drill(of = CUT + "verify", withOutput = true)
     void anUncleanElectionLosesAMarkerAndRecordsThatReturnLater() throws Exception {
         begin(cluster(4, 1));
+        Hosts.show(operator, nodes);
         topics.create(ORDERS, Map.of(), 4, 3);
         topics.write(ORDERS, 0, 5);
         try (var producer = topics.client().transactions("billing")) {
@@ -110,31 +157,39 @@ class NodeDrillsTest extends DrillBase {
         nodes.stop(4);
         nodes.start(3);
 
-        operator.awaitOutput("cluster health", "broker 3 ends at offset 6; an unclean election would choose it");
-        operator.run("topic elect-leaders");
+        var choice = "broker 3 ends at offset 6; an unclean election would choose it";
+        operator.awaitStep("cluster health", choice);
+        operator.awaitOutput("explain cluster", "Broker 4 is down");
+        operator.awaitStep("explain partition", choice);
+        operator.step("topic elect-leaders");
         topics.write(ORDERS, 5, 6);
         topics.assertHolds(ORDERS, Isolation.READ_COMMITTED, Topics.numbers(0, 5));
 
-        var producerId = awaitWordAfter("explain partition orders", "--producer-id ");
-        operator.run("transaction abort", "1000", producerId);
+        operator.varying("(?<=producer[ -](id )?)\\d+");
+        var producerId = awaitWordAfter("explain partition", "--producer-id ");
+        operator.step("transaction abort", "3004", producerId);
         topics.assertHolds(ORDERS, Isolation.READ_COMMITTED, Topics.numbers(0, 6));
         assertEquals(
-                1, operator.attempt("transaction abort", "1000", producerId).code(), "nothing is open");
+                1, operator.attempt("transaction abort", "3004", producerId).code(), "nothing is open");
+        operator.awaitStep("topic describe", ORDERS);
         operator.awaitOutput("explain topic", "broker 4");
 
+        operator.showing(dataDir(4), DATA_DIR_ON_PAGES).varying("[\\d,]+ records/s");
         nodes.start(4);
         var copy = awaitWordAfter("cluster health", "broker 4 keeps offsets 6 to 10 in ");
-        assertContains(operator.run("log dump", "DIR", copy), "base_offset=6");
-        operator.run("log export", "DIR", copy);
-        operator.run("produce");
-        operator.run("disk delete-stray", "DIR", copy);
+        assertContains(operator.step("log dump", "DIR", copy), "base_offset=6");
+        operator.step("log export", "DIR", copy);
+        operator.step("produce");
+        operator.step("disk delete-stray", "DIR", copy);
+        awaitHealthy();
+        operator.awaitStep("cluster health", "healthy");
 
         topics.assertContinues(ORDERS, 0, 10);
         assertRecovered();
     }
 
     private String awaitWordAfter(String command, String text) throws IOException {
-        var output = operator.awaitOutput(command, text);
+        var output = operator.awaitStep(command, text);
         return output.substring(output.indexOf(text) + text.length()).split("\\s", 2)[0];
     }
 }

@@ -1,0 +1,91 @@
+package io.weirlog.cli.drill;
+
+import io.weirlog.server.config.ControllerKeys;
+import io.weirlog.server.config.NodeKeys;
+import io.weirlog.server.fixture.TestCluster;
+import io.weirlog.testing.LossyProxy;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+
+/// The other nodes reach broker 2 through a proxy, which loses or delays their traffic.
+@EnabledOnOs(value = OS.LINUX, disabledReason = "only Linux has loopback addresses beside 127.0.0.1")
+@Tag("slow")
+class LinkDrillsTest extends DrillBase {
+    private static final String BROKEN = "runbooks/broken-link.md#";
+    private static final String SLOW = "runbooks/slow-broker.md#";
+    private static final String OWN_HOST = "127.0.0.1";
+    private static final String PROXY_HOST = "127.0.0.2";
+
+    @Test
+    @Drill(
+            of = BROKEN + "symptoms",
+            runs = {"explain cluster", "explain broker ID"},
+            withOutput = true)
+    @Drill(of = BROKEN + "repair-the-link")
+    @Drill(of = BROKEN + "no-broker-reaches-the-active-controller", runs = "controller list")
+    @Drill(of = BROKEN + "replicas-keep-leaving-the-in-sync-set", runs = "explain cluster")
+    @Drill(of = BROKEN + "a-broker-receives-invalid-messages", runs = "explain broker ID")
+    @Drill(of = BROKEN + "verify", withOutput = true)
+    void aBrokerIsDemotedUntilItsLinkIsRepaired() throws Exception {
+        var cluster = cluster(3, 1).with(ControllerKeys.BROKER_SESSION_TIMEOUT_MS, "3000");
+        try (var proxy = proxyBeforeBroker2(cluster)) {
+            beginIdle(cluster);
+            topics.create(ORDERS, Map.of("min.insync.replicas", "2"), 2, 1, 3);
+            topics.write(ORDERS, 0, 5);
+
+            proxy.loseAnswers();
+            awaitProblem("DEMOTED_BROKERS");
+            operator.awaitStep("explain cluster", "Broker 3 cannot reach broker 2");
+            operator.awaitOutput("explain cluster", "Broker 2 is demoted");
+            assertContains(operator.attempt("explain broker ID", "ID", 2).out(), "demoted");
+            operator.run("controller list");
+            topics.write(ORDERS, 5, 10);
+
+            proxy.cut();
+            awaitHealthy();
+            operator.awaitStep("cluster health", "healthy");
+            topics.assertContinues(ORDERS, 0, 10);
+            operator.assertAllRan();
+        }
+    }
+
+    @Test
+    @Drill(of = SLOW + "symptoms", runs = "explain broker ID", withOutput = true)
+    @Drill(of = SLOW + "writes-are-slow", runs = "explain broker ID", withOutput = true)
+    @Drill(of = SLOW + "a-follower-stays-behind", runs = "explain broker ID")
+    @Drill(of = SLOW + "verify", withOutput = true)
+    void aSlowLinkShowsInTheStageOfReplication() throws Exception {
+        // The long session keeps the slow broker from being demoted.
+        var cluster = cluster(2, 1).with(ControllerKeys.BROKER_SESSION_TIMEOUT_MS, "60000");
+        try (var proxy = proxyBeforeBroker2(cluster)) {
+            beginIdle(cluster);
+            topics.create(ORDERS, Map.of("min.insync.replicas", "2"), 2, 1);
+            topics.write(ORDERS, 0, 5);
+
+            proxy.delay(Duration.ofSeconds(1));
+            topics.write(ORDERS, 5, 6);
+            operator.awaitStep("explain append", "Most of the time was spent in `replicate`");
+            proxy.delay(Duration.ZERO);
+            operator.awaitStep("topic describe", ORDERS);
+            assertContains(operator.attempt("explain broker ID", "ID", 2).out(), "Broker 2");
+
+            operator.varying("(?m)( +[\\d.]+){7}$").varying(CanaryDrillsTest.RECORDS_READ);
+            operator.awaitStep("canary", "ok: ");
+            topics.assertContinues(ORDERS, 0, 6);
+            operator.assertAllRan();
+        }
+    }
+
+    private LossyProxy proxyBeforeBroker2(TestCluster cluster) throws IOException {
+        cluster.with(2, NodeKeys.INTERNAL_HOST, OWN_HOST).with(2, NodeKeys.INTERNAL_ADVERTISED_HOST, PROXY_HOST);
+        int port = cluster.config(2).network().internalPort();
+        operator.showing(PROXY_HOST + ":" + port, "node-2:7172");
+        return new LossyProxy(new InetSocketAddress(PROXY_HOST, port), new InetSocketAddress(OWN_HOST, port));
+    }
+}
