@@ -16,7 +16,8 @@ final class ConsolePictures {
     static final Predicate<String> OF_THE_TEAM = name -> name.startsWith("team-");
 
     private static final Path PAGE = Repository.ROOT.resolve("docs/guides/console.md");
-    private static final Pattern PICTURE = Pattern.compile("]\\(console/([a-z-]+\\.png)\\)");
+    private static final Path PICTURES = Repository.ROOT.resolve("docs/images/console");
+    private static final Pattern PICTURE = Pattern.compile("]\\(\\.\\./images/console/([a-z-]+\\.png)\\)");
 
     private ConsolePictures() {}
 
@@ -31,7 +32,7 @@ final class ConsolePictures {
             var taken = folder.resolve(name);
             assertTrue(Files.exists(taken), () -> "no test takes the picture " + name);
             if (Boolean.getBoolean("weirlog.screenshots")) {
-                Files.copy(taken, PAGE.resolveSibling("console").resolve(name), StandardCopyOption.REPLACE_EXISTING);
+                Files.copy(taken, PICTURES.resolve(name), StandardCopyOption.REPLACE_EXISTING);
             }
         }
     }
