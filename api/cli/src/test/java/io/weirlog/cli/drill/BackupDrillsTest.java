@@ -125,7 +125,7 @@ class BackupDrillsTest extends DrillBase {
     @Test
     @Drill(
             of = "guides/backups.md#records-from-a-copy",
-            runs = {"log export", "topic create", "produce"})
+            runs = {"log export invoices", "topic create", "produce"})
     @Drill(of = "runbooks/deleted-records.md#a-deleted-topic-from-the-archive", withOutput = true)
     void aDeletedTopicReturnsFromACopyAndFromTheArchive() throws Exception {
         var records = beginWithInvoices();
@@ -137,7 +137,7 @@ class BackupDrillsTest extends DrillBase {
                         var copy = copyOf(2);
                         topics.client().admin().deleteTopic(INVOICES);
 
-                        operator.run("log export", "copy", copy);
+                        operator.run("log export invoices", "copy", copy);
                         operator.run("topic create");
                         operator.run("produce");
 
