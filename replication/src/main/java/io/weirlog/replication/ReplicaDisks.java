@@ -105,7 +105,7 @@ public final class ReplicaDisks {
             JournalReplay.run(storage, folder, config.sync().shared());
         } catch (IOException e) {
             LOG.error("the data directory {} cannot be used: its journal cannot be replayed", folder, e);
-            directories.fail(folder, "its journal cannot be replayed: " + e);
+            directories.fail(folder, DirectoryAdvice.JOURNAL_NOT_REPLAYED + ": " + e);
         }
     }
 

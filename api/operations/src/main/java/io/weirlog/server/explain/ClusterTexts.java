@@ -55,15 +55,7 @@ final class ClusterTexts {
             case ClusterFinding.DirectoryFailed one
             when one.advice().isPresent() ->
                 withRemedy(one.broker(), one.advice().get());
-            case ClusterFinding.DirectoryFailed(var broker, var directory, var _, var _) ->
-                new FindingText(
-                        FindingKind.FINDING_KIND_DIRECTORY_FAILED,
-                        "Data directory " + directory + " of broker " + broker + " is offline.",
-                        "A read or write has failed. Usually the disk is broken.",
-                        "Check the kernel log for disk errors, replace the disk, and restart the broker: it fetches"
-                                + " the missing data. Or move its partitions to other brokers.",
-                        List.of(evacuate(broker)),
-                        about(broker, directory));
+            case ClusterFinding.DirectoryFailed(var broker, var directory, var _, var _) -> failed(broker, directory);
             case ClusterFinding.DirectoryLate one -> late(one);
             case ClusterFinding.LinkLate one -> link(one);
             case ClusterFinding.Demoted(var broker) -> demoted(broker);
@@ -196,6 +188,25 @@ final class ClusterTexts {
     }
 
     /// The broker names the remedy for a directory that is missing, or that holds a second copy of a log.
+    /// @param pathAndReason the path, a colon and the reason
+    private static FindingText failed(BrokerId broker, String pathAndReason) {
+        var parts = pathAndReason.split(": ", 2);
+        var reason = parts.length > 1 ? parts[1] : "a read or write has failed";
+        // The journal may have the only copy of records, so a new disk must not be the first advice.
+        var remedy = reason.startsWith(DirectoryAdvice.JOURNAL_NOT_REPLAYED)
+                ? "Keep the disk: the journal may have the only copy of acknowledged records. Remove the cause, and"
+                        + " restart the broker."
+                : "Check the kernel log for disk errors. Repair or replace the disk, and restart the broker: it"
+                        + " fetches the missing data. Or move its partitions to other brokers.";
+        return new FindingText(
+                FindingKind.FINDING_KIND_DIRECTORY_FAILED,
+                "Data directory " + parts[0] + " of broker " + broker + " is offline.",
+                "The broker cannot use it: " + reason + ".",
+                remedy,
+                List.of(evacuate(broker)),
+                about(broker, pathAndReason));
+    }
+
     private static FindingText withRemedy(BrokerId broker, DirectoryAdvice advice) {
         return new FindingText(
                 FindingKind.FINDING_KIND_DIRECTORY_FAILED,
