@@ -6,11 +6,15 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.weirlog.testing.PageCommand;
 import io.weirlog.v1.FindingKind;
+import io.weirlog.v1.Problem;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -75,6 +79,52 @@ class DiskFullTest {
                 records.awaitTaken("new");
                 assertTrue(node.output().contains("has free space again"), node::output);
             });
+        }
+    }
+
+    /// Runs every block of the runbook in the page's order.
+    @Test
+    void theRunbookMakesRoom() throws Exception {
+        var blocks = PageCommand.allOf(Repository.ROOT.resolve("docs/runbooks/disk-full.md"));
+        try (var disk = SmallDisk.mount(folder.resolve("data"));
+                var node = disk.start(node(List.of("disk.reserve=32MiB")))) {
+            var address = node.awaitReady();
+            try (var records = new BigRecords(address)) {
+                records.create("clicks");
+                records.create("orders");
+                assertEquals(Optional.empty(), records.append("clicks"));
+                var refusal = Optional.<Problem>empty();
+                while (refusal.isEmpty()) {
+                    refusal = records.append("orders");
+                }
+                BigRecords.assertRefused(refusal.get(), "orders");
+                // The number of records that fit depends on the moment of the broker's check.
+                var counts = "\\d+ of the \\d+ records";
+                for (var block : blocks) {
+                    var printed = new AtomicReference<>("");
+                    // Commands that only look are repeated, because a report may lag behind the disk.
+                    var looks = !block.text().startsWith("weirlog topic ");
+                    await(() -> block.difference(printed.get()), () -> {
+                        printed.set(type(block, address));
+                        return !looks || PageCommand.IS_REWRITING || block.hasPrinted(printed.get(), counts);
+                    });
+                    block.assertPrinted(printed.get(), counts);
+                }
+                records.awaitTaken("orders");
+                assertTrue(node.output().contains("has free space again: appends resume"), node::output);
+            }
+            node.kill();
+        }
+    }
+
+    /// Returns the command's output with the names that the page uses.
+    private String type(PageCommand block, String address) throws InterruptedException {
+        var words = (block.text().substring("weirlog ".length()) + " --bootstrap-server " + address).split(" ", -1);
+        try (var run = Run.weirlog(words)) {
+            run.exitCode();
+            return run.output()
+                    .replace(folder.resolve("data").toString(), "/var/lib/weirlog")
+                    .replaceAll(" (-b|--bootstrap-server)[ =]" + Pattern.quote(address), "");
         }
     }
 

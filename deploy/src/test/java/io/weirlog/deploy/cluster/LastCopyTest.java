@@ -13,6 +13,7 @@ import io.weirlog.deploy.Networks;
 import io.weirlog.deploy.Repository;
 import io.weirlog.deploy.Run;
 import io.weirlog.deploy.Tool;
+import io.weirlog.testing.PageCommand;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -85,13 +86,15 @@ class LastCopyTest {
         Files.move(second, folder.resolve("broken"));
         servers.start(1, both);
         assertHealth(1, "t-1");
-        for (var line :
-                Repository.shellCommands(Repository.ROOT.resolve("docs/guides/disks.md"), "## A directory is missing")) {
-            var command = line.replace("/var/lib/weirlog", servers.dataDir(1).toString())
-                    .replace("/disk2/weirlog", second.toString());
-            try (var run = Run.shell("./" + command, Repository.ROOT)) {
-                run.success();
-            }
+        var giveUp = PageCommand.allOf(Repository.ROOT.resolve("docs/runbooks/disk-failed.md")).stream()
+                .filter(block -> block.section().equals("give-up-a-lost-directory"))
+                .findFirst()
+                .orElseThrow();
+        var command = giveUp.text()
+                .replace("/var/lib/weirlog", servers.dataDir(1).toString())
+                .replace("/disk2/weirlog", second.toString());
+        try (var run = Run.shell("./" + command, Repository.ROOT)) {
+            run.success();
         }
         restart(both);
         assertEquals(0, append(1));

@@ -18,14 +18,24 @@ import org.junit.jupiter.api.Test;
 /// A log is damaged or missing, and no other replica is complete.
 @Tag("slow")
 class LogDrillsTest extends DrillBase {
-    private static final String MISSING = "guides/disks.md#a-missing-or-shortened-log";
+    private static final String PAGE = "runbooks/damaged-log.md#";
+    private static final String HOME = "/var/lib/weirlog";
+    private static final String LOG = HOME + "/partitions/orders-0";
     private static final String FIRST_SEGMENT = "00000000000000000000.log";
 
     @Test
     @Drill(of = "guides/disks.md#a-damaged-log")
     @Drill(
-            of = "guides/disks.md#no-good-copy",
-            runs = {"cluster health", "explain cluster", "topic skip-lost", "explain partition"})
+            of = PAGE + "symptoms",
+            runs = {"explain cluster", "explain broker ID"},
+            withOutput = true)
+    @Drill(
+            of = PAGE + "no-good-copy",
+            runs = {"cluster health", "explain cluster"},
+            withOutput = true)
+    @Drill(of = PAGE + "compaction-fails", withOutput = true)
+    @Drill(of = PAGE + "the-scrubber-is-overdue", runs = "explain broker ID", withOutput = true)
+    @Drill(of = PAGE + "verify", withOutput = true)
     void damageIsRepairedWhileAGoodCopyExistsAndSkippedWithConsentOtherwise() throws Exception {
         begin(cluster(3, 1));
         topics.create(ORDERS, Map.of(), 2, 3);
@@ -49,6 +59,7 @@ class LogDrillsTest extends DrillBase {
         operator.awaitOutput("cluster health", "a good copy of offsets 0 to 0");
         var advice = "topic skip-lost orders --partition 0 --first 0 --last 0";
         operator.awaitOutput("explain cluster", "weirlog " + advice);
+        operator.awaitStep("explain cluster", advice);
         for (var subject : List.of("topic orders", "broker 2")) {
             awaitImprovised("explain " + subject, "weirlog " + advice);
         }
@@ -56,20 +67,28 @@ class LogDrillsTest extends DrillBase {
         assertEquals(
                 Console.failure(1, "no replica has lost records within orders-0 from offset 1 to 2"),
                 operator.improvise("topic skip-lost orders --partition 0 --first 1 --last 2 --yes"));
-        assertContains(
-                operator.run("topic skip-lost", "3", 0, "120", 0, "139", 0),
-                "broker 2 skips the offsets 0 to 0 of orders-0");
+        assertContains(operator.step("topic skip-lost"), "broker 2 skips the offsets 0 to 0 of orders-0");
 
         await(() -> fetchedValues().equals(all.subList(1, 3)));
         topics.assertContinues(ORDERS, 10_001, 10_003);
         awaitHealthy();
-        operator.run("explain partition", "3", 0);
+        operator.awaitStep("explain partition", "orders-0");
+
+        topics.create("customers", Map.of(), 2, 3);
+        topics.write("customers", 10_000, 10_003);
+        damage(log(3, "customers").resolve(FIRST_SEGMENT), "10001");
+        operator.awaitStep("topic scrub", "broker 3: customers-0");
+        awaitHealthy();
+        operator.attempt("explain broker ID", "ID", 2);
+        operator.step("config set");
+        operator.awaitStep("topic scrub", "no damage");
         assertRecovered();
     }
 
     @Test
-    @Drill(of = MISSING, runs = "topic elect-leaders")
-    @Drill(of = "guides/disks.md#repairing-files", runs = "disk copy")
+    @Drill(of = PAGE + "a-missing-or-shortened-log")
+    @Drill(of = PAGE + "restore-a-log-from-a-copy", withOutput = true)
+    @Drill(of = PAGE + "elect-another-replica", withOutput = true)
     void oneMissingLogIsRestoredAndAnotherYieldsToALaggingReplica() throws Exception {
         stopTheLastCompleteReplica(List.of(ORDERS, "restored"));
         moveAway(log(2, ORDERS));
@@ -77,8 +96,9 @@ class LogDrillsTest extends DrillBase {
         startOffline();
 
         nodes.stop(2);
-        operator.run("disk copy", "FROM", copy, "TO", log(2, "restored"));
-        operator.run("topic elect-leaders");
+        operator.showing(log(2, "restored"), LOG).step("disk copy", "/backup/orders-0", copy, LOG, log(2, "restored"));
+        Fencing.await(nodes.node(1), 2);
+        operator.step("topic elect-leaders");
         nodes.start(2);
 
         topics.assertContinues(ORDERS, 0, 5);
@@ -87,9 +107,9 @@ class LogDrillsTest extends DrillBase {
     }
 
     @Test
-    @Drill(
-            of = MISSING,
-            runs = {"topic elect-leaders", "disk accept-loss ends"})
+    @Drill(of = PAGE + "give-up-the-missing-end-of-a-log", withOutput = true)
+    @Drill(of = PAGE + "the-leader-lacks-committed-records")
+    @Drill(of = PAGE + "elect-another-replica", runs = "topic elect-leaders")
     void recordsAreGivenUpThatAnAbsentReplicaStillHas() throws Exception {
         stopTheLastCompleteReplica(List.of(ORDERS, "emptied"));
         moveAway(log(2, ORDERS));
@@ -99,7 +119,7 @@ class LogDrillsTest extends DrillBase {
         // If broker 3 ran, the controller would compare the logs and elect it.
         nodes.stop(3);
         nodes.stop(2);
-        operator.run("disk accept-loss ends", "DIR", dataDir(2));
+        operator.showing(dataDir(2), HOME).step("disk accept-loss ends", HOME, dataDir(2));
         nodes.start(2);
         topics.assertContinues("emptied", 100, 100);
         nodes.start(3);
@@ -128,7 +148,7 @@ class LogDrillsTest extends DrillBase {
     }
 
     @Test
-    @Drill(of = MISSING, runs = "disk accept-loss start")
+    @Drill(of = PAGE + "give-up-a-lost-first-segment", withOutput = true)
     void theFirstSegmentIsGivenUp() throws Exception {
         stopTheLastCompleteReplica(List.of(ORDERS));
         var log = log(2, ORDERS);
@@ -138,7 +158,7 @@ class LogDrillsTest extends DrillBase {
         nodes.stop(2);
         int start = Integer.parseInt(
                 log.relativize(find(log, "*.log").getFirst()).toString().replace(".log", ""));
-        operator.run("disk accept-loss start", "LOG", log);
+        assertContains(operator.showing(log, LOG).step("disk accept-loss start", LOG, log), "offset " + start);
         nodes.start(2);
 
         topics.assertContinues(ORDERS, start, 10);
