@@ -144,7 +144,7 @@ class RecoveryDrillsTest extends DrillBase {
         operator.step("log export", DATA + "/partitions/orders-0.stray", stray);
         var exported = folder.resolve("stray.jsonl");
         Files.write(exported, Files.readAllLines(exported).stream().skip(3).toList());
-        operator.step("produce");
+        operator.varying("[\\d,.]+ records/s").step("produce");
         topics.assertHolds(ORDERS, Isolation.READ_COMMITTED, List.of("0", "1", "2", "10", "3", "4", "5"));
         topics.assertContinues("lone", 0, 3);
         load.start();
@@ -153,6 +153,8 @@ class RecoveryDrillsTest extends DrillBase {
 
     private void continueWithoutBroker2() throws IOException {
         operator.awaitOutput(STATUS, "Start broker 2.");
+        // The status promises no order of the two topics.
+        operator.varying("lone-0, orders-0|orders-0, lone-0").varying("(?<=records of )(lone|orders)");
         operator.awaitStep("explain cluster", "A recovery is open");
         operator.awaitStep(STATUS, "Start broker 2.");
         assertAdvice("once all brokers have reported");
