@@ -55,6 +55,8 @@ class DocumentedNamesTest {
 
     private static List<Path> pages() throws IOException {
         var pages = new ArrayList<>(files("docs", ".md"));
+        // This page is generated from the commands, and would alone satisfy the count of the options that were seen.
+        assertTrue(pages.remove(ROOT.resolve("docs/reference/commands.md")));
         pages.add(ROOT.resolve("README.md"));
         pages.addAll(files("api/examples", ".md"));
         pages.addAll(files("api/conformance", ".md"));

@@ -111,12 +111,12 @@ public final class TopicConfigs {
                     FLUSH_MESSAGES,
                     new Whole(1, FOREVER),
                     String.valueOf(TopicDefaults.FLUSH_MESSAGES),
-                    "With durability=page-cache: records after which the log is flushed."),
+                    "With durability=page-cache: the number of records after which the log is flushed."),
             new TopicConfigKey(
                     FLUSH_MS,
                     new Whole(0, FOREVER),
                     String.valueOf(TopicDefaults.FLUSH_MS),
-                    "With durability=page-cache: time after which the log is flushed."),
+                    "With durability=page-cache: the time after which the log is flushed."),
             new TopicConfigKey(
                     IMPORTING,
                     new Flag(),
@@ -128,7 +128,7 @@ public final class TopicConfigs {
                     INDEX_INTERVAL_BYTES,
                     new Whole(0, Integer.MAX_VALUE),
                     String.valueOf(TopicDefaults.INDEX_INTERVAL_BYTES),
-                    "Bytes of log between two entries of the offset index."),
+                    "The bytes of log between two entries of the offset index."),
             schemaRequired(KEY_SCHEMA_REQUIRED, "key"),
             new TopicConfigKey(
                     LOCAL_RETENTION_BYTES,
@@ -210,8 +210,8 @@ public final class TopicConfigs {
                     RETENTION_QUEUE,
                     new TopicConfigType.Name(),
                     "",
-                    "A queue whose progress replaces retention.ms and retention.bytes: records are deleted once it has"
-                            + " finished them.",
+                    "The name of a queue whose progress replaces retention.ms and retention.bytes. Records are"
+                            + " deleted once that queue has finished them.",
                     Feature.QUEUES.since()),
             new TopicConfigKey(
                     SEGMENT_BYTES,

@@ -22,12 +22,13 @@ public final class ArchiveKeys {
             "archive.interval.ms",
             ConfigTypes.integer(10, Integer.MAX_VALUE),
             "600000",
-            "How long a partition's records wait for an upload while they are fewer than" + " archive.round.bytes.");
+            "How long a partition's new records wait for an upload while their size is below archive.round.bytes.");
     public static final ConfigKey<Integer> ARCHIVE_ROUND_BYTES = KEYS.key(
             "archive.round.bytes",
             ConfigTypes.bytesInt(1024, 1024 * MIB),
             "64MiB",
-            "How many bytes of a partition start an upload at once. Objects have about this size at most.");
+            "The size of new records in a partition at which an upload starts without further waiting. Objects have"
+                    + " about this size at most.");
     public static final ConfigKey<Long> ARCHIVE_KEEP_MS = KEYS.key(
             "archive.keep.ms",
             ConfigTypes.millis(Duration.ofDays(3650)),
@@ -42,9 +43,10 @@ public final class ArchiveKeys {
     public static final ConfigKey<Path> ARCHIVE_CACHE_DIR = KEYS.optional(
             "archive.cache.dir",
             ConfigTypes.folder(),
-            "The directory in which the broker creates its cache of archived records. Without it," + " data.dir.");
+            "The directory in which the broker creates its cache of archived records. The default is data.dir.");
     public static final ConfigKey<Long> ARCHIVE_CACHE_BYTES = KEYS.key(
-            "archive.cache.bytes", ConfigTypes.bytesLong(MIB, 1024 * GIB), "1GiB", "The disk space of that cache.");
+            "archive.cache.bytes", ConfigTypes.bytesLong(MIB, 1024 * GIB), "1GiB", "The disk space for the cache of"
+                    + " archived records.");
     public static final ConfigKey<Integer> ARCHIVE_UPLOAD_THREADS = KEYS.key(
             "archive.upload.threads",
             ConfigTypes.integer(1, 64),
@@ -55,23 +57,24 @@ public final class ArchiveKeys {
     public static final ConfigKey<URI> ARCHIVE_S3_ENDPOINT = KEYS.optional(
             "archive.s3.endpoint",
             ArchiveTypes.endpoint(),
-            "The address of a service with the API of S3. Without it, Amazon's address for the region.");
+            "The address of a service with the API of S3. The default is Amazon's address for the region.");
     public static final ConfigKey<String> ARCHIVE_S3_REGION =
             KEYS.key("archive.s3.region", ArchiveTypes.region(), "us-east-1", "The bucket's region.");
     public static final ConfigKey<Boolean> ARCHIVE_S3_PATH_STYLE = KEYS.optional(
             "archive.s3.path.style",
             ConfigTypes.trueOrFalse(),
-            "Whether the bucket's name goes into the path instead of the host name. Without it, true if"
+            "Whether the bucket's name goes into the path instead of the host name. The default is true if"
                     + " archive.s3.endpoint is set.");
     public static final ConfigKey<Path> ARCHIVE_S3_CA = KEYS.optional(
             "archive.s3.ca",
             ConfigTypes.file(),
-            "The authorities (PEM) that may sign the service's certificate. Without it, those that Java" + " trusts.");
+            "The authorities (PEM) that may sign the service's certificate. By default the node accepts the"
+                    + " authorities that Java trusts.");
     public static final ConfigKey<CredentialSource> ARCHIVE_S3_CREDENTIALS_SOURCE = KEYS.optional(
             "archive.s3.credentials.source",
             ArchiveTypes.credentialSource(),
-            "The only source of credentials that is asked. Without it, 'file' if"
-                    + " archive.s3.credentials.file is set, otherwise 'environment'.");
+            "Where the broker gets its credentials for the service. It tries no other source. The default is 'file'"
+                    + " if archive.s3.credentials.file is set, otherwise 'environment'.");
     public static final ConfigKey<Path> ARCHIVE_S3_CREDENTIALS_FILE = KEYS.optional(
             "archive.s3.credentials.file",
             ConfigTypes.file(),
@@ -81,7 +84,7 @@ public final class ArchiveKeys {
             "archive.s3.timeout.ms",
             ConfigTypes.integer(100, 3_600_000),
             "120000",
-            "The deadline of each attempt of a request to the service, with its transfer.");
+            "How long each attempt of a request to the service may take, including the transfer of its data.");
     public static final ConfigKey<Checksum> ARCHIVE_S3_CHECKSUM = KEYS.key(
             "archive.s3.checksum",
             ArchiveTypes.checksum(),
@@ -90,15 +93,15 @@ public final class ArchiveKeys {
     public static final ConfigKey<String> ARCHIVE_S3_ENCRYPTION = KEYS.optional(
             "archive.s3.encryption",
             ArchiveTypes.encryption(),
-            "The server-side encryption that each upload requests. Without it, the bucket's default.");
+            "The server-side encryption that each upload requests. Without it, the bucket's default applies.");
     public static final ConfigKey<String> ARCHIVE_S3_KMS_KEY = KEYS.optional(
             "archive.s3.kms.key",
             ArchiveTypes.kmsKey(),
-            "The key for that encryption. Without it, the service chooses.");
+            "The KMS key for archive.s3.encryption. Without it, the service chooses.");
     public static final ConfigKey<String> ARCHIVE_S3_STORAGE_CLASS = KEYS.optional(
             "archive.s3.storage.class",
             ArchiveTypes.storageClass(),
-            "The storage class of objects with records. Without it, the bucket's default.");
+            "The storage class of objects with records. Without it, the bucket's default applies.");
     public static final ConfigKey<URI> ARCHIVE_S3_PROXY = KEYS.optional(
             "archive.s3.proxy",
             ArchiveTypes.proxy(),

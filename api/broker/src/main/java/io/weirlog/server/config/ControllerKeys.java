@@ -11,7 +11,8 @@ public final class ControllerKeys {
             "controller.quorum",
             ConfigTypes.voters(),
             "The nodes that keep the metadata, the same list on all nodes: ID@HOST[:RAFT_PORT[:INTERNAL_PORT]],..."
-                    + " The default ports are this node's raft.port and internal.port. Without it, this node alone.");
+                    + " The default ports are this node's raft.port and internal.port. By default this node alone"
+                    + " keeps the metadata.");
     public static final ConfigKey<String> BROKER_RACK = KEYS.optional(
             "broker.rack",
             ConfigTypes.name(),
@@ -35,13 +36,14 @@ public final class ControllerKeys {
     public static final ConfigKey<Duration> CONTROLLER_REPLACE_DELAY = KEYS.optional(
             "controller.replace.delay",
             ConfigTypes.duration(Duration.ZERO, Duration.ofDays(365)),
-            "Controllers: how long one that starts with an empty disk waits, before it leaves the quorum and joins"
-                    + " again by itself. Without it, it waits for weirlog controller remove.");
+            "Controllers: how long a controller that starts with an empty disk waits before it leaves the quorum and"
+                    + " joins again by itself. Without it, it waits for weirlog controller remove.");
     public static final ConfigKey<Integer> DISK_TIMEOUT_MS = KEYS.key(
             "disk.timeout.ms",
             ConfigTypes.integer(500, 3_600_000),
             "3000",
-            "How long a read, write or sync may take before its disk counts as failed, until it answers in time again.");
+            "How long a read, write or sync may take before its disk counts as failed. The disk counts as failed"
+                    + " until it answers in time again.");
     public static final ConfigKey<Boolean> AUTO_LEADER_REBALANCE_ENABLE = KEYS.clusterWide(KEYS.key(
             "auto.leader.rebalance.enable",
             ConfigTypes.trueOrFalse(),

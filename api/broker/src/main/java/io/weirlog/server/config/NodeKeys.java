@@ -26,13 +26,14 @@ public final class NodeKeys {
     public static final ConfigKey<String> CLUSTER_NAME = KEYS.clusterWide(KEYS.optional(
             "cluster.name",
             ConfigTypes.name(),
-            "The name that the console shows for the cluster, such as production. Without it, cluster.id."));
+            "The name that the console shows for the cluster, such as production. The default is cluster.id."));
     public static final ConfigKey<Path> DATA_DIR =
-            KEYS.key("data.dir", ConfigTypes.folder(), "./weirlog-data", "The directory for all that the node stores.");
+            KEYS.key("data.dir", ConfigTypes.folder(), "./weirlog-data", "The directory for everything that the node"
+                    + " stores.");
     public static final ConfigKey<List<Path>> DATA_DIRS = KEYS.optional(
             "data.dirs",
             ConfigTypes.folders(),
-            "The directories for partitions, usually one for each disk. Without it, data.dir.");
+            "The directories for partitions, usually one for each disk. The default is data.dir.");
     public static final ConfigKey<String> CLIENT_HOST = KEYS.key(
             "client.host", ConfigTypes.host(), "0.0.0.0", "The address that the port for clients is bound to.");
     public static final ConfigKey<Integer> CLIENT_PORT =
@@ -40,18 +41,19 @@ public final class NodeKeys {
     public static final ConfigKey<String> CLIENT_ADVERTISED_HOST = KEYS.optional(
             "client.advertised.host",
             ConfigTypes.host(),
-            "The host name advertised to clients. Without it, client.host, or the machine's name.");
+            "The host name advertised to clients. The default is client.host, or the machine's name if that binds"
+                    + " all addresses.");
     public static final ConfigKey<String> INTERNAL_HOST = KEYS.optional(
             "internal.host",
             ConfigTypes.host(),
-            "The address that internal.port and raft.port are bound to. Without it, client.host.");
+            "The address that internal.port and raft.port are bound to. The default is client.host.");
     public static final ConfigKey<Integer> INTERNAL_PORT =
             KEYS.key("internal.port", ConfigTypes.port(), "7172", "The port for other nodes (gRPC).");
     public static final ConfigKey<String> INTERNAL_ADVERTISED_HOST = KEYS.optional(
             "internal.advertised.host",
             ConfigTypes.host(),
-            "The host name advertised to other nodes. Without it, the node's own name in controller.quorum,"
-                    + " or the one advertised to clients.");
+            "The host name advertised to other nodes. The default is the node's own name in controller.quorum, or"
+                    + " else the name advertised to clients.");
     public static final ConfigKey<Integer> RAFT_PORT =
             KEYS.key("raft.port", ConfigTypes.port(), "7173", "The port of the metadata quorum (Raft).");
     public static final ConfigKey<OptionalInt> HTTP_PORT = KEYS.key(
@@ -70,7 +72,8 @@ public final class NodeKeys {
             "http.metrics.plaintext",
             ConfigTypes.trueOrFalse(),
             "false",
-            "With http.tls: whether the token in auth.metrics.token.file also reads /metrics without TLS.");
+            "With http.tls: whether a client with the token in auth.metrics.token.file may also read /metrics"
+                    + " without TLS.");
     public static final ConfigKey<Boolean> HTTP_RECORDS_ENABLE = KEYS.key(
             "http.records.enable",
             ConfigTypes.trueOrFalse(),
@@ -85,20 +88,21 @@ public final class NodeKeys {
     public static final ConfigKey<Set<String>> HTTP_RECORDS_MASK = KEYS.optional(
             "http.records.mask",
             ConfigTypes.names(),
-            "Fields whose values http.port never shows, at any depth of records in JSON, and headers of these names:"
-                    + " a list such as password,iban.");
+            "Names whose values http.port never shows. They apply to the fields of JSON records at any depth, and to"
+                    + " headers.");
     public static final ConfigKey<Boolean> CONSOLE_ENABLE = KEYS.key(
             "console.enable",
             ConfigTypes.trueOrFalse(),
             "true",
-            "Brokers: whether http.port serves the console, and what it shows of the cluster. Users and"
-                    + " changes also need http.records.enable. With tls.mode=on the console needs http.tls.");
+            "Brokers: whether http.port serves the console and the cluster's state that the console shows. Showing"
+                    + " users and making changes also need http.records.enable. With tls.mode=on the console needs"
+                    + " http.tls.");
     public static final ConfigKey<OptionalInt> SCHEMAS_PORT = KEYS.key(
             "schemas.port",
             ConfigTypes.portOrOff(),
             "off",
-            "Brokers: the port of the schema registry, on client.host; or 'off', with which the broker also refuses"
-                    + " the registry's gRPC calls.");
+            "Brokers: the port of the schema registry, on client.host. With 'off' the broker also refuses the"
+                    + " registry's gRPC calls.");
     public static final ConfigKey<OptionalInt> KAFKA_PORT = KEYS.key(
             "kafka.port",
             ConfigTypes.portOrOff(),
@@ -107,11 +111,11 @@ public final class NodeKeys {
     public static final ConfigKey<String> KAFKA_ADVERTISED_HOST = KEYS.optional(
             "kafka.advertised.host",
             ConfigTypes.host(),
-            "The host name advertised to Kafka clients. Without it, the one advertised to other clients.");
+            "The host name advertised to Kafka clients. The default is the name advertised to gRPC clients.");
     public static final ConfigKey<Integer> KAFKA_ADVERTISED_PORT = KEYS.optional(
             "kafka.advertised.port",
             ConfigTypes.integer(1, 65_535),
-            "The port advertised to Kafka clients. Without it, kafka.port.");
+            "The port advertised to Kafka clients. The default is kafka.port.");
     public static final ConfigKey<OptionalInt> KAFKA_EXTERNAL_PORT = KEYS.key(
             "kafka.external.port",
             ConfigTypes.portOrOff(),
@@ -125,7 +129,7 @@ public final class NodeKeys {
     public static final ConfigKey<Integer> KAFKA_EXTERNAL_ADVERTISED_PORT = KEYS.optional(
             "kafka.external.advertised.port",
             ConfigTypes.integer(1, 65_535),
-            "The port advertised to clients at kafka.external.port. Without it, kafka.external.port.");
+            "The port advertised to clients at kafka.external.port. The default is kafka.external.port.");
     public static final ConfigKey<Boolean> AUTO_CREATE_TOPICS_ENABLE = KEYS.dynamic(KEYS.key(
             "auto.create.topics.enable",
             ConfigTypes.trueOrFalse(),
@@ -148,7 +152,7 @@ public final class NodeKeys {
             ConfigTypes.trueOrFalse(),
             "false",
             "Brokers: whether a new consumer group of Kafka clients is refused if a share group has its name, as in"
-                    + " Kafka. Otherwise the broker logs a warning. Both need feature level 4.");
+                    + " Kafka. Otherwise the broker logs a warning.");
 
     public static final ConfigKey<Boolean> GROUP_DISCONNECT_REMOVAL_ENABLE = KEYS.clusterWide(KEYS.key(
             "group.disconnect.removal.enable",

@@ -18,7 +18,7 @@ public final class RequestKeys {
             "shards",
             ConfigTypes.integer(1, 256),
             Integer.toString(Math.clamp(Runtime.getRuntime().availableProcessors(), 1, 256)),
-            "The threads that own partitions; by default one for each processor.");
+            "The number of threads that own partitions; by default one for each processor.");
     public static final ConfigKey<Integer> MAX_REQUEST_BYTES = KEYS.key(
             "max.request.bytes",
             ConfigTypes.bytesInt(64 * 1024, BATCH_BYTES_MAX),
@@ -34,27 +34,28 @@ public final class RequestKeys {
             "request.memory.percent.per.address",
             ConfigTypes.integer(1, 100),
             "75",
-            "The percentage of request.memory.bytes that appends from one address may hold, but always enough for"
-                    + " one request. Further appends get OVERLOADED. 100: all of it.");
+            "The percentage of request.memory.bytes that appends from one address may hold. One request always fits,"
+                    + " and further appends get OVERLOADED. With 100, one address may use all of the memory.");
     public static final ConfigKey<Long> COORDINATOR_MEMORY_BYTES = KEYS.key(
             "coordinator.memory.bytes",
             ConfigTypes.bytesLong(MIB, 1024 * GIB),
             Units.showBytes(Math.max(MIB, FixedPool.HEAP_BYTES / 4 / MIB * MIB)),
             "The heap for the state of coordinators, half for groups and half for transactions; by default a quarter"
-                    + " of the heap. Queues may take another half. Each user gets a share.");
+                    + " of the heap. Queues may use half of this size in addition. Each user gets a share.");
     /// The registry's copy must fit into one object of the archive, or uploads would wait for ever.
     public static final ConfigKey<Long> SCHEMAS_MAX_BYTES = KEYS.key(
             "schemas.max.bytes",
             ConfigTypes.bytesLong(MIB, 512 * MIB),
             Units.showBytes(Math.clamp(FixedPool.HEAP_BYTES / 8 / MIB * MIB, MIB, 512 * MIB)),
-            "The heap for all schemas and versions; by default an eighth of the heap, up to 512MiB. The value of the"
-                    + " broker that coordinates the registry counts, even if its schemas.port is off.");
+            "The heap for all schemas and versions; by default an eighth of the heap, up to 512MiB. Only the value"
+                    + " on the broker that coordinates the registry applies, even if that broker's schemas.port is"
+                    + " off.");
     public static final ConfigKey<Boolean> SCHEMAS_COMPATIBILITY_STRICT = KEYS.clusterWide(KEYS.optional(
             "schemas.compatibility.strict",
             ConfigTypes.trueOrFalse(),
             "Whether the registry refuses a schema that breaks only its stricter rules. Otherwise it registers the"
-                    + " schema with a warning. Without it, false in a cluster that was founded at feature level 5, and"
-                    + " otherwise true."));
+                    + " schema with a warning. The default is false in a new cluster. An upgraded cluster may"
+                    + " default to true."));
     public static final ConfigKey<Durability> QUEUE_DURABILITY = KEYS.key(
             "queue.durability",
             ConfigTypes.durability(),
@@ -99,7 +100,8 @@ public final class RequestKeys {
             "transactional.id.min.idle.ms",
             ConfigTypes.integer(0, Integer.MAX_VALUE),
             "900000",
-            "How long an unused transactional id is kept when memory is short, unless its timeout is shorter.");
+            "How long an unused transactional id is kept when memory is short. If its transaction timeout is"
+                    + " shorter, that applies.");
     public static final ConfigKey<Integer> MAX_FETCH_BYTES = KEYS.key(
             "max.fetch.bytes",
             ConfigTypes.bytesInt(64 * 1024, 256 * MIB),
@@ -121,8 +123,8 @@ public final class RequestKeys {
             "slow.request.ms",
             ConfigTypes.integer(0, 600_000),
             "1000",
-            "Slower requests are logged with the time spent in each stage, at most ten a second."
-                    + " 0 turns this off."));
+            "Requests that take this long or longer are logged with the time spent in each stage, at most ten a"
+                    + " second. 0 turns this off."));
     public static final ConfigKey<LoggingFormat> LOGGING_FORMAT = KEYS.key(
             "logging.format",
             ConfigTypes.loggingFormat(),
@@ -143,7 +145,7 @@ public final class RequestKeys {
             "client.max.connections.per.address",
             ConfigTypes.integer(1, 10_000_000),
             "10000",
-            "How many of these connections may come from one address. Clients behind one proxy share an address."));
+            "How many client connections may come from one address. Clients behind one proxy share an address."));
     public static final ConfigKey<Integer> CLIENT_MAX_CALLS_PER_ADDRESS = KEYS.key(
             "client.max.calls.per.address",
             ConfigTypes.integer(1, 10_000_000),

@@ -63,8 +63,8 @@ public final class SecurityKeys {
     public static final ConfigKey<Path> AUTH_METRICS_TOKEN_FILE = KEYS.optional(
             "auth.metrics.token.file",
             ConfigTypes.file(),
-            "A file with a token of at least 32 characters that reads /metrics and nothing else. The node reads a"
-                    + " changed file again.");
+            "A file with a token of at least 32 characters. A client that presents it may read /metrics and nothing"
+                    + " else. The node reads a changed file again.");
     public static final ConfigKey<Boolean> AUTH_TOPIC_CONFIGS_STRICT = KEYS.key(
             "auth.topic.configs.strict",
             ConfigTypes.trueOrFalse(),
@@ -82,7 +82,8 @@ public final class SecurityKeys {
             ConfigTypes.text(),
             "The issuer of the tokens (JWT) that log clients in: their claim 'iss'.");
     public static final ConfigKey<String> AUTH_OIDC_AUDIENCE = KEYS.optional(
-            "auth.oidc.audience", ConfigTypes.text(), "The required audience of such tokens: their claim 'aud'.");
+            "auth.oidc.audience", ConfigTypes.text(), "The required audience of the issuer's tokens: their claim"
+                    + " 'aud'.");
     public static final ConfigKey<String> AUTH_OIDC_KEYS = KEYS.optional(
             "auth.oidc.keys",
             ConfigTypes.fileOrUrl(),
@@ -91,7 +92,8 @@ public final class SecurityKeys {
     public static final ConfigKey<Path> AUTH_OIDC_CA = KEYS.optional(
             "auth.oidc.ca",
             ConfigTypes.file(),
-            "The authorities (PEM) that sign the provider's certificate. Without it, those that Java trusts.");
+            "The authorities (PEM) that sign the provider's certificate. By default the node accepts the authorities"
+                    + " that Java trusts.");
     public static final ConfigKey<Path> AUTH_OIDC_TOKEN_FILE = KEYS.optional(
             "auth.oidc.token.file",
             ConfigTypes.file(),

@@ -23,7 +23,7 @@ public final class StorageKeys {
             "log.sync.threads",
             ConfigTypes.integer(1, 256),
             "2",
-            "The threads for each data directory that sync logs with durability=fsync.");
+            "The number of threads for each data directory that sync logs with durability=fsync.");
     public static final ConfigKey<Boolean> LOG_SYNC_SHARED_ENABLE = KEYS.key(
             "log.sync.shared.enable",
             ConfigTypes.trueOrFalse(),
@@ -34,7 +34,7 @@ public final class StorageKeys {
             "log.sync.journal.enable",
             ConfigTypes.trueOrFalse(),
             "true",
-            "Whether small appends become durable through one journal for each data directory, from feature level 3.");
+            "Whether small appends become durable through one journal for each data directory.");
     public static final ConfigKey<Long> DISK_RESERVE = KEYS.dynamic(KEYS.key(
             "disk.reserve",
             ConfigTypes.bytesLong(0, 1024 * GIB),
@@ -62,7 +62,7 @@ public final class StorageKeys {
             "log.cleaner.threads",
             ConfigTypes.integer(1, 64),
             "1",
-            "The threads that compact topics with cleanup.policy=compact.");
+            "The number of threads that compact topics with cleanup.policy=compact.");
     public static final ConfigKey<Long> LOG_CLEANER_DEDUPE_BUFFER_SIZE = KEYS.key(
             "log.cleaner.dedupe.buffer.size",
             ConfigTypes.bytesLong(MIB, 64 * GIB),
@@ -72,7 +72,8 @@ public final class StorageKeys {
     public static final ConfigKey<Long> LOG_CLEANER_IO_MAX_BYTES_PER_SECOND = KEYS.dynamic(KEYS.optional(
             "log.cleaner.io.max.bytes.per.second",
             ConfigTypes.bytesLong(64 * 1024, 1024 * GIB),
-            "How much all compacting threads together may read and write. Without it, there is no limit."));
+            "How many bytes all compacting threads together may read and write each second. Without it, there is no"
+                    + " limit."));
     public static final ConfigKey<Integer> LOG_CLEANER_BACKOFF_MS = KEYS.key(
             "log.cleaner.backoff.ms",
             ConfigTypes.integer(1, Integer.MAX_VALUE),
@@ -92,14 +93,15 @@ public final class StorageKeys {
             "reassignment.bytes.per.second",
             ConfigTypes.bytesOr("unlimited", MOVE_RATE_MIN, MOVE_RATE_MAX),
             "64MiB",
-            "How much the broker may send to all replicas together that are being added to partitions that it leads."
-                    + " Replicas in sync are not throttled."));
+            "How many bytes a leader may send each second to all new replicas together, while partitions are being"
+                    + " moved. Replicas in sync are not throttled."));
     public static final ConfigKey<Long> LEADER_THROTTLED_RATE = kafkaThrottle(
             "leader.replication.throttled.rate",
             "Replaces reassignment.bytes.per.second while it is set, within the range of that key."
                     + " kafka-reassign-partitions sets it with --throttle, and removes it with --verify.");
     public static final ConfigKey<Long> FOLLOWER_THROTTLED_RATE = kafkaThrottle(
-            "follower.replication.throttled.rate", "Stored for Kafka's tools, without an effect: leaders limit moves.");
+            "follower.replication.throttled.rate", "Stored for Kafka's tools. It has no effect, because only leaders"
+                    + " limit the rate of moves.");
     public static final ConfigKey<Long> LOG_DIRS_THROTTLED_RATE = kafkaThrottle(
             "replica.alter.log.dirs.io.max.bytes.per.second",
             "Replaces reassignment.bytes.per.second for moves between the disks of a broker, while it is set.");
@@ -119,7 +121,8 @@ public final class StorageKeys {
             "balance.disk.percent",
             ConfigTypes.integer(10, 100),
             "80",
-            "How full a rebalance may make a disk. A disk that is 5 points fuller gives replicas away."));
+            "How full a rebalance may make a disk. A disk that exceeds this by 5 percentage points gives replicas"
+                    + " away."));
 
     private StorageKeys() {}
 

@@ -36,13 +36,13 @@ public final class TopicKeys {
             ConfigTypes.oneOf(ClusterDefaults.values(), "compatible or safe"),
             "compatible",
             "Whether topics and groups get the safe defaults. A node with 'safe' stores that for the whole cluster,"
-                    + " unless a value is stored already. It waits for feature level 5."));
+                    + " unless a value is stored already."));
     public static final ConfigKey<Long> TRASH_KEEP_MS = KEYS.clusterWide(KEYS.optional(
             TrashRules.KEEP_KEY,
             ConfigTypes.millisOrDuration(Duration.ofDays(365)),
-            "How long deleted topics and records can be restored; 0 empties the trash and switches it off. Without it, a"
-                    + " day in a cluster that was founded at feature level 5, and otherwise 0. A node stores its value"
-                    + " for the whole cluster, unless one is stored already."));
+            "How long deleted topics and records can be restored; 0 empties the trash and switches it off. The"
+                    + " default is a day in a new cluster. An upgraded cluster may default to 0. A node stores its"
+                    + " value for the whole cluster, unless a value is stored already."));
     public static final ConfigKey<Integer> NUM_PARTITIONS = KEYS.dynamic(KEYS.key(
             "num.partitions",
             ConfigTypes.integer(1, MetadataLimits.PARTITIONS_PER_TOPIC_MAX),
@@ -51,8 +51,8 @@ public final class TopicKeys {
     public static final ConfigKey<Integer> DEFAULT_REPLICATION_FACTOR = KEYS.dynamic(KEYS.optional(
             "default.replication.factor",
             ConfigTypes.integer(1, MetadataLimits.REPLICAS_PER_PARTITION_MAX),
-            "The number of replicas of a new topic's partitions, unless the request names another. Without it, 3, or"
-                    + " the number of brokers if that is lower."));
+            "The number of replicas of a new topic's partitions, unless the request names another. The default is 3,"
+                    + " or the number of brokers if that is lower."));
 
     private TopicKeys() {}
 }

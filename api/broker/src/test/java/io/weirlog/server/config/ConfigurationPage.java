@@ -1,7 +1,6 @@
 package io.weirlog.server.config;
 
 import io.weirlog.metadata.core.TopicConfigs;
-import io.weirlog.metadata.image.FeatureRange;
 import java.time.Duration;
 import java.util.Map;
 
@@ -70,11 +69,10 @@ final class ConfigurationPage {
     }
 
     private void topicConfig(io.weirlog.metadata.core.TopicConfigKey key) {
-        var since = key.since() == FeatureRange.FIRST_LEVEL ? "" : " Needs feature level " + key.since() + ".";
         row(
                 key.name(),
                 shown(key.name(), key.defaultValue()),
-                key.description() + since,
+                key.description(),
                 key.type().words());
     }
 

@@ -41,7 +41,7 @@ final class QuotaSetCommand extends ClientCommand {
     @Option(
             names = "--partitions",
             paramLabel = "N",
-            description = "Partitions created per minute; with --topics, partitions in all.")
+            description = "Partitions created per minute; with --topics, the total number of partitions.")
     private Optional<Double> partitions = Optional.empty();
 
     @Option(names = "--connections", paramLabel = "N", description = "Connections of a user at each broker.")

@@ -14,7 +14,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "adopt",
         description = {
-            "Confirm that a former cluster is gone, so that this one deletes its unused objects.",
+            "Confirm that a former cluster is gone, so that this cluster deletes the objects of that backup that it"
+                    + " does not use.",
             "That cluster can no longer upload, and its backup stays restorable for archive.keep.ms."
         })
 final class ArchiveAdoptCommand extends ClientCommand {

@@ -4,7 +4,7 @@ import picocli.CommandLine.Command;
 
 @Command(
         name = "archive",
-        description = "Work with the history of topics in an object store.",
+        description = "Check, flush, verify and restore the archive of topics in an object store.",
         subcommands = {
             ArchiveCheckCommand.class,
             ArchiveStatusCommand.class,

@@ -21,7 +21,8 @@ import picocli.CommandLine.Option;
 @Command(
         name = "resume",
         description = {
-            "Upload to a new folder, after a successor or another history has taken this cluster's.",
+            "Upload to a new folder, after a successor or another metadata lineage has taken over this cluster's"
+                    + " folder.",
             "The former folder stays restorable."
         })
 final class ArchiveResumeCommand extends ClientCommand {
@@ -30,7 +31,8 @@ final class ArchiveResumeCommand extends ClientCommand {
 
     @Option(
             names = "--newer-heads",
-            description = "Continue after the records that the other history has archived. This opens a recovery.")
+            description = "Continue after the records that the other lineage has archived. This opens a cluster"
+                    + " recovery.")
     private boolean newerHeads;
 
     @Option(names = "--dry-run", description = "Show the plan, and change nothing.")

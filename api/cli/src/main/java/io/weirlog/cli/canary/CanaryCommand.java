@@ -49,7 +49,8 @@ public final class CanaryCommand extends ClientCommand {
     @Option(
             names = {"-r", "--replication-factor"},
             paramLabel = "N",
-            description = "The replicas of a new topic, which then waits for so many brokers; default the cluster's.")
+            description = "The number of replicas of a new topic, whose creation then waits for that many brokers;"
+                    + " default the cluster's.")
     private Optional<Integer> replicas = Optional.empty();
 
     @Option(

@@ -82,7 +82,7 @@ public final class RecoveryCommand {
     @Command(
             name = "choose",
             description = {
-                "Resume a partition in conflict with one broker's log.",
+                "Resume a partition that is in conflict, using one broker's log.",
                 "The other brokers keep their logs as *.stray directories."
             })
     static final class Choose extends ClientCommand {
@@ -116,11 +116,11 @@ public final class RecoveryCommand {
     @Command(
             name = "choose-history",
             description = {
-                "Resume all partitions in conflict with the logs of one history.",
+                "Resume all partitions that are in conflict, using the logs of one metadata lineage.",
                 "The other brokers keep their logs as *.stray directories."
             })
     static final class ChooseHistory extends ClientCommand {
-        @Parameters(paramLabel = "HISTORY", description = "The history whose logs stay: current or lost.")
+        @Parameters(paramLabel = "HISTORY", description = "The metadata lineage whose logs stay: current or lost.")
         private Recoveries.History kept = Recoveries.History.CURRENT;
 
         @Override
@@ -154,7 +154,7 @@ public final class RecoveryCommand {
     static final class End extends ClientCommand {
         @Option(
                 names = "--skip-resume",
-                description = "Do not wait for archive resume. Readers may skip the lost history's archived records.")
+                description = "Do not wait for archive resume. Readers may skip the lost lineage's archived records.")
         private boolean skipResume;
 
         @Mixin

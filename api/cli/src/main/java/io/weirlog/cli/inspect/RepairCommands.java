@@ -43,7 +43,7 @@ public final class RepairCommands {
         }
     }
 
-    @Command(name = "copy", description = "Copy files of a stopped node, or put a copy in place.")
+    @Command(name = "copy", description = "Copy files of a stopped node, or put a copy back in place.")
     public static final class Copy extends BaseCommand {
         @Parameters(index = "0", paramLabel = "FROM", description = "A data directory or a part of one.")
         private Path from = Path.of("");

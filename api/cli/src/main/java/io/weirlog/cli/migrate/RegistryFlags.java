@@ -30,7 +30,8 @@ final class RegistryFlags {
     @Option(
             names = "--from-registry",
             paramLabel = "URL",
-            description = "Move this schema registry with its ids, before the records. Without --from, only that.")
+            description = "Move this schema registry with its ids, before the records. Without --from, move only the"
+                    + " registry.")
     private Optional<String> url = Optional.empty();
 
     @Option(
@@ -42,16 +43,17 @@ final class RegistryFlags {
     @Option(
             names = "--registry-token-file",
             paramLabel = "FILE",
-            description = "A file with a bearer token for it; default: the value of " + TOKEN_VARIABLE + ".")
+            description = "A file with a bearer token for that registry; default: the value of " + TOKEN_VARIABLE + ".")
     private Optional<Path> tokenFile = Optional.empty();
 
     @Option(
             names = "--registry-ca",
             paramLabel = "FILE",
-            description = "Verify it with these CA certificates (PEM); default: those of Java.")
+            description = "Verify that registry with these CA certificates (PEM); default: those of Java.")
     private Optional<Path> authorities = Optional.empty();
 
-    @Option(names = "--registry-certificate", paramLabel = "FILE", description = "The client certificate for it (PEM).")
+    @Option(names = "--registry-certificate", paramLabel = "FILE", description = "The client certificate (PEM) for"
+            + " that registry.")
     private Optional<Path> certificate = Optional.empty();
 
     @Option(names = "--registry-key", paramLabel = "FILE", description = "The private key of that certificate (PEM).")

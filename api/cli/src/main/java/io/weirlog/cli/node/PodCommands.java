@@ -72,7 +72,7 @@ public final class PodCommands {
         }
     }
 
-    @Command(name = "zone", description = "Print the zone of a machine of Kubernetes. It needs the right to get nodes.")
+    @Command(name = "zone", description = "Print the zone of a Kubernetes machine. It needs the right to get nodes.")
     static final class Zone extends BaseCommand {
         @Parameters(paramLabel = "MACHINE", description = "The machine's name in Kubernetes.")
         private String machine = "";

@@ -25,7 +25,7 @@ import picocli.CommandLine.Option;
 /// A health check for containers and services that have no HTTP client.
 @Command(
         name = "probe",
-        description = "Check on its http.port whether the local node is ready.",
+        description = "Check whether the local node is ready, by asking its http.port.",
         exitCodeList = {"0:ready", "1:not ready, or no answer", "2:invalid usage"})
 public final class ProbeCommand extends BaseCommand {
     private static final int ANSWER_BYTES_MAX = 4 * 1024;

@@ -15,7 +15,8 @@ final class QueueFlags {
             paramLabel = "NAME[=PRIORITY]",
             mapFallbackValue = "0",
             description =
-                    "An existing topic whose records are jobs; may be repeated. The highest priority goes first; default 0.")
+                    "An existing topic whose records are jobs; may be repeated. Jobs of the topic with the highest"
+                            + " priority go first; the default priority is 0.")
     private Map<String, Integer> topics = new TreeMap<>();
 
     @Option(
@@ -71,7 +72,8 @@ final class QueueFlags {
             names = "--dead-topic",
             paramLabel = "NAME",
             description =
-                    "The topic for dead jobs, created if missing; default: the queue's name with .dead. With '' they are only counted.")
+                    "The topic for dead jobs, created if missing; default: the queue's name with .dead. With '' dead"
+                            + " jobs are only counted.")
     private Optional<String> deadTopic = Optional.empty();
 
     Map<String, Integer> topics() {

@@ -45,7 +45,8 @@ final class QueuePutCommand extends NamedQueueCommand {
     @Option(
             names = "--topic",
             paramLabel = "NAME",
-            description = "Which of the queue's topics; default: the only one, or the one with the queue's name.")
+            description = "The topic of the queue that gets the jobs; default: the only one, or the one with the"
+                    + " queue's name.")
     private Optional<String> topic = Optional.empty();
 
     @Option(names = "--delay", paramLabel = "DURATION", description = "Hold the jobs back for this time, such as 10m.")

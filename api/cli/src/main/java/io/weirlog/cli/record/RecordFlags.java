@@ -103,7 +103,7 @@ public final class RecordFlags {
             description = "The line of CSV that names the columns; the lines above it are skipped.")
     private Optional<Integer> headerLine = Optional.empty();
 
-    @Option(names = "--strict", description = "Stop at doubtful input, in place of printing a note.")
+    @Option(names = "--strict", description = "Fail on doubtful input, instead of only printing a note about it.")
     private boolean strict;
 
     /// Returns why these options do not fit together.

@@ -22,7 +22,8 @@ final class SchemaRegisterCommand extends ClientCommand {
     @Mixin
     private final SchemaFile file = new SchemaFile();
 
-    @Option(names = "--normalize", description = "Ignore every order without meaning, such as that of properties.")
+    @Option(names = "--normalize", description = "Normalize the schema, so that orders without meaning, such as that"
+            + " of properties, do not matter.")
     private boolean normalize;
 
     @Option(

@@ -22,7 +22,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "elect-leaders",
         description = {
-            "Elect the preferred leader, the first replica, of each partition.",
+            "Elect each partition's preferred leader, which is its first replica.",
             "Exits with 1 if this fails for any partition."
         })
 final class TopicElectLeadersCommand extends ClientCommand {

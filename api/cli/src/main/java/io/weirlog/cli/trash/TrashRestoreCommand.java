@@ -55,7 +55,7 @@ final class TrashRestoreCommand extends RestoreCommand {
 
     @Option(
             names = "--keep-source-configs",
-            description = "Do not take back the change of configs that deleted the records of an existing topic.")
+            description = "If a change of configs deleted the records of an existing topic, do not undo that change.")
     private boolean keepSourceConfigs;
 
     @Override
