@@ -68,7 +68,7 @@ public record PageCommand(Path page, int index, String section, String text, Str
                 .lines()
                 .map(line -> line.equals(OMITTED)
                         ? "(?s:.*?\n)??"
-                        : Stream.of(line.split(Pattern.quote(OMITTED), -1))
+                        : Stream.of(line.split(" ?" + Pattern.quote(OMITTED) + " ?", -1))
                                 .map(Pattern::quote)
                                 .collect(Collectors.joining(".*", "", "\n")))
                 .collect(Collectors.joining());

@@ -60,6 +60,7 @@ class PageCommandTest {
 
         assertTrue(command.hasPrinted("first\nid: 7"));
         assertTrue(command.hasPrinted("first\nsecond\nthird\nid: 7"));
+        assertTrue(command.hasPrinted("first\nid: 3 ms"));
         assertFalse(command.hasPrinted("first\nsecond"));
         assertFalse(command.hasPrinted("first\nid: 7\nlast"));
     }
