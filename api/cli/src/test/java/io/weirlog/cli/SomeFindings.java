@@ -116,7 +116,7 @@ final class SomeFindings {
                 new ClusterFinding.Restarts(BROKER, 4, Optional.empty()),
                 new ClusterFinding.PlaintextAccepted(Map.of(TlsMode.ALLOW, List.of(BROKER)), Map.of("kafka", 2)),
                 new ClusterFinding.VersionsDiffer(Map.of("1", List.of(BROKER), "2", List.of(BROKER))),
-                new ClusterFinding.Needed(BROKER, List.of(partition), List.of()),
+                new ClusterFinding.Needed(BROKER, List.of(partition), List.of(), List.of(partition)),
                 new ClusterFinding.VoteNeeded(BROKER, List.of(1), CONTACTS));
     }
 

@@ -1,6 +1,7 @@
 package io.weirlog.server.explain;
 
 import io.weirlog.common.BrokerId;
+import io.weirlog.common.TopicPartition;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.image.BrokerImage;
 import io.weirlog.server.status.BrokerReport;
@@ -13,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /// Diagnoses the problems of brokers and controllers.
 public final class ClusterCauses {
@@ -80,6 +82,10 @@ public final class ClusterCauses {
                             .toList(),
                     check.underMinInSync().stream()
                             .flatMap(id -> snapshot.name(id).stream())
+                            .toList(),
+                    Stream.concat(check.unavailable().stream(), check.underMinInSync().stream())
+                            .filter(id -> hasNoSpare(snapshot.image(), id))
+                            .flatMap(id -> snapshot.name(id).stream())
                             .toList()));
         }
         var silent = snapshot.voters().map(voters -> voters.againstStopOf(broker.value()));
@@ -89,6 +95,15 @@ public final class ClusterCauses {
             findings.add(new ClusterFinding.VoteNeeded(broker, absent, snapshot.contactsOfVoters(absent)));
         }
         return findings;
+    }
+
+    /// Returns whether all replicas are in sync and the partition needs each of them, so that waiting cannot help.
+    private static boolean hasNoSpare(MetadataImage image, TopicPartition id) {
+        return image.topic(id.topicId())
+                .flatMap(topic -> topic.partition(id.partition())
+                        .filter(partition -> partition.inSyncReplicas().containsAll(partition.replicas())
+                                && partition.replicas().size() <= image.minInSync(topic, partition)))
+                .isPresent();
     }
 
     /// Returns the brokers that cause some of these findings by being down or silent. The result counts no partitions,

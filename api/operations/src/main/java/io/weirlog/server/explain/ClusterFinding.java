@@ -100,7 +100,12 @@ public sealed interface ClusterFinding extends Finding {
     ///
     /// @param unavailable the partitions that no other broker could lead
     /// @param underMinInSync the partitions that would fall below `min.insync.replicas`
-    record Needed(BrokerId broker, List<PartitionName> unavailable, List<PartitionName> underMinInSync)
+    /// @param withoutSpare the partitions in these lists that need the broker although all their replicas are in sync
+    record Needed(
+            BrokerId broker,
+            List<PartitionName> unavailable,
+            List<PartitionName> underMinInSync,
+            List<PartitionName> withoutSpare)
             implements ClusterFinding {}
 
     /// Stopping this node may leave the controllers without a majority.

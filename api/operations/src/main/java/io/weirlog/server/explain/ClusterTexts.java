@@ -17,6 +17,10 @@ import java.util.stream.Stream;
 
 /// The texts of findings about brokers and controllers.
 final class ClusterTexts {
+    /// The journal may have the only copy of records, so a new disk must not be the first advice.
+    static final String KEEP_THE_JOURNAL = "Keep the disk: the journal may have the only copy of acknowledged records."
+            + " Remove the cause, and restart the broker.";
+
     private ClusterTexts() {}
 
     static FindingText of(ClusterFinding finding) {
@@ -187,17 +191,15 @@ final class ClusterTexts {
                 Map.of());
     }
 
-    /// The broker names the remedy for a directory that is missing, or that holds a second copy of a log.
     /// @param pathAndReason the path, a colon and the reason
     private static FindingText failed(BrokerId broker, String pathAndReason) {
         var parts = pathAndReason.split(": ", 2);
         var reason = parts.length > 1 ? parts[1] : "a read or write has failed";
-        // The journal may have the only copy of records, so a new disk must not be the first advice.
         var remedy = reason.startsWith(DirectoryAdvice.JOURNAL_NOT_REPLAYED)
-                ? "Keep the disk: the journal may have the only copy of acknowledged records. Remove the cause, and"
-                        + " restart the broker."
+                ? KEEP_THE_JOURNAL
                 : "Check the kernel log for disk errors. Repair or replace the disk, and restart the broker: it"
-                        + " fetches the missing data. Or move its partitions to other brokers.";
+                        + " fetches the records that other replicas have. Or move its partitions to other brokers."
+                        + " Keep the old disk if a partition has no other complete replica.";
         return new FindingText(
                 FindingKind.FINDING_KIND_DIRECTORY_FAILED,
                 "Data directory " + parts[0] + " of broker " + broker + " is offline.",
@@ -207,6 +209,7 @@ final class ClusterTexts {
                 about(broker, pathAndReason));
     }
 
+    /// The broker names the remedy for a directory that is missing, or that holds a second copy of a log.
     private static FindingText withRemedy(BrokerId broker, DirectoryAdvice advice) {
         return new FindingText(
                 FindingKind.FINDING_KIND_DIRECTORY_FAILED,
@@ -222,8 +225,9 @@ final class ClusterTexts {
                 FindingKind.FINDING_KIND_DIRECTORY_LATE,
                 "The disk under " + one.directory() + " of broker " + one.broker() + " hangs or is too slow.",
                 "A read, write or sync has waited " + one.delayMillis() + " ms, longer than disk.timeout.ms.",
-                "Check for a frozen file system, and for disk errors in the kernel log. Replicas on faster"
-                        + " disks serve meanwhile. The broker recovers automatically once the disk responds in time.",
+                "Check for a frozen file system, and for disk errors in the kernel log. In-sync replicas on faster"
+                        + " disks serve meanwhile, and a partition without one waits. The broker recovers"
+                        + " automatically once the disk responds in time.",
                 List.of(Commands.weirlog("broker describe", one.broker())),
                 about(one.broker(), one.directory()));
     }
@@ -339,12 +343,20 @@ final class ClusterTexts {
         }
         var partitions = needed.unavailable().isEmpty() ? needed.underMinInSync() : needed.unavailable();
         var first = partitions.getFirst();
+        var remedies = new ArrayList<String>();
+        if (needed.withoutSpare().size()
+                < needed.unavailable().size() + needed.underMinInSync().size()) {
+            remedies.add("Wait until the other replicas are in sync. If they do not catch up, find out why.");
+        }
+        if (!needed.withoutSpare().isEmpty()) {
+            remedies.add("These partitions have no replica to spare: " + FindingTexts.names(needed.withoutSpare())
+                    + ". Add a replica on another broker first, or accept their outage during the stop.");
+        }
         return new FindingText(
                 FindingKind.FINDING_KIND_BROKER_NEEDED,
                 "Broker " + needed.broker() + " should not be stopped now.",
                 String.join(" ", parts),
-                "Wait until the other replicas are in sync. If they do not catch up, find out why."
-                        + " Partitions with one replica need another one first.",
+                String.join(" ", remedies),
                 List.of(Commands.weirlog("explain partition", first.topic(), first.partition())),
                 about(needed.broker()));
     }

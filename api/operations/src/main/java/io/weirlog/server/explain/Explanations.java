@@ -113,7 +113,7 @@ public final class Explanations {
                 .filter(partition -> partition.leader().isPresent())
                 .count();
         var whole = topic.partitions().stream()
-                .filter(partition -> !PartitionCauses.isUnderReplicated(partition))
+                .filter(partition -> partition.leader().isPresent() && !PartitionCauses.isUnderReplicated(partition))
                 .count();
         var failed = failed(snapshot.answers().reports()).stream()
                 .filter(id -> id.topicId().equals(topic.id()))
@@ -166,11 +166,16 @@ public final class Explanations {
                                 .leader()
                                 .map(leader -> " is led by broker " + leader)
                                 .orElse(" has no leader")
-                        + "; " + partition.inSyncReplicas().size() + " of "
+                        + "; " + inSync(snapshot, partition) + " of "
                         + FindingTexts.count(partition.settledReplicas().size(), "replica") + " in sync"
                         + moving(partition)
                         + ".")
                 .orElse("Partition " + name + " no longer exists.");
+    }
+
+    /// The last in-sync replica stays in that set while its broker is down, but it does not count here.
+    private static long inSync(Snapshot snapshot, PartitionImage partition) {
+        return partition.inSyncReplicas().stream().filter(snapshot::isInService).count();
     }
 
     private static String moving(PartitionImage partition) {

@@ -140,7 +140,8 @@ public final class PartitionCauses {
             return Optional.empty();
         }
         var trouble = trouble(snapshot, id, partition, replica, outage);
-        if (partition.review().isStopped() && trouble instanceof ReplicaTrouble.Unknown) {
+        if (partition.review().isStopped()
+                && (trouble instanceof ReplicaTrouble.Leaderless || trouble instanceof ReplicaTrouble.Unknown)) {
             return Optional.empty(); // A recovery empties the in-sync set, so the replica has no fault of its own.
         }
         return Optional.of(new PartitionFinding.OutOfSync(
@@ -167,7 +168,8 @@ public final class PartitionCauses {
                         .flatMap(leader -> snapshot.answers().replica(leader, id))
                         .flatMap(report -> Optional.ofNullable(report.lags().get(replica)))
                         .map(ReplicaTrouble.Behind::new))
-                .orElseGet(ReplicaTrouble.Unknown::new);
+                .orElseGet(() ->
+                        partition.leader().isEmpty() ? new ReplicaTrouble.Leaderless() : new ReplicaTrouble.Unknown());
     }
 
     /// Converts the outage that the replica's own broker reports.

@@ -69,6 +69,9 @@ public sealed interface PartitionFinding extends Finding {
 
         record Opening() implements ReplicaTrouble {}
 
+        /// The replica has no fault of its own, but no leader to fetch from.
+        record Leaderless() implements ReplicaTrouble {}
+
         record Failed(String message) implements ReplicaTrouble {}
 
         /// @param message how full the disk is

@@ -2,6 +2,7 @@ package io.weirlog.server.explain;
 
 import io.weirlog.common.BrokerId;
 import io.weirlog.metadata.controller.LogEnd;
+import io.weirlog.replication.directory.DirectoryAdvice;
 import io.weirlog.server.explain.PartitionFinding.ReplicaTrouble;
 import io.weirlog.server.metrics.SlowestAppends.Slowest;
 import io.weirlog.server.peer.Contact;
@@ -148,7 +149,7 @@ public final class PartitionTexts {
                                 + ", does not serve it."
                         : "The replica of " + one.partition() + " on broker " + one.replica() + " is out of sync.",
                 cause(one.trouble()),
-                remedy(one.trouble()),
+                remedy(one.trouble(), one.leads()),
                 List.of(Commands.weirlog("explain broker", one.replica())),
                 about);
     }
@@ -164,17 +165,25 @@ public final class PartitionTexts {
             case ReplicaTrouble.Behind(var lag) ->
                 "It is " + FindingTexts.count(lag.records(), "record") + " behind, and has not been caught up for "
                         + FindingTexts.time(Duration.ofMillis(lag.millis())) + ".";
+            case ReplicaTrouble.Leaderless() -> "The partition has no leader that the replica could catch up with.";
             case ReplicaTrouble.Unknown() -> "";
         };
     }
 
-    private static String remedy(ReplicaTrouble trouble) {
+    private static String remedy(ReplicaTrouble trouble, boolean leads) {
         return switch (trouble) {
             case ReplicaTrouble.OutOfService _, ReplicaTrouble.Silent _ ->
                 "Bring the broker back, or move its partitions to others.";
             case ReplicaTrouble.Demoted() -> "Repair the broker's links. The replica then rejoins automatically.";
             case ReplicaTrouble.Opening() ->
                 "Wait. After a crash, the log's tail is recovered. If that takes long, the disk is slow.";
+            case ReplicaTrouble.Failed(var message)
+            when message.contains(DirectoryAdvice.JOURNAL_NOT_REPLAYED) -> ClusterTexts.KEEP_THE_JOURNAL;
+            // A failed replica keeps the leadership if no other replica can take over.
+            case ReplicaTrouble.Failed(var _)
+            when leads ->
+                "Keep the disk: it may have the only copy of acknowledged records. Look for the reason in the"
+                        + " broker's log, remove it, and restart the broker.";
             case ReplicaTrouble.Failed(var _) ->
                 "Look for the reason in the broker's log. If the disk is broken, replace it. Then restart the"
                         + " broker: it fetches the missing records from the other replicas.";
@@ -182,6 +191,7 @@ public final class PartitionTexts {
             case ReplicaTrouble.Behind(var _) ->
                 "After a restart, wait for it to catch up. If the lag does not shrink, the broker's disk, CPU or"
                         + " network is too slow for the load.";
+            case ReplicaTrouble.Leaderless() -> "Give the partition a leader. The replica then catches up by itself.";
             case ReplicaTrouble.Unknown() -> "Try again in a moment. If nothing changes, check the broker's log.";
         };
     }

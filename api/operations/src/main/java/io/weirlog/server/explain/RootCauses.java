@@ -59,7 +59,7 @@ final class RootCauses {
             case PartitionFinding.OutOfSync one ->
                 ofReplica(one.partition(), one.replica())
                         .or(() -> Optional.ofNullable(leaderless.get(one.partition()))
-                                .filter(_ -> one.trouble() instanceof ReplicaTrouble.Unknown)
+                                .filter(_ -> one.trouble() instanceof ReplicaTrouble.Leaderless)
                                 .flatMap(this::of));
             case ClusterFinding.SilentControllers(var silent, var _, var _)
             when silent.stream().map(BrokerId::new).allMatch(away::containsKey) ->
@@ -99,7 +99,10 @@ final class RootCauses {
                         one -> one.broker().equals(broker)
                                 && blames(message, one.directory().split(": ", 2)[0]));
             case ReplicaTrouble.DiskFull _ -> first(full, one -> one.broker().equals(broker));
-            case ReplicaTrouble.Behind _, ReplicaTrouble.Opening _, ReplicaTrouble.Unknown _ -> late(broker);
+            case ReplicaTrouble.Behind _,
+                    ReplicaTrouble.Opening _,
+                    ReplicaTrouble.Leaderless _,
+                    ReplicaTrouble.Unknown _ -> late(broker);
             case ReplicaTrouble.OutOfService _, ReplicaTrouble.Silent _, ReplicaTrouble.Demoted _ -> Optional.empty();
         };
     }

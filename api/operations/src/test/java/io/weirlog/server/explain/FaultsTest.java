@@ -75,6 +75,11 @@ class FaultsTest {
                 List.of("weirlog topic describe orders", "weirlog topic elect-leaders orders --partition 0 --unclean"),
                 told.commands());
         assertEquals(Map.of("topic", "orders", "partition", "0"), told.about());
+        var explained = Explanations.partition(scene.snapshot(), ORDERS);
+        assertEquals("Partition orders-0 has no leader; 0 of 3 replicas in sync.", explained.summary());
+        var survivor = FindingTexts.of(explained.findings().getLast());
+        assertSays("The partition has no leader", survivor.cause());
+        assertSays("Give the partition a leader.", survivor.remedy());
     }
 
     @Test
@@ -100,6 +105,9 @@ class FaultsTest {
                 Explanations.cluster(scene.snapshot(), List.of(ORDERS), 0, List.of(), LATER),
                 FindingKind.FINDING_KIND_DIRECTORY_FAILED);
         assertEquals("3", cluster.about().get("broker_id"));
+        assertEquals("Data directory /data/b of broker 3 is offline.", cluster.what());
+        assertEquals("The broker cannot use it: Input/output error.", cluster.cause());
+        assertSays("Keep the old disk if a partition has no other complete replica.", cluster.remedy());
     }
 
     private static Vitals vitals(LinkVitals.Builder links) {
@@ -204,6 +212,7 @@ class FaultsTest {
         assertEquals(FindingKind.FINDING_KIND_DIRECTORY_LATE, told.kind());
         assertSays("/data/a of broker 2 hangs", told.what());
         assertSays("4200 ms", told.cause());
+        assertSays("a partition without one waits", told.remedy());
     }
 
     @Test
@@ -275,9 +284,20 @@ class FaultsTest {
         var needed = FindingTexts.of(explained.findings().getFirst());
         assertEquals(FindingKind.FINDING_KIND_BROKER_NEEDED, needed.kind());
         assertSays("would fall below min.insync.replicas: orders-0", needed.cause());
+        assertEquals(
+                "Wait until the other replicas are in sync. If they do not catch up, find out why.", needed.remedy());
         var why = FindingTexts.of(explained.findings().getLast());
         assertSays("on broker 3", why.what());
         assertEquals("The broker is down.", why.cause());
+    }
+
+    @Test
+    void waitingDoesNotHelpAPartitionThatNeedsAllItsReplicas() {
+        var snapshot = new Scene(Map.of("min.insync.replicas", "3")).snapshot();
+        var needed = FindingTexts.of(Explanations.broker(snapshot, ONE, List.of(ORDERS), 0, LATER)
+                .findings()
+                .getFirst());
+        assertTrue(needed.remedy().startsWith("These partitions have no replica to spare: orders-0."), needed::remedy);
     }
 
     @Test

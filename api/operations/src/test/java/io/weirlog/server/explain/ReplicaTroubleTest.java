@@ -130,6 +130,20 @@ class ReplicaTroubleTest {
         var told = found().getFirst();
         assertTrue(told.what().contains("its leader, broker 1, does not serve it"), told::what);
         assertEquals("The replica is offline: its data directory has failed", told.cause());
+        assertTrue(told.remedy().startsWith("Keep the disk"), told::remedy);
+    }
+
+    /// The test spells out the reason, because released brokers send these words.
+    @Test
+    void aDiskWithAJournalThatCannotBeReplayedIsKept() {
+        var reason = "its journal cannot be replayed: java.io.IOException: No space left on device";
+        var replica = out(End.REPAIR, "its data directory /data/b is offline: " + reason);
+        scene.becomes(Optional.of(ONE), ONE, TWO).says(THREE, List.of(), List.of("/data/b: " + reason), replica);
+        var disk = Explanations.broker(scene.snapshot(), THREE, List.of(), 0, LATER)
+                .findings()
+                .getFirst();
+        assertEquals(ClusterTexts.KEEP_THE_JOURNAL, FindingTexts.of(disk).remedy());
+        assertEquals(ClusterTexts.KEEP_THE_JOURNAL, found().getFirst().remedy());
     }
 
     /// Records have the times that their producer gives them, also such that have not come yet.
