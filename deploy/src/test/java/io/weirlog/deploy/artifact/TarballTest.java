@@ -82,7 +82,8 @@ class TarballTest {
         try (var service = SeaweedFs.start(data)) {
             var command = new StringBuilder("'" + home.resolve("bin/weirlog") + "' archive check");
             service.settings().forEach((key, value) -> command.append(" -c '" + key + "=" + value + "'"));
-            assertTrue(run(command.toString()).getLast().endsWith(" ok"));
+            var lines = run(command.toString());
+            assertEquals(6, lines.stream().filter(line -> line.endsWith(" ok")).count(), lines::toString);
         }
     }
 

@@ -3,7 +3,12 @@ package io.weirlog.cli.archive;
 import io.weirlog.cli.support.Columns;
 import io.weirlog.cli.support.CommandFailed;
 import io.weirlog.cli.support.OutputCommand;
+import io.weirlog.log.store.ObjectKeys;
+import io.weirlog.log.store.ObjectStore;
 import io.weirlog.log.store.StoreException;
+import io.weirlog.server.store.ClusterMarker;
+import java.io.IOException;
+import java.util.TreeSet;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Mixin;
@@ -38,9 +43,34 @@ final class ArchiveCheckCommand extends OutputCommand {
             if (problem.isPresent()) {
                 throw new CommandFailed(unusable + problem.get());
             }
+            streams().report(markers(store));
         } catch (StoreException e) {
             throw new CommandFailed(unusable + e.getMessage(), e);
         }
         return ExitCode.OK;
+    }
+
+    /// Only the cluster's metadata tell which marker the brokers need, and a new store has none. So this is no step
+    /// that can fail.
+    private static String markers(ObjectStore store) {
+        var found = new TreeSet<String>();
+        try {
+            store.forEachPage("", page -> {
+                for (var folder : page.folders()) {
+                    var name = folder.substring(0, folder.length() - 1);
+                    if (ObjectKeys.isValidFolder(folder)
+                            && name.matches(".+\\.[0-9a-f]{10}")
+                            && ClusterMarker.exists(store, name)) {
+                        found.add(name);
+                    }
+                }
+            });
+        } catch (IOException e) {
+            return "cannot look for archive markers: " + e.getMessage();
+        }
+        return found.isEmpty()
+                ? "the store has no archive marker. That is right for a new archive, but a cluster that already has an"
+                        + " archive refuses this store: check archive.url, and that the folder is mounted"
+                : "the store has an archive marker in " + String.join(", ", found);
     }
 }

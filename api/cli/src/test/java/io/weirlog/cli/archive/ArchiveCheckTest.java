@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.weirlog.cli.Console;
 import io.weirlog.log.fault.FaultyStore;
 import io.weirlog.testing.FreePorts;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -22,6 +24,18 @@ class ArchiveCheckTest {
         var absent = Console.run("archive", "check", "--archive", folder + "/absent");
         assertEquals(1, absent.code());
         assertTrue(absent.err().contains("does not exist"), absent.err());
+    }
+
+    @Test
+    void theArchiveMarkersAreNamedAndTheirAbsenceIsNoFailure(@TempDir Path folder) throws IOException {
+        var ofCluster = Files.createDirectory(folder.resolve("shop.998f4a50a7"));
+        var without = Console.run("archive", "check", "--archive", folder.toString());
+        assertEquals(0, without.code(), without.err());
+        assertTrue(without.err().contains("has no archive marker"), without.err());
+        Files.writeString(ofCluster.resolve("cluster"), "a marker");
+        var with = Console.run("archive", "check", "--archive", folder.toString());
+        assertEquals(0, with.code(), with.err());
+        assertTrue(with.err().contains("has an archive marker in shop.998f4a50a7"), with.err());
     }
 
     @Test

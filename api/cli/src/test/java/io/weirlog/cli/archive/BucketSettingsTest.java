@@ -135,12 +135,12 @@ class BucketSettingsTest {
         return settings.entrySet().stream().map(setting -> "--set=archive." + setting);
     }
 
-    /// Returns the command's errors and warnings.
+    /// Returns the command's errors and warnings, except the note that the bucket has no archive yet.
     private String check(int code) {
         var check = Console.run(
                 Stream.concat(Stream.of("archive", "check"), flags()).toArray(String[]::new));
         assertEquals(code, check.code(), check.err());
-        return check.err();
+        return check.err().replaceFirst("weirlog: the store has no archive marker.*\\R", "");
     }
 
     private void write(String key) throws IOException {
