@@ -104,7 +104,8 @@ public final class Reassigner {
         }
         var refused = client.reassignments().cancel(partitions);
         tell(refused);
-        say(Quantities.count(partitions.size() - refused.size(), "partition") + " left where they were", "cancelled");
+        int left = partitions.size() - refused.size();
+        say(Quantities.count(left, "partition") + " left where " + (left == 1 ? "it was" : "they were"), "cancelled");
         return refused.isEmpty() ? ExitCode.OK : ExitCode.SOFTWARE;
     }
 
