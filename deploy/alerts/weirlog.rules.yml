@@ -1,4 +1,5 @@
-# Alerts for Prometheus. What each means and what to do: docs/reference/metrics.md, "Alerts".
+# Alerts for Prometheus. The annotation `runbook` names the page that says what to do. For a list of all alerts, see
+# docs/runbooks/README.md#alerts.
 #
 # Metrics of the cluster are told by all nodes alike, up to how far each has followed: the highest counts. Several clusters
 # under one Prometheus need a label `cluster` at their targets, as the chart gives them. `up` is of the scrape job named
@@ -14,7 +15,7 @@ groups:
           summary: '{{ $value }} partitions have no leader'
           description: Nobody can write to them or read from them.
           explain: weirlog explain cluster
-          runbook: docs/reference/metrics.md#weirlogpartitionsoffline
+          runbook: docs/runbooks/partition-without-leader.md
 
       - alert: WeirlogRecoveryOpen
         expr: max by (cluster) (weirlog_cluster_recovery_open) > 0
@@ -24,7 +25,7 @@ groups:
           summary: The metadata went back, and a recovery is open
           description: Revoked tokens may be valid again, and disks fill until an operator ends the recovery.
           explain: weirlog explain cluster
-          runbook: docs/reference/metrics.md#weirlogrecoveryopen
+          runbook: docs/runbooks/recovery.md
 
       - alert: WeirlogPartitionsUnderMinIsr
         expr: sum by (cluster) (weirlog_partitions_under_min_isr) > 0
@@ -34,7 +35,7 @@ groups:
           summary: '{{ $value }} partitions have too few replicas in sync'
           description: Producers that want all replicas to acknowledge are refused.
           explain: weirlog explain cluster
-          runbook: docs/reference/metrics.md#weirlogpartitionsunderminisr
+          runbook: docs/runbooks/node-down.md
 
       - alert: WeirlogPartitionsUnderReplicated
         expr: max by (cluster) (weirlog_cluster_partitions_under_replicated) > 0
@@ -44,7 +45,7 @@ groups:
           summary: '{{ $value }} partitions have had a replica out of sync for 15 minutes'
           description: Fewer failures than planned are survived.
           explain: weirlog explain cluster
-          runbook: docs/reference/metrics.md#weirlogpartitionsunderreplicated
+          runbook: docs/runbooks/node-down.md#a-replica-stays-out-of-sync
 
       - alert: WeirlogNoActiveController
         expr: sum by (cluster) (weirlog_metadata_active_controller) < 1
@@ -54,7 +55,7 @@ groups:
           summary: No controller decides
           description: Records still flow, but no leader is elected, and nothing about topics or brokers can change.
           explain: weirlog explain cluster
-          runbook: docs/reference/metrics.md#weirlognoactivecontroller
+          runbook: docs/runbooks/controllers-lost.md
 
       - alert: WeirlogTwoActiveControllers
         expr: sum by (cluster) (weirlog_metadata_active_controller) > 1
@@ -66,7 +67,7 @@ groups:
             Only one of them can decide anything; the other has not noticed, or belongs to another cluster and has the same
             label `cluster`, or none.
           explain: weirlog explain cluster
-          runbook: docs/reference/metrics.md#weirlogtwoactivecontrollers
+          runbook: docs/runbooks/separate-clusters.md
 
       - alert: WeirlogVotersUnwell
         expr: max by (cluster) (weirlog_metadata_voters_unwell) > 0
@@ -76,7 +77,7 @@ groups:
           summary: '{{ $value }} voters of the metadata are silent or far behind'
           description: When a majority is lost, nothing about topics or brokers can change.
           explain: weirlog explain cluster
-          runbook: docs/reference/metrics.md#weirlogvotersunwell
+          runbook: docs/runbooks/controller-lost.md
 
       - alert: WeirlogBrokersFenced
         expr: max by (cluster) (weirlog_cluster_brokers_fenced) > 0
@@ -85,7 +86,7 @@ groups:
         annotations:
           summary: '{{ $value }} brokers are out of service'
           explain: weirlog explain cluster
-          runbook: docs/reference/metrics.md#weirlogbrokersfenced
+          runbook: docs/runbooks/node-down.md
 
       - alert: WeirlogBrokerDemoted
         expr: max by (cluster) (weirlog_cluster_brokers_demoted) > 0
@@ -94,7 +95,7 @@ groups:
         annotations:
           summary: 'a broker is slow, or a link between two brokers is broken'
           explain: weirlog explain cluster
-          runbook: docs/reference/metrics.md#weirlogbrokerdemoted
+          runbook: docs/runbooks/broken-link.md
 
       - alert: WeirlogVersionsDiffer
         expr: count by (cluster) (count by (cluster, version) (weirlog_version)) > 1
@@ -103,7 +104,7 @@ groups:
         annotations:
           summary: Nodes of several versions have run beside each other for an hour
           explain: weirlog explain cluster
-          runbook: docs/reference/metrics.md#weirlogversionsdiffer
+          runbook: docs/runbooks/node-down.md#the-nodes-run-different-versions
 
   - name: weirlog-node
     rules:
@@ -114,7 +115,7 @@ groups:
         annotations:
           summary: '{{ $labels.instance }} does not answer'
           explain: weirlog explain cluster
-          runbook: docs/reference/metrics.md#weirlognodedown
+          runbook: docs/runbooks/node-down.md
 
       - alert: WeirlogNodesAbsent
         expr: absent(up{job=~".*weirlog.*"})
@@ -123,7 +124,7 @@ groups:
         annotations:
           summary: Prometheus knows of no node, neither of one that runs nor of one that is down
           explain: weirlog explain cluster
-          runbook: docs/reference/metrics.md#weirlognodesabsent
+          runbook: docs/runbooks/node-down.md#prometheus-finds-no-nodes
 
       - alert: WeirlogNodeRestarts
         expr: resets(process_uptime_seconds[30m]) > 2 and on (instance) weirlog_version
@@ -131,7 +132,7 @@ groups:
         annotations:
           summary: 'node {{ $labels.node }} has started {{ $value }} times within half an hour'
           explain: 'weirlog explain broker {{ $labels.node }}'
-          runbook: docs/reference/metrics.md#weirlognoderestarts
+          runbook: docs/runbooks/node-down.md#the-node-keeps-restarting
 
       - alert: WeirlogDataDirectoryOffline
         expr: weirlog_data_directory_offline > 0
@@ -139,7 +140,7 @@ groups:
         annotations:
           summary: 'node {{ $labels.node }} has lost the data directory {{ $labels.directory }}'
           explain: 'weirlog explain broker {{ $labels.node }}'
-          runbook: docs/reference/metrics.md#weirlogdatadirectoryoffline
+          runbook: docs/runbooks/disk-failed.md
 
       - alert: WeirlogDiskHangs
         expr: weirlog_disk_late > 0
@@ -148,7 +149,7 @@ groups:
         annotations:
           summary: 'the disk under {{ $labels.directory }} of node {{ $labels.node }} hangs or is too slow'
           explain: 'weirlog explain broker {{ $labels.node }}'
-          runbook: docs/reference/metrics.md#weirlogdiskhangs
+          runbook: docs/runbooks/disk-hangs.md
 
       - alert: WeirlogPartitionsFailed
         expr: weirlog_partitions_failed > 0
@@ -157,7 +158,7 @@ groups:
         annotations:
           summary: '{{ $value }} replicas on node {{ $labels.node }} are out of service'
           explain: 'weirlog explain broker {{ $labels.node }}'
-          runbook: docs/reference/metrics.md#weirlogpartitionsfailed
+          runbook: docs/runbooks/disk-failed.md
 
       - alert: WeirlogDamageUnrepairable
         expr: weirlog_partitions_unrepairable > 0
@@ -166,7 +167,7 @@ groups:
         annotations:
           summary: '{{ $value }} replicas on node {{ $labels.node }} have damage that no other replica repairs'
           explain: 'weirlog explain cluster'
-          runbook: docs/reference/metrics.md#weirlogdamageunrepairable
+          runbook: docs/runbooks/damaged-log.md#no-good-copy
 
       - alert: WeirlogRecordsCut
         expr: weirlog_partitions_cut > 0
@@ -174,7 +175,7 @@ groups:
         annotations:
           summary: 'node {{ $labels.node }} has cut records that may have been acknowledged, and keeps {{ $value }} copies'
           explain: weirlog explain cluster
-          runbook: docs/reference/metrics.md#weirlogrecordscut
+          runbook: docs/runbooks/records-cut.md
 
       # A node may win an election after an outage before its first scrape, so that no increase is seen.
       - alert: WeirlogUncleanElection
@@ -186,7 +187,7 @@ groups:
         annotations:
           summary: 'node {{ $labels.node }} was elected to lead partitions whose acknowledged records it may lack'
           explain: weirlog explain cluster
-          runbook: docs/reference/metrics.md#weirloguncleanelection
+          runbook: docs/runbooks/partition-without-leader.md#after-an-unclean-election
 
       - alert: WeirlogDiskFull
         expr: weirlog_data_directory_full > 0
@@ -194,7 +195,7 @@ groups:
         annotations:
           summary: 'node {{ $labels.node }} refuses producers: {{ $labels.directory }} is full up to disk.reserve'
           explain: 'weirlog explain broker {{ $labels.node }}'
-          runbook: docs/reference/metrics.md#weirlogdiskfull
+          runbook: docs/runbooks/disk-full.md
 
       - alert: WeirlogDiskAlmostFull
         expr: weirlog_data_directory_usable_bytes / weirlog_data_directory_total_bytes < 0.1
@@ -203,7 +204,7 @@ groups:
         annotations:
           summary: 'node {{ $labels.node }} has {{ $value | humanizePercentage }} of {{ $labels.directory }} left'
           explain: 'weirlog explain broker {{ $labels.node }}'
-          runbook: docs/reference/metrics.md#weirlogdiskalmostfull
+          runbook: docs/runbooks/disk-full.md
 
       - alert: WeirlogDiskFillsWithinADay
         expr: >-
@@ -214,7 +215,7 @@ groups:
         annotations:
           summary: 'at this rate {{ $labels.directory }} of node {{ $labels.node }} is full within a day'
           explain: 'weirlog explain broker {{ $labels.node }}'
-          runbook: docs/reference/metrics.md#weirlogdiskfillswithinaday
+          runbook: docs/runbooks/disk-full.md
 
       - alert: WeirlogOpenFilesNearLimit
         expr: process_files_open_files / process_files_max_files > 0.8 and on (instance) weirlog_version
@@ -223,7 +224,7 @@ groups:
         annotations:
           summary: 'node {{ $labels.node }} has {{ $value | humanizePercentage }} of its files open'
           explain: 'weirlog explain broker {{ $labels.node }}'
-          runbook: docs/reference/metrics.md#weirlogopenfilesnearlimit
+          runbook: docs/runbooks/slow-broker.md#open-files-run-out
 
       - alert: WeirlogHeapNearlyFull
         expr: jvm_gc_live_data_size_bytes / (jvm_gc_max_data_size_bytes > 0) > 0.85 and on (instance) weirlog_version
@@ -232,7 +233,7 @@ groups:
         annotations:
           summary: 'after collections, {{ $value | humanizePercentage }} of the heap of node {{ $labels.node }} is in use'
           explain: 'weirlog explain broker {{ $labels.node }}'
-          runbook: docs/reference/metrics.md#weirlogheapnearlyfull
+          runbook: docs/runbooks/slow-broker.md#the-heap-is-nearly-full
 
       - alert: WeirlogRecoveryStandsStill
         expr: weirlog_recovery_partitions_remaining > 0 and delta(weirlog_recovery_partitions_remaining[15m]) == 0
@@ -241,7 +242,7 @@ groups:
         annotations:
           summary: 'node {{ $labels.node }} still has {{ $value }} partitions to open, and opens none'
           explain: 'weirlog explain broker {{ $labels.node }}'
-          runbook: docs/reference/metrics.md#weirlogrecoverystandsstill
+          runbook: docs/runbooks/disk-hangs.md#a-start-makes-no-progress
 
   - name: weirlog-replication
     rules:
@@ -252,7 +253,7 @@ groups:
         annotations:
           summary: 'broker {{ $labels.follower }} has been behind broker {{ $labels.node }} for {{ $value }} s'
           explain: 'weirlog explain broker {{ $labels.follower }}'
-          runbook: docs/reference/metrics.md#weirlogreplicationlag
+          runbook: docs/runbooks/slow-broker.md#a-follower-stays-behind
 
       - alert: WeirlogIsrFlaps
         expr: sum by (cluster, node) (increase(weirlog_replication_isr_shrinks_total[15m])) > 20
@@ -261,7 +262,7 @@ groups:
         annotations:
           summary: 'in-sync sets led by node {{ $labels.node }} lost {{ $value }} replicas within 15 minutes'
           explain: weirlog explain cluster
-          runbook: docs/reference/metrics.md#weirlogisrflaps
+          runbook: docs/runbooks/broken-link.md#replicas-keep-leaving-the-in-sync-set
 
       - alert: WeirlogCommitsSlow
         expr: >-
@@ -272,7 +273,7 @@ groups:
         annotations:
           summary: 'a hundredth of the writes led by node {{ $labels.node }} takes {{ $value }} s to be replicated'
           explain: 'weirlog explain broker {{ $labels.node }}'
-          runbook: docs/reference/metrics.md#weirlogcommitsslow
+          runbook: docs/runbooks/slow-broker.md
 
       - alert: WeirlogAppendsSlow
         expr: >-
@@ -283,7 +284,7 @@ groups:
         annotations:
           summary: 'a hundredth of the appends sent to node {{ $labels.node }} takes {{ $value }} s'
           explain: 'weirlog explain broker {{ $labels.node }}'
-          runbook: docs/reference/metrics.md#weirlogappendsslow
+          runbook: docs/runbooks/slow-broker.md
 
       - alert: WeirlogPeersRefused
         expr: sum by (cluster, node, kind) (increase(weirlog_replication_refused_total[15m])) > 0
@@ -291,7 +292,7 @@ groups:
         annotations:
           summary: 'node {{ $labels.node }} got {{ $labels.kind }} from other brokers that make no sense'
           explain: 'weirlog explain broker {{ $labels.node }}'
-          runbook: docs/reference/metrics.md#weirlogpeersrefused
+          runbook: docs/runbooks/broken-link.md#a-broker-receives-invalid-messages
 
       - alert: WeirlogCompactionFails
         expr: weirlog_log_cleaner_uncleanable_logs > 0
@@ -300,7 +301,7 @@ groups:
         annotations:
           summary: 'node {{ $labels.node }} leaves {{ $value }} logs uncompacted, since that failed'
           explain: 'weirlog explain broker {{ $labels.node }}'
-          runbook: docs/reference/metrics.md#weirlogcompactionfails
+          runbook: docs/runbooks/damaged-log.md#compaction-fails
 
       - alert: WeirlogScrubOverdue
         expr: weirlog_scrub_age_seconds > 14 * 86400
@@ -309,7 +310,7 @@ groups:
         annotations:
           summary: 'node {{ $labels.node }} has not scrubbed {{ $labels.directory }} for {{ $value | humanizeDuration }}'
           explain: 'weirlog explain broker {{ $labels.node }}'
-          runbook: docs/reference/metrics.md#weirlogscruboverdue
+          runbook: docs/runbooks/damaged-log.md#the-scrubber-is-overdue
 
       - alert: WeirlogSchemaRegistryFills
         expr: weirlog_schemas_used_bytes > 0.8 * weirlog_schemas_limit_bytes
@@ -318,7 +319,7 @@ groups:
         annotations:
           summary: 'the schema registry on node {{ $labels.node }} has used more than 80 % of schemas.max.bytes'
           explain: 'weirlog explain broker {{ $labels.node }}'
-          runbook: docs/reference/metrics.md#weirlogschemaregistryfills
+          runbook: docs/runbooks/registry-full.md
 
       - alert: WeirlogArchiveStoreFails
         expr: weirlog_archive_store_failing > 0
@@ -327,7 +328,7 @@ groups:
         annotations:
           summary: 'node {{ $labels.node }} cannot use the store of the archive'
           explain: 'weirlog explain broker {{ $labels.node }}'
-          runbook: docs/reference/metrics.md#weirlogarchivestorefails
+          runbook: docs/runbooks/archive-fails.md
 
       - alert: WeirlogArchiveBehind
         expr: weirlog_archive_overdue > 0
@@ -336,7 +337,7 @@ groups:
         annotations:
           summary: 'node {{ $labels.node }} is late with a {{ $labels.kind }} of the archive'
           explain: 'weirlog explain broker {{ $labels.node }}'
-          runbook: docs/reference/metrics.md#weirlogarchivebehind
+          runbook: docs/runbooks/archive-fails.md
 
       - alert: WeirlogArchiveLoss
         expr: weirlog_archive_lost_records > 0
@@ -345,7 +346,7 @@ groups:
         annotations:
           summary: 'node {{ $labels.node }} has found archived records missing or damaged'
           explain: 'weirlog explain broker {{ $labels.node }}'
-          runbook: docs/reference/metrics.md#weirlogarchiveloss
+          runbook: docs/runbooks/archive-fails.md
 
   - name: weirlog-groups
     rules:
@@ -359,7 +360,7 @@ groups:
           # Clients name groups: whatever is in a name is quoted for a shell, and no option.
           explain: >-
             weirlog explain group -- '{{ $labels.group | reReplaceAll "^@" "@@" | reReplaceAll "'" "'\\''" }}'
-          runbook: docs/reference/metrics.md#weirloggrouplag
+          runbook: docs/runbooks/group-lags.md
 
   - name: weirlog-queues
     rules:
@@ -372,7 +373,7 @@ groups:
           description: Its workers are too slow, stuck or gone.
           explain: >-
             weirlog explain queue -- '{{ $labels.queue | reReplaceAll "^@" "@@" | reReplaceAll "'" "'\\''" }}'
-          runbook: docs/reference/metrics.md#weirlogqueuelag
+          runbook: docs/runbooks/queue-stuck.md#jobs-wait
       - alert: WeirlogQueueFull
         expr: max by (cluster, queue) (weirlog_queue_full) > 0
         for: 10m
@@ -382,7 +383,7 @@ groups:
           description: Too many of its jobs are begun and unfinished.
           explain: >-
             weirlog explain queue -- '{{ $labels.queue | reReplaceAll "^@" "@@" | reReplaceAll "'" "'\\''" }}'
-          runbook: docs/reference/metrics.md#weirlogqueuefull
+          runbook: docs/runbooks/queue-stuck.md#the-queue-is-full
       - alert: WeirlogQueueJobsDie
         expr: >-
           max by (cluster, queue) (weirlog_queue_outcomes{outcome="dead"})
@@ -393,7 +394,7 @@ groups:
           description: Workers buried them, or their last attempt failed.
           explain: >-
             weirlog explain queue -- '{{ $labels.queue | reReplaceAll "^@" "@@" | reReplaceAll "'" "'\\''" }}'
-          runbook: docs/reference/metrics.md#weirlogqueuejobsdie
+          runbook: docs/runbooks/queue-stuck.md#jobs-die
       - alert: WeirlogQueueJobsGone
         expr: >-
           max by (cluster, queue) (weirlog_queue_outcomes{outcome="gone"})
@@ -404,7 +405,7 @@ groups:
           description: Their records were deleted before they were done.
           explain: >-
             weirlog explain queue -- '{{ $labels.queue | reReplaceAll "^@" "@@" | reReplaceAll "'" "'\\''" }}'
-          runbook: docs/reference/metrics.md#weirlogqueuejobsgone
+          runbook: docs/runbooks/queue-stuck.md#jobs-are-gone
       - alert: WeirlogDelayedJobsOverdue
         expr: sum by (cluster) (weirlog_delayed_overdue_jobs) > 0
         for: 15m
@@ -413,7 +414,7 @@ groups:
           summary: '{{ $value }} delayed jobs are due, and cannot enter their topic'
           description: Their partition is offline, or refuses them.
           explain: weirlog explain cluster
-          runbook: docs/reference/metrics.md#weirlogdelayedjobsoverdue
+          runbook: docs/runbooks/queue-stuck.md#delayed-jobs-are-overdue
 
   # These stay silent where no canary runs: docs/guides/canary.md.
   - name: weirlog-canary
@@ -425,7 +426,7 @@ groups:
           summary: 'The canary has found {{ $labels.kind }} records within an hour'
           description: Records of other topics may be affected too.
           explain: weirlog explain cluster
-          runbook: docs/reference/metrics.md#weirlogcanaryanomalies
+          runbook: docs/runbooks/canary-alerts.md#the-canary-has-found-wrong-records
 
       - alert: WeirlogCanaryOutage
         expr: max by (cluster) (weirlog_canary_gap_seconds) > 20
@@ -435,7 +436,7 @@ groups:
           summary: 'A check of the canary has not worked for {{ $value | humanizeDuration }}'
           description: Other clients may be unable to write, read or commit too.
           explain: weirlog explain cluster
-          runbook: docs/reference/metrics.md#weirlogcanaryoutage
+          runbook: docs/runbooks/canary-alerts.md#the-canary-cannot-write-read-or-commit
 
       - alert: WeirlogCanaryAbsent
         expr: >-
@@ -447,4 +448,4 @@ groups:
           summary: The canary has stopped reporting
           description: Its other alerts cannot fire.
           explain: weirlog explain cluster
-          runbook: docs/reference/metrics.md#weirlogcanaryabsent
+          runbook: docs/runbooks/canary-alerts.md#the-canary-does-not-report

@@ -77,7 +77,7 @@ zabbix_export:
               name: 'Weirlog: brokers are out of service'
               expression: 'min(/Weirlog by HTTP/weirlog.cluster.brokers.fenced,5m)>0 and last(/Weirlog by HTTP/weirlog.metadata.active.controller)=1'
               priority: WARNING
-              description: 'To see the cause: weirlog explain cluster. What to do: docs/reference/metrics.md#weirlogbrokersfenced'
+              description: 'To see the cause: weirlog explain cluster. What to do: docs/runbooks/node-down.md'
               tags: [{tag: alert, value: WeirlogBrokersFenced}]
         - uuid: 4f367f6ac8c84c85b1c38c4a3d9f0151
           name: 'Demoted brokers'
@@ -96,7 +96,7 @@ zabbix_export:
               name: 'Weirlog: a broker is slow, or a link between two brokers is broken'
               expression: 'min(/Weirlog by HTTP/weirlog.cluster.brokers.demoted,1m)>0'
               priority: WARNING
-              description: 'To see the cause: weirlog explain cluster. What to do: docs/reference/metrics.md#weirlogbrokerdemoted'
+              description: 'To see the cause: weirlog explain cluster. What to do: docs/runbooks/broken-link.md'
               tags: [{tag: alert, value: WeirlogBrokerDemoted}]
         - uuid: 669a9639fc5749e3a70c8561b51686b1
           name: 'Partitions of the cluster'
@@ -125,7 +125,7 @@ zabbix_export:
               name: 'Weirlog: partitions have no leader'
               expression: 'min(/Weirlog by HTTP/weirlog.cluster.partitions.offline,1m)>0 and last(/Weirlog by HTTP/weirlog.metadata.active.controller)=1'
               priority: HIGH
-              description: 'Nobody can write to them or read from them. To see the cause: weirlog explain cluster. What to do: docs/reference/metrics.md#weirlogpartitionsoffline'
+              description: 'Nobody can write to them or read from them. To see the cause: weirlog explain cluster. What to do: docs/runbooks/partition-without-leader.md'
               tags: [{tag: alert, value: WeirlogPartitionsOffline}]
         - uuid: 324a31a2b2d04c6bb727f9bfc55989b0
           name: 'Open recovery'
@@ -143,7 +143,7 @@ zabbix_export:
               name: 'Weirlog: a recovery is open'
               expression: 'min(/Weirlog by HTTP/weirlog.cluster.recovery.open,1m)>0 and last(/Weirlog by HTTP/weirlog.metadata.active.controller)=1'
               priority: HIGH
-              description: 'The metadata went back to an older state. To see the cause: weirlog explain cluster. What to do: docs/reference/metrics.md#weirlogrecoveryopen'
+              description: 'The metadata went back to an older state. To see the cause: weirlog explain cluster. What to do: docs/runbooks/recovery.md'
               tags: [{tag: alert, value: WeirlogRecoveryOpen}]
         - uuid: cd8adb1cb8654d439af5134d92b64b1d
           name: 'Partitions with a replica out of sync'
@@ -161,7 +161,7 @@ zabbix_export:
               name: 'Weirlog: partitions have had a replica out of sync for 15 minutes'
               expression: 'min(/Weirlog by HTTP/weirlog.cluster.partitions.under.replicated,15m)>0 and last(/Weirlog by HTTP/weirlog.metadata.active.controller)=1'
               priority: WARNING
-              description: 'Fewer failures than planned are survived. To see the cause: weirlog explain cluster. What to do: docs/reference/metrics.md#weirlogpartitionsunderreplicated'
+              description: 'Fewer failures than planned are survived. To see the cause: weirlog explain cluster. What to do: docs/runbooks/node-down.md#a-replica-stays-out-of-sync'
               tags: [{tag: alert, value: WeirlogPartitionsUnderReplicated}]
         - uuid: 5afa619502c44e288764dd87dbf03022
           name: 'Voters unwell'
@@ -183,7 +183,7 @@ zabbix_export:
               name: 'Weirlog: voters of the metadata are silent or far behind'
               expression: 'min(/Weirlog by HTTP/weirlog.metadata.voters.unwell,5m)>0'
               priority: WARNING
-              description: 'When a majority is lost, nothing about topics or brokers can change. To see the cause: weirlog explain cluster. What to do: docs/reference/metrics.md#weirlogvotersunwell'
+              description: 'When a majority is lost, nothing about topics or brokers can change. To see the cause: weirlog explain cluster. What to do: docs/runbooks/controller-lost.md'
               tags: [{tag: alert, value: WeirlogVotersUnwell}]
         - uuid: 570d38907e934c01951580205e827a60
           name: 'Active controller'
@@ -212,13 +212,13 @@ zabbix_export:
               name: 'Weirlog: no controller decides'
               expression: 'max(/Weirlog by HTTP/weirlog.cluster.active.controllers,1m)=0'
               priority: HIGH
-              description: 'Records still flow, but no leader is elected, and nothing about topics or brokers can change. To see the cause: weirlog explain cluster. What to do: docs/reference/metrics.md#weirlognoactivecontroller'
+              description: 'Records still flow, but no leader is elected, and nothing about topics or brokers can change. To see the cause: weirlog explain cluster. What to do: docs/runbooks/controllers-lost.md'
               tags: [{tag: alert, value: WeirlogNoActiveController}]
             - uuid: 5a649c0f87624f40ac6ade719ca003f7
               name: 'Weirlog: several nodes say that they are the active controller'
               expression: 'min(/Weirlog by HTTP/weirlog.cluster.active.controllers,5m)>1'
               priority: HIGH
-              description: 'Only one of them can decide anything. The others have not noticed, or belong to another cluster: see the macro {$WEIRLOG.GROUP}. To see the cause: weirlog explain cluster. What to do: docs/reference/metrics.md#weirlogtwoactivecontrollers'
+              description: 'Only one of them can decide anything. The others have not noticed, or belong to another cluster: see the macro {$WEIRLOG.GROUP}. To see the cause: weirlog explain cluster. What to do: docs/runbooks/separate-clusters.md'
               tags: [{tag: alert, value: WeirlogTwoActiveControllers}]
         - uuid: eb6f784ad42a41dfa687f5df04568c40
           name: 'Version'
@@ -250,7 +250,7 @@ zabbix_export:
               name: 'Weirlog: the node does not answer'
               expression: 'nodata(/Weirlog by HTTP/weirlog.uptime,2m)=1'
               priority: HIGH
-              description: 'To see the cause: weirlog explain cluster. What to do: docs/reference/metrics.md#weirlognodedown'
+              description: 'To see the cause: weirlog explain cluster. What to do: docs/runbooks/node-down.md'
               tags: [{tag: alert, value: WeirlogNodeDown}]
         - uuid: c16b32509c9045f883651b6aa8eeb6bd
           name: 'Started at'
@@ -269,7 +269,7 @@ zabbix_export:
               name: 'Weirlog: the node has started several times within half an hour'
               expression: 'changecount(/Weirlog by HTTP/weirlog.started,30m)>2'
               priority: WARNING
-              description: 'To see the cause: weirlog explain broker ID. What to do: docs/reference/metrics.md#weirlognoderestarts'
+              description: 'To see the cause: weirlog explain broker ID. What to do: docs/runbooks/node-down.md#the-node-keeps-restarting'
               tags: [{tag: alert, value: WeirlogNodeRestarts}]
         - uuid: 18c23a06861042618ea80b55d7d2c998
           name: 'Processors in use'
@@ -322,7 +322,7 @@ zabbix_export:
               name: 'Weirlog: the node has more than 80 % of its files open'
               expression: 'min(/Weirlog by HTTP/weirlog.files.open,5m)>0.8*last(/Weirlog by HTTP/weirlog.files.max)'
               priority: WARNING
-              description: 'To see the cause: weirlog explain broker ID. What to do: docs/reference/metrics.md#weirlogopenfilesnearlimit'
+              description: 'To see the cause: weirlog explain broker ID. What to do: docs/runbooks/slow-broker.md#open-files-run-out'
               tags: [{tag: alert, value: WeirlogOpenFilesNearLimit}]
         - uuid: 942f45c92d1f419895a78f30290924cf
           name: 'Heap in use'
@@ -365,7 +365,7 @@ zabbix_export:
               name: 'Weirlog: after collections, more than 85 % of the heap is in use'
               expression: 'min(/Weirlog by HTTP/weirlog.heap.live,10m)>0.85*last(/Weirlog by HTTP/weirlog.heap.max) and last(/Weirlog by HTTP/weirlog.heap.max)>0'
               priority: WARNING
-              description: 'To see the cause: weirlog explain broker ID. What to do: docs/reference/metrics.md#weirlogheapnearlyfull'
+              description: 'To see the cause: weirlog explain broker ID. What to do: docs/runbooks/slow-broker.md#the-heap-is-nearly-full'
               tags: [{tag: alert, value: WeirlogHeapNearlyFull}]
         - uuid: deeec6befdb54620bc219c0a12cd7673
           name: 'Memory outside the heap'
@@ -433,7 +433,7 @@ zabbix_export:
               name: 'Weirlog: replicas on this node are out of service'
               expression: 'min(/Weirlog by HTTP/weirlog.partitions.failed,1m)>0'
               priority: HIGH
-              description: 'To see the cause: weirlog explain broker ID. What to do: docs/reference/metrics.md#weirlogpartitionsfailed'
+              description: 'To see the cause: weirlog explain broker ID. What to do: docs/runbooks/disk-failed.md'
               tags: [{tag: alert, value: WeirlogPartitionsFailed}]
         - uuid: f88a4afc096c40069bd0540715c106d4
           name: 'Replicas with damage that no other replica repairs'
@@ -452,7 +452,7 @@ zabbix_export:
               name: 'Weirlog: replicas on this node have damage that no other replica repairs'
               expression: 'min(/Weirlog by HTTP/weirlog.partitions.unrepairable,5m)>0'
               priority: HIGH
-              description: 'To see the cause: weirlog explain cluster. What to do: docs/reference/metrics.md#weirlogdamageunrepairable'
+              description: 'To see the cause: weirlog explain cluster. What to do: docs/runbooks/damaged-log.md#no-good-copy'
               tags: [{tag: alert, value: WeirlogDamageUnrepairable}]
         - uuid: 6c1f0d7be5a24c38b1f4927d30a85e6c
           name: 'Directories whose disk hangs or is too slow'
@@ -471,7 +471,7 @@ zabbix_export:
               name: 'Weirlog: a disk of this node hangs or is too slow'
               expression: 'min(/Weirlog by HTTP/weirlog.disks.late,1m)>0'
               priority: HIGH
-              description: 'To see the cause: weirlog explain broker ID. What to do: docs/reference/metrics.md#weirlogdiskhangs'
+              description: 'To see the cause: weirlog explain broker ID. What to do: docs/runbooks/disk-hangs.md'
               tags: [{tag: alert, value: WeirlogDiskHangs}]
         - uuid: 0fb357a4c2504f6e9552f48fc53c6199
           name: 'Partitions led here with too few replicas in sync'
@@ -490,7 +490,7 @@ zabbix_export:
               name: 'Weirlog: partitions led here have too few replicas in sync'
               expression: 'min(/Weirlog by HTTP/weirlog.partitions.under.min.isr,1m)>0'
               priority: HIGH
-              description: 'Producers that want all replicas to acknowledge are refused. To see the cause: weirlog explain cluster. What to do: docs/reference/metrics.md#weirlogpartitionsunderminisr'
+              description: 'Producers that want all replicas to acknowledge are refused. To see the cause: weirlog explain cluster. What to do: docs/runbooks/node-down.md'
               tags: [{tag: alert, value: WeirlogPartitionsUnderMinIsr}]
         - uuid: a21cdcf37a3e4ec1a9107fc0861973af
           name: 'Partitions still to be opened'
@@ -509,7 +509,7 @@ zabbix_export:
               name: 'Weirlog: the node still has partitions to open, and opens none'
               expression: 'min(/Weirlog by HTTP/weirlog.recovery.remaining,20m)>0 and max(/Weirlog by HTTP/weirlog.recovery.remaining,20m)=min(/Weirlog by HTTP/weirlog.recovery.remaining,20m)'
               priority: WARNING
-              description: 'To see the cause: weirlog explain broker ID. What to do: docs/reference/metrics.md#weirlogrecoverystandsstill'
+              description: 'To see the cause: weirlog explain broker ID. What to do: docs/runbooks/disk-hangs.md#a-start-makes-no-progress'
               tags: [{tag: alert, value: WeirlogRecoveryStandsStill}]
         - uuid: cd1572b7213743898ae3cc549899bfaa
           name: 'Replicas that left in-sync sets'
@@ -529,7 +529,7 @@ zabbix_export:
               name: 'Weirlog: in-sync sets led here lose replicas again and again'
               expression: 'sum(/Weirlog by HTTP/weirlog.isr.shrinks,15m)>20'
               priority: WARNING
-              description: 'To see the cause: weirlog explain cluster. What to do: docs/reference/metrics.md#weirlogisrflaps'
+              description: 'To see the cause: weirlog explain cluster. What to do: docs/runbooks/broken-link.md#replicas-keep-leaving-the-in-sync-set'
               tags: [{tag: alert, value: WeirlogIsrFlaps}]
         - uuid: c6b8a54163d74494beff9a6747a48175
           name: 'Refused from other brokers'
@@ -550,7 +550,7 @@ zabbix_export:
               name: 'Weirlog: other brokers send what makes no sense'
               expression: 'sum(/Weirlog by HTTP/weirlog.replication.refused,15m)>0'
               priority: WARNING
-              description: 'To see the cause: weirlog explain broker ID. What to do: docs/reference/metrics.md#weirlogpeersrefused'
+              description: 'To see the cause: weirlog explain broker ID. What to do: docs/runbooks/broken-link.md#a-broker-receives-invalid-messages'
               tags: [{tag: alert, value: WeirlogPeersRefused}]
         - uuid: 43708f1eed36485c9cbda6df0eb8e47d
           name: 'Writes replicated'
@@ -585,7 +585,7 @@ zabbix_export:
               name: 'Weirlog: more than a hundredth of the writes takes over 2 s to be replicated'
               expression: 'avg(/Weirlog by HTTP/weirlog.commits.fast.rate,10m)<0.99*avg(/Weirlog by HTTP/weirlog.commits.rate,10m)'
               priority: WARNING
-              description: 'To see the cause: weirlog explain broker ID. What to do: docs/reference/metrics.md#weirlogcommitsslow'
+              description: 'To see the cause: weirlog explain broker ID. What to do: docs/runbooks/slow-broker.md'
               tags: [{tag: alert, value: WeirlogCommitsSlow}]
         - uuid: 6fd6b699aa7c46088df406595617b935
           name: 'Requests answered'
@@ -652,7 +652,7 @@ zabbix_export:
               name: 'Weirlog: more than a hundredth of the appends takes over 1 s'
               expression: 'avg(/Weirlog by HTTP/weirlog.appends.fast.rate,10m)<0.99*avg(/Weirlog by HTTP/weirlog.appends.rate,10m)'
               priority: WARNING
-              description: 'To see the cause: weirlog explain broker ID. What to do: docs/reference/metrics.md#weirlogappendsslow'
+              description: 'To see the cause: weirlog explain broker ID. What to do: docs/runbooks/slow-broker.md'
               tags: [{tag: alert, value: WeirlogAppendsSlow}]
         - uuid: 6786eb8eb684411797ce3b8d1753a78f
           name: 'Connections of clients'
@@ -684,7 +684,7 @@ zabbix_export:
               name: 'Weirlog: the node has cut records that may have been acknowledged'
               expression: 'last(/Weirlog by HTTP/weirlog.partitions.cut)>0'
               priority: HIGH
-              description: 'To see the cause: weirlog explain cluster. What to do: docs/reference/metrics.md#weirlogrecordscut'
+              description: 'To see the cause: weirlog explain cluster. What to do: docs/runbooks/records-cut.md'
               tags: [{tag: alert, value: WeirlogRecordsCut}]
         - uuid: bc865263dd864a91911d6baca20024b9
           name: 'Unclean elections won'
@@ -703,7 +703,7 @@ zabbix_export:
               name: 'Weirlog: the node has won an unclean election'
               expression: 'last(/Weirlog by HTTP/weirlog.unclean.elections)>min(/Weirlog by HTTP/weirlog.unclean.elections,15m) or (last(/Weirlog by HTTP/weirlog.unclean.elections)>0 and last(/Weirlog by HTTP/weirlog.uptime)<900)'
               priority: WARNING
-              description: 'To see the cause: weirlog explain cluster. What to do: docs/reference/metrics.md#weirloguncleanelection'
+              description: 'To see the cause: weirlog explain cluster. What to do: docs/runbooks/partition-without-leader.md#after-an-unclean-election'
               tags: [{tag: alert, value: WeirlogUncleanElection}]
         - uuid: 71a34ec44a974f75a277a1569cda8124
           name: 'Logs left uncompacted'
@@ -722,7 +722,7 @@ zabbix_export:
               name: 'Weirlog: the node leaves logs uncompacted, since that failed'
               expression: 'min(/Weirlog by HTTP/weirlog.cleaner.uncleanable,15m)>0'
               priority: WARNING
-              description: 'To see the cause: weirlog explain broker ID. What to do: docs/reference/metrics.md#weirlogcompactionfails'
+              description: 'To see the cause: weirlog explain broker ID. What to do: docs/runbooks/damaged-log.md#compaction-fails'
               tags: [{tag: alert, value: WeirlogCompactionFails}]
         - uuid: 6c1314e27add4a3eb4cee9e2d6c19910
           name: 'Overdue delayed jobs'
@@ -741,7 +741,7 @@ zabbix_export:
               name: 'Weirlog: delayed jobs cannot enter their topic'
               expression: 'min(/Weirlog by HTTP/weirlog.delayed.overdue,2m)>0'
               priority: WARNING
-              description: 'To see the cause: weirlog explain cluster. What to do: docs/reference/metrics.md#weirlogdelayedjobsoverdue'
+              description: 'To see the cause: weirlog explain cluster. What to do: docs/runbooks/queue-stuck.md#delayed-jobs-are-overdue'
               tags: [{tag: alert, value: WeirlogDelayedJobsOverdue}]
         - uuid: 5b0e7c1d92a44f6b8c3d1e7a64f09b21
           name: 'Time since the least recent pass of the scrubber'
@@ -762,7 +762,7 @@ zabbix_export:
               name: 'Weirlog: the node has not scrubbed a data directory for 14 days'
               expression: 'min(/Weirlog by HTTP/weirlog.scrub.age,15m)>1209600'
               priority: WARNING
-              description: 'To see the cause: weirlog explain broker ID. What to do: docs/reference/metrics.md#weirlogscruboverdue'
+              description: 'To see the cause: weirlog explain broker ID. What to do: docs/runbooks/damaged-log.md#the-scrubber-is-overdue'
               tags: [{tag: alert, value: WeirlogScrubOverdue}]
         - uuid: 8637890d20994a68a99ba4e43161c98d
           name: 'Limit of the schema registry'
@@ -797,7 +797,7 @@ zabbix_export:
               name: 'Weirlog: the schema registry is nearly full'
               expression: 'min(/Weirlog by HTTP/weirlog.schemas.used,15m)>0.8*last(/Weirlog by HTTP/weirlog.schemas.limit)'
               priority: WARNING
-              description: 'To see the cause: weirlog explain broker ID. What to do: docs/reference/metrics.md#weirlogschemaregistryfills'
+              description: 'To see the cause: weirlog explain broker ID. What to do: docs/runbooks/registry-full.md'
               tags: [{tag: alert, value: WeirlogSchemaRegistryFills}]
         - uuid: 9652dd68d8cb4ecf95d6a97f22a06f0c
           name: 'The node cannot use the store of the archive'
@@ -817,7 +817,7 @@ zabbix_export:
               name: 'Weirlog: the node cannot use the store of the archive'
               expression: 'min(/Weirlog by HTTP/weirlog.archive.store.failing,5m)>0'
               priority: WARNING
-              description: 'To see the cause: weirlog explain broker ID. What to do: docs/reference/metrics.md#weirlogarchivestorefails'
+              description: 'To see the cause: weirlog explain broker ID. What to do: docs/runbooks/archive-fails.md'
               tags: [{tag: alert, value: WeirlogArchiveStoreFails}]
         - uuid: 19a360e34538493f8170e4aafa9c5311
           name: 'Uploads to the archive are overdue'
@@ -837,7 +837,7 @@ zabbix_export:
               name: 'Weirlog: uploads to the archive are overdue'
               expression: 'min(/Weirlog by HTTP/weirlog.archive.overdue,15m)>0'
               priority: WARNING
-              description: 'To see the cause: weirlog explain broker ID. What to do: docs/reference/metrics.md#weirlogarchivebehind'
+              description: 'To see the cause: weirlog explain broker ID. What to do: docs/runbooks/archive-fails.md'
               tags: [{tag: alert, value: WeirlogArchiveBehind}]
         - uuid: 0fa264b9a7894fd0b109be03c44d79c4
           name: 'Archived records that are lost'
@@ -857,7 +857,7 @@ zabbix_export:
               name: 'Weirlog: the archive has lost records'
               expression: 'min(/Weirlog by HTTP/weirlog.archive.lost.records,5m)>0'
               priority: HIGH
-              description: 'To see the cause: weirlog explain broker ID. What to do: docs/reference/metrics.md#weirlogarchiveloss'
+              description: 'To see the cause: weirlog explain broker ID. What to do: docs/runbooks/archive-fails.md'
               tags: [{tag: alert, value: WeirlogArchiveLoss}]
       discovery_rules:
         - uuid: 47c2c7cbcacc42aba2c55aac6afc934e
@@ -900,13 +900,13 @@ zabbix_export:
                   name: 'Weirlog: less than 10 % of {#DIRECTORY} is left'
                   expression: 'max(/Weirlog by HTTP/weirlog.directory.usable[{#DIRECTORY}],5m)<0.1*last(/Weirlog by HTTP/weirlog.directory.total[{#DIRECTORY}])'
                   priority: HIGH
-                  description: 'To see the cause: weirlog explain broker ID. What to do: docs/reference/metrics.md#weirlogdiskalmostfull'
+                  description: 'To see the cause: weirlog explain broker ID. What to do: docs/runbooks/disk-full.md'
                   tags: [{tag: alert, value: WeirlogDiskAlmostFull}]
                 - uuid: 0ad94768e2cf460b90c1da21e8dc1cba
                   name: 'Weirlog: at this rate {#DIRECTORY} is full within a day'
                   expression: 'forecast(/Weirlog by HTTP/weirlog.directory.usable[{#DIRECTORY}],6h,1d)<0 and last(/Weirlog by HTTP/weirlog.directory.usable[{#DIRECTORY}])<0.4*last(/Weirlog by HTTP/weirlog.directory.total[{#DIRECTORY}])'
                   priority: WARNING
-                  description: 'To see the cause: weirlog explain broker ID. What to do: docs/reference/metrics.md#weirlogdiskfillswithinaday'
+                  description: 'To see the cause: weirlog explain broker ID. What to do: docs/runbooks/disk-full.md'
                   tags: [{tag: alert, value: WeirlogDiskFillsWithinADay}]
             - uuid: 8a8ef38adb7a47078b608688f894fe39
               name: '{#DIRECTORY}: full'
@@ -924,7 +924,7 @@ zabbix_export:
                   name: 'Weirlog: producers are refused, {#DIRECTORY} is full up to disk.reserve'
                   expression: 'last(/Weirlog by HTTP/weirlog.directory.full[{#DIRECTORY}])>0'
                   priority: HIGH
-                  description: 'To see the cause: weirlog explain broker ID. What to do: docs/reference/metrics.md#weirlogdiskfull'
+                  description: 'To see the cause: weirlog explain broker ID. What to do: docs/runbooks/disk-full.md'
                   tags: [{tag: alert, value: WeirlogDiskFull}]
             - uuid: 93135b9e9683411a886ff38cebe15296
               name: '{#DIRECTORY}: offline'
@@ -942,7 +942,7 @@ zabbix_export:
                   name: 'Weirlog: the node has lost the data directory {#DIRECTORY}'
                   expression: 'last(/Weirlog by HTTP/weirlog.directory.offline[{#DIRECTORY}])>0'
                   priority: HIGH
-                  description: 'To see the cause: weirlog explain broker ID. What to do: docs/reference/metrics.md#weirlogdatadirectoryoffline'
+                  description: 'To see the cause: weirlog explain broker ID. What to do: docs/runbooks/disk-failed.md'
                   tags: [{tag: alert, value: WeirlogDataDirectoryOffline}]
         - uuid: f739f5773544484facf204a13b170189
           name: 'Followers'
@@ -987,7 +987,7 @@ zabbix_export:
                   name: 'Weirlog: broker {#FOLLOWER} has been behind this one for more than 10 s'
                   expression: 'min(/Weirlog by HTTP/weirlog.follower.lag.seconds[{#FOLLOWER}],5m)>10'
                   priority: WARNING
-                  description: 'To see the cause: weirlog explain broker {#FOLLOWER}. What to do: docs/reference/metrics.md#weirlogreplicationlag'
+                  description: 'To see the cause: weirlog explain broker {#FOLLOWER}. What to do: docs/runbooks/slow-broker.md#a-follower-stays-behind'
                   tags: [{tag: alert, value: WeirlogReplicationLag}]
         - uuid: 4f9a68800425456d8af592806cb327b3
           name: 'Topics'
@@ -1070,7 +1070,7 @@ zabbix_export:
                   name: 'Weirlog: group {#GROUP} leaves records unread for too long'
                   expression: 'min(/Weirlog by HTTP/weirlog.group.lag.seconds[{#GROUP}],15m)>{$WEIRLOG.GROUP.LAG.MAX}'
                   priority: WARNING
-                  description: 'Its members are too slow, stuck or gone. To see the cause: weirlog explain group NAME. What to do: docs/reference/metrics.md#weirloggrouplag'
+                  description: 'Its members are too slow, stuck or gone. To see the cause: weirlog explain group NAME. What to do: docs/runbooks/group-lags.md'
                   tags: [{tag: alert, value: WeirlogGroupLag}]
         - uuid: 0b2dff18c80846a68b75dcb2ea0ab870
           name: 'Queues'
@@ -1101,7 +1101,7 @@ zabbix_export:
                   name: 'Weirlog: queue {#QUEUE} leaves jobs unfinished for too long'
                   expression: 'min(/Weirlog by HTTP/weirlog.queue.oldest[{#QUEUE}],15m)>{$WEIRLOG.QUEUE.LAG.MAX}'
                   priority: WARNING
-                  description: 'Its workers are too slow, stuck or gone. To see the cause: weirlog explain queue NAME. What to do: docs/reference/metrics.md#weirlogqueuelag'
+                  description: 'Its workers are too slow, stuck or gone. To see the cause: weirlog explain queue NAME. What to do: docs/runbooks/queue-stuck.md#jobs-wait'
                   tags: [{tag: alert, value: WeirlogQueueLag}]
             - uuid: ccd4ce45a92a49c783186d8b0b91d097
               name: 'Queue {#QUEUE}: full'
@@ -1121,7 +1121,7 @@ zabbix_export:
                   name: 'Weirlog: queue {#QUEUE} hands out no new jobs'
                   expression: 'min(/Weirlog by HTTP/weirlog.queue.full[{#QUEUE}],10m)>0'
                   priority: WARNING
-                  description: 'Too many of its jobs are begun and unfinished. To see the cause: weirlog explain queue NAME. What to do: docs/reference/metrics.md#weirlogqueuefull'
+                  description: 'Too many of its jobs are begun and unfinished. To see the cause: weirlog explain queue NAME. What to do: docs/runbooks/queue-stuck.md#the-queue-is-full'
                   tags: [{tag: alert, value: WeirlogQueueFull}]
             - uuid: ea4a3d810450462e96640c176410dce9
               name: 'Queue {#QUEUE}: dead jobs'
@@ -1140,7 +1140,7 @@ zabbix_export:
                   name: 'Weirlog: queue {#QUEUE} gives up jobs'
                   expression: 'last(/Weirlog by HTTP/weirlog.queue.dead[{#QUEUE}])>min(/Weirlog by HTTP/weirlog.queue.dead[{#QUEUE}],1h) and nodata(/Weirlog by HTTP/weirlog.queue.dead[{#QUEUE}],10m)=0'
                   priority: WARNING
-                  description: 'Workers buried them, or their last attempt failed. To see the cause: weirlog explain queue NAME. What to do: docs/reference/metrics.md#weirlogqueuejobsdie'
+                  description: 'Workers buried them, or their last attempt failed. To see the cause: weirlog explain queue NAME. What to do: docs/runbooks/queue-stuck.md#jobs-die'
                   tags: [{tag: alert, value: WeirlogQueueJobsDie}]
             - uuid: 391248d544954eea915cb4d04eebd9d8
               name: 'Queue {#QUEUE}: gone jobs'
@@ -1159,5 +1159,5 @@ zabbix_export:
                   name: 'Weirlog: queue {#QUEUE} loses jobs'
                   expression: 'last(/Weirlog by HTTP/weirlog.queue.gone[{#QUEUE}])>min(/Weirlog by HTTP/weirlog.queue.gone[{#QUEUE}],1h) and nodata(/Weirlog by HTTP/weirlog.queue.gone[{#QUEUE}],10m)=0'
                   priority: HIGH
-                  description: 'Their records were deleted before they were done. To see the cause: weirlog explain queue NAME. What to do: docs/reference/metrics.md#weirlogqueuejobsgone'
+                  description: 'Their records were deleted before they were done. To see the cause: weirlog explain queue NAME. What to do: docs/runbooks/queue-stuck.md#jobs-are-gone'
                   tags: [{tag: alert, value: WeirlogQueueJobsGone}]

@@ -562,7 +562,7 @@ tests:
               summary: "group @o'neill; reboot has left a record unread for 32m 0s"
               description: Its members are too slow, stuck or gone.
               explain: "weirlog explain group -- '@@o'\\''neill; reboot'"
-              runbook: docs/reference/metrics.md#weirloggrouplag
+              runbook: docs/runbooks/group-lags.md
   # A queue leaves jobs unfinished for too long.
   - interval: 1m
     input_series:

@@ -1,6 +1,7 @@
 package io.weirlog.deploy.artifact;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.gson.JsonObject;
@@ -13,17 +14,21 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Alerts are understood by Prometheus, fire when they should, and are documented one by one.
+/// Alerts are understood by Prometheus, fire when they should, and each link to a runbook.
 @Tag("side-by-side")
 class AlertsTest {
     private static final Path CASES = Repository.ROOT.resolve("deploy/src/test/resources/alerts/weirlog.test.yml");
+    private static final Path RUNBOOKS = Repository.ROOT.resolve("docs/runbooks");
 
     @TempDir
     private Path folder;
@@ -38,27 +43,45 @@ class AlertsTest {
         return alerts;
     }
 
+    /// Returns the annotation `runbook` of each alert, by the alert's name.
+    static Map<String, String> runbooks() {
+        return alerts().stream()
+                .collect(Collectors.toMap(
+                        alert -> Documents.string(alert, "alert"),
+                        alert -> Documents.string(alert, "annotations.runbook")));
+    }
+
+    /// [LinksTest] checks the anchors of the runbooks.
     @Test
     void eachSaysWhatToDo() {
-        var operations = Documents.text(Repository.ROOT.resolve("docs/reference/metrics.md"));
-        var sections = new TreeSet<>(Documents.matches("^### (Weirlog\\w+)$", operations));
-        var names = new TreeSet<String>();
+        var rows = new TreeMap<String, String>();
         for (var alert : alerts()) {
             var name = Documents.string(alert, "alert");
-            assertTrue(names.add(name), () -> name + " is there twice");
             assertTrue(
                     Set.of("warning", "critical").contains(Documents.string(alert, "labels.severity")),
                     alert::toString);
             assertTrue(!Documents.string(alert, "annotations.summary").isBlank(), alert::toString);
-            assertEquals(
-                    "docs/reference/metrics.md#" + name.toLowerCase(Locale.ROOT), Documents.string(alert, "annotations.runbook"));
             var explain = Documents.string(alert, "annotations.explain");
-            var documented = explain.replaceAll("-- '\\{\\{[^}]*}}'", "NAME").replaceAll("\\{\\{[^}]*}}", "ID");
-            var section = operations.split("### " + name + "\n", 2)[1].split("\n### ", 2)[0];
             assertTrue(explain.startsWith("weirlog explain "), alert::toString);
-            assertTrue(section.contains("`" + documented + "`"), () -> name + " does not name " + documented);
+            var command = explain.replaceAll("-- '\\{\\{[^}]*}}'", "NAME").replaceAll("\\{\\{[^}]*}}", "ID");
+            var runbook = Documents.match("^docs/runbooks/(\\S+)$", Documents.string(alert, "annotations.runbook"));
+            assertSymptomsName(runbook, name, command);
+            assertNull(rows.put(name, "| `%s` | `%s` | %s |".formatted(name, command, runbook)), name + " repeats");
         }
-        assertEquals(names, sections);
+        var index = Documents.text(RUNBOOKS.resolve("README.md")).replaceAll("\\[[^]]+]\\(([^)]+)\\)", "$1");
+        assertEquals(List.copyOf(rows.values()), Documents.matches("^(\\| `Weirlog.*)$", index), "the index");
+    }
+
+    /// The command may stand in a sentence, or in a `sh` block with an example in place of `ID` or `NAME`.
+    private static void assertSymptomsName(String runbook, String alert, String command) {
+        var page = Documents.text(RUNBOOKS.resolve(runbook.split("#", 2)[0]));
+        var symptoms = Documents.match("(?s)^## Symptoms$(.*?)^## ", page).replaceAll("(?s)```text\n.*?```", "");
+        assertTrue(symptoms.contains("`" + alert + "`"), () -> runbook + " does not name " + alert);
+        var example = Pattern.compile("```sh\n" + command.replaceAll(" (ID|NAME)$", " \\\\S+") + "\n```");
+        assertTrue(
+                symptoms.contains("`" + command + "`")
+                        || example.matcher(symptoms).find(),
+                () -> runbook + " does not name " + command);
     }
 
     @Test

@@ -26,9 +26,11 @@ import org.junit.jupiter.api.io.TempDir;
 class LinksTest {
     private static final List<String> PLACES =
             List.of("README.md", "CONTRIBUTING.md", "docs", "api", "deploy", "bench", "proto");
+    private static final Path RELEASED = Repository.ROOT.resolve("deploy/src/test/resources/released-links.txt");
     private static final String LINK = "]\\(([^)\\s]+)\\)";
     private static final String HEADING = "^#+ (.+)$";
-    private static final Pattern CODE_BLOCK = Pattern.compile("^```.*?^```$", Pattern.MULTILINE | Pattern.DOTALL);
+    private static final Pattern CODE_BLOCK =
+            Pattern.compile("^( *)```.*?^\\1```$", Pattern.MULTILINE | Pattern.DOTALL);
 
     /// A page that a comment or message names.
     private static final String NAMED_PAGE = "\\b(docs/[a-z0-9/-]+\\.md(?:#[a-z0-9-]+)?)";
@@ -82,6 +84,28 @@ class LinksTest {
         }
         assertEquals(List.of(), broken);
         assertTrue(count > 20, "only " + count + " pages are named");
+    }
+
+    /// Installed alerts, messages, units and charts keep their links when the manual changes.
+    @Test
+    void ofReleases() {
+        var runbooks = new HashMap<String, String>();
+        AlertsTest.runbooks().forEach((alert, runbook) -> runbooks.put(alert.toLowerCase(Locale.ROOT), runbook));
+        var links = Documents.matches("^(docs/.+)$", Documents.text(RELEASED));
+        assertTrue(links.size() > 70, "only " + links.size() + " links were found");
+        for (var link : links) {
+            assertTrue(leadsSomewhere(Repository.ROOT.resolve("README.md"), link), link + " leads nowhere");
+            var parts = link.split("#", 2);
+            if (parts.length == 2 && parts[1].startsWith("weirlog")) {
+                var page = Repository.ROOT.resolve(parts[0]);
+                var section = Documents.match("(?is)^## " + parts[1] + "$(.*?)(?=^#|\\z)", prose(page));
+                var target = page.resolveSibling(Documents.match(LINK, section)).normalize();
+                assertEquals(
+                        runbooks.get(parts[1]),
+                        Repository.ROOT.relativize(target).toString(),
+                        link);
+            }
+        }
     }
 
     private boolean leadsSomewhere(Path page, String link) {

@@ -7,7 +7,6 @@ import com.google.gson.JsonObject;
 import io.weirlog.deploy.Repository;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
@@ -48,21 +47,16 @@ class ZabbixTest {
 
     @Test
     void eachAlertHasATrigger() {
+        var runbooks = AlertsTest.runbooks();
         var triggers = new TreeSet<String>();
         for (var trigger : objectsWith("expression")) {
             var alert = Documents.string(Documents.objects(trigger, "tags").getFirst(), "value");
             assertTrue(triggers.add(alert), () -> alert + " has two triggers");
-            var section = "docs/reference/metrics.md#" + alert.toLowerCase(Locale.ROOT);
-            assertTrue(Documents.string(trigger, "description").endsWith(section), trigger::toString);
+            var advice = "What to do: " + runbooks.get(alert);
+            assertTrue(Documents.string(trigger, "description").endsWith(advice), trigger::toString);
         }
         triggers.addAll(ALERTS_WITHOUT_TRIGGER);
-        var alerts = new TreeSet<String>();
-        Documents.walk(Documents.yaml(Expressions.ALERTS), object -> {
-            if (object.has("alert")) {
-                alerts.add(Documents.string(object, "alert"));
-            }
-        });
-        assertEquals(alerts, triggers);
+        assertEquals(new TreeSet<>(runbooks.keySet()), triggers);
     }
 
     private static List<JsonObject> stepsThatRead(String metrics) {

@@ -23,6 +23,7 @@ class NodeDrillsTest extends DrillBase {
     private static final String DATA_DIR_ON_PAGES = "/var/lib/weirlog";
 
     @Test
+    @Drill(of = "runbooks/README.md#if-you-do-not-know-what-is-wrong", withOutput = true)
     @Drill(
             of = DOWN + "symptoms",
             runs = {"explain cluster", "explain broker ID"},
@@ -41,6 +42,9 @@ class NodeDrillsTest extends DrillBase {
         topics.write(ORDERS, 0, 5);
         nodes.stop(3);
         topics.write(ORDERS, 5, 10);
+
+        operator.awaitStep("cluster health", "invoices-0");
+        operator.awaitStep("explain cluster", "refuses appends");
 
         operator.awaitStep("explain cluster", "refuses appends");
         operator.awaitOutput("explain cluster", "Broker 3 is down");
