@@ -52,18 +52,16 @@ class DocumentedCommandsTest {
             new Elsewhere(
                     " (broker|disk) (cordon|uncordon|move) | alter \\w+ -r ",
                     "DiskCommandsTest has the disks and nodes"),
-            new Elsewhere(" alter --all | disk (set-aside|copy) /var/", "FirstStartDrillsTest has the nodes"),
-            new Elsewhere(" disk give-up ", "needs a lost directory: LastCopyTest runs it"),
-            new Elsewhere(" metadata (repair|force-single|hash .*--at) ", "needs a stopped or damaged controller"),
+            new Elsewhere(" alter --all ", "FirstStartDrillsTest has the nodes"),
             new Elsewhere(
                     " transaction (describe|abort) ", "needs an open transaction: TransactionCommandsTest has one"),
             new Elsewhere("^weirlog group (list|.* readers)", "GroupCommandsTest runs them"),
             new Elsewhere("^kafka-[a-z-]+\\.sh ", "needs Kafka's tools: ShareConsumerTest runs them"),
             new Elsewhere(" rebalance --remove ", "needs several nodes: ScalingTest has them"),
             new Elsewhere(
-                    " archive (list|restore|adopt)| log export | recovery choose | --keep-partitions < (invoices|cut|stray)\\.",
+                    " archive restore | log export | --keep-partitions < invoices\\.",
                     "needs a loss: the drills of api/cli run them"),
-            new Elsewhere(" archive (checkpoints|release|resume)", "needs a store: BackupDrillsTest runs them"),
+            new Elsewhere(" archive checkpoints", "needs a store: BackupDrillsTest runs it"),
             new Elsewhere(" archive verify", "needs a store: EachObjectTest runs it"),
             new Elsewhere(" migrate ", "needs a Kafka cluster: MigrateCommandTest has one"),
             new Elsewhere(
@@ -150,12 +148,14 @@ class DocumentedCommandsTest {
         assertEquals(List.of(), unused, "no page has such commands any more");
     }
 
-    /// The README starts the node, and the page of tasks goes on with its topic.
+    /// The README starts the node, and the page of tasks goes on with its topic. [TutorialsTest] runs the tutorials,
+    /// and the drills of `api/cli` run the runbooks.
     private static List<Path> pages() throws IOException {
         var docs = Repository.ROOT.resolve("docs");
         var pages = new ArrayList<>(List.of(Repository.ROOT.resolve("README.md"), docs.resolve("guides/tasks.md")));
         try (var files = Files.walk(docs)) {
             pages.addAll(files.filter(file -> file.toString().endsWith(".md") && !pages.contains(file))
+                    .filter(file -> !file.startsWith(Tutorial.PAGES) && !file.startsWith(docs.resolve("runbooks")))
                     .sorted(Comparator.comparing(Path::getFileName))
                     .toList());
         }

@@ -16,10 +16,11 @@ import org.junit.jupiter.api.Test;
 import picocli.CommandLine.ParameterException;
 
 /// Each call of `weirlog` in a code block of the pages, and each in the table of tasks, is one that the command takes,
-/// with all of its options and their values.
+/// with all of its options and their values. A `text` block right after a `sh` block is output, and is left out.
 class DocumentedCommandLinesTest {
     private static final Path ROOT = Path.of("../..");
-    private static final Pattern BLOCK = Pattern.compile("^```\\w*\\n(.*?)^```$", Pattern.MULTILINE | Pattern.DOTALL);
+    private static final Pattern BLOCK = Pattern.compile(
+            "^(?<indent> *)```(?<language>\\w*)\\n(?<lines>.*?)^\\k<indent>```$", Pattern.MULTILINE | Pattern.DOTALL);
     private static final Pattern TASK = Pattern.compile("^\\| [^|]+ \\| `(weirlog [^`]+)` \\|", Pattern.MULTILINE);
 
     @Test
@@ -45,12 +46,25 @@ class DocumentedCommandLinesTest {
 
     private static List<String> lines(Path page) throws IOException {
         var text = Files.readString(page);
-        var blocks = BLOCK.matcher(text)
-                .results()
-                .flatMap(block -> block.group(1).replaceAll("\\\\\n *", "").lines());
         var tasks =
                 TASK.matcher(page.endsWith("tasks.md") ? text : "").results().map(task -> task.group(1));
-        return Stream.concat(blocks, tasks).toList();
+        return Stream.concat(linesOfBlocks(text).stream(), tasks).toList();
+    }
+
+    private static List<String> linesOfBlocks(String text) {
+        var lines = new ArrayList<String>();
+        var endOfCommands = -1;
+        for (var block : BLOCK.matcher(text).results().toList()) {
+            var language = block.group("language");
+            var isOutput = language.equals("text")
+                    && endOfCommands >= 0
+                    && text.substring(endOfCommands, block.start()).isBlank();
+            if (!isOutput) {
+                block.group("lines").replaceAll("\\\\\n *", "").lines().forEach(line -> lines.add(line.strip()));
+            }
+            endOfCommands = language.equals("sh") ? block.end() : -1;
+        }
+        return lines;
     }
 
     private static List<Path> pages() throws IOException {
@@ -63,6 +77,22 @@ class DocumentedCommandLinesTest {
             }
         }
         return pages;
+    }
+
+    @Test
+    void areFoundInIndentedBlocksButNotInOutput() {
+        var page = """
+                1. Explain the broker:
+
+                   ```sh
+                   weirlog explain broker 1
+                   ```
+
+                   ```text
+                   weirlog broker describe ...
+                   ```
+                """;
+        assertEquals(List.of("weirlog explain broker 1"), linesOfBlocks(page));
     }
 
     @Test

@@ -12,7 +12,7 @@ import java.lang.annotation.Target;
 @Retention(RetentionPolicy.RUNTIME)
 @Repeatable(Drill.Several.class)
 public @interface Drill {
-    /// The section as in a link, such as `guides/disks.md#no-good-copy`.
+    /// The section as in a link, such as `runbooks/damaged-log.md#no-good-copy`.
     String of();
 
     /// The first words of each command, after `weirlog`.

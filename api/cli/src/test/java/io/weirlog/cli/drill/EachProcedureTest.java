@@ -1,77 +1,86 @@
 package io.weirlog.cli.drill;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/// Each section of the recovery pages has a [Drill] that runs its commands, or a reason why it has none.
+/// Tests follow the procedures of the runbooks and of the guides to recovery. A section has a procedure if it has
+/// numbered steps or a `sh` block, or mentions a command that no [Drill] runs.
 class EachProcedureTest {
-    private static final List<String> PAGES =
-            List.of("guides/backups.md", "guides/controllers.md", "guides/disks.md", "guides/operations.md", "runbooks/recovery.md");
+    private static final Path RUNBOOKS = Section.DOCS.resolve("runbooks");
+    private static final List<String> GUIDES =
+            List.of("guides/backups.md", "guides/controllers.md", "guides/disks.md", "guides/operations.md");
 
+    /// These runbooks need real processes. The named test of `deploy` runs all their blocks, and compares the output.
+    private static final Map<String, String> ON_PROCESSES = Map.of("runbooks/disk-full.md", "DiskFullTest");
+
+    /// These sections of the guides describe daily work, and recover from nothing.
     private static final Set<String> NO_RECOVERY = Set.of(
+            "guides/backups.md#checkpoints",
             "guides/backups.md#verifying-a-backup", // EachObjectTest
-            "guides/controllers.md#how-a-quorum-begins",
             "guides/controllers.md#adding-and-removing",
-            "guides/controllers.md#elections",
-            "guides/disks.md#data-directories",
-            "guides/disks.md#cordons",
-            "guides/disks.md#emptying-a-disk",
-            "guides/disks.md#scrubbing",
-            "guides/disks.md#the-trash", // UndoTest
-            "guides/disks.md#recovery",
-            "guides/operations.md#measuring-a-cluster",
+            "guides/controllers.md#turning-a-controller-into-a-plain-broker",
+            "guides/disks.md#cordons", // DiskCommandsTest
+            "guides/disks.md#emptying-a-disk", // DiskCommandsTest
             "guides/operations.md#checking-a-change", // CheckChangeTest
             "guides/operations.md#moving-partitions",
-            "guides/operations.md#stopping-a-node", // PlannedStopTest
-            "guides/operations.md#health",
-            "guides/operations.md#a-wrong-clock",
+            "guides/operations.md#measuring-a-cluster", // BenchCommandsTest
             "guides/operations.md#logs",
             "guides/operations.md#log-levels",
-            "guides/operations.md#looking-into-a-node",
-            "runbooks/recovery.md#readers-go-back-to-the-fork"); // OlderMetadataTest
+            "guides/operations.md#looking-into-a-node");
 
-    /// The cluster recovers once the cause is gone. The named tests show that with real nodes.
-    private static final Set<String> NO_PROCEDURE = Set.of(
-            "guides/controllers.md#when-its-log-cannot-be-written", // MetadataDiskFullTest
-            "guides/disks.md#a-disk-hangs", // FrozenDiskTest
-            "guides/disks.md#a-disk-fills-up", // DiskFullTest
-            "guides/operations.md#broken-links-and-slow-brokers", // ClosedPortTest
-            "guides/operations.md#a-broker-that-is-cut-off", // BrokenLinkTest
-            "guides/operations.md#without-controllers"); // ControllersAwayTest
-
-    /// `LostMetadataTest` of `deploy` runs every command of these sections.
-    private static final Set<String> ON_PROCESSES = Set.of(
-            "guides/controllers.md#when-most-controllers-are-lost-for-good", "guides/controllers.md#when-lost-controllers-return");
+    /// The steps of these sections have no command. The named tests show the fault and its end with real nodes.
+    private static final Set<String> NO_COMMAND = Set.of(
+            "runbooks/broken-link.md#a-broker-is-cut-off", // BrokenLinkTest
+            "runbooks/controller-lost.md#the-log-cannot-be-written", // MetadataDiskFullTest
+            "runbooks/controllers-lost.md#start-the-controllers-again", // ControllersAwayTest
+            "runbooks/disk-hangs.md#all-disks-are-late",
+            "runbooks/disk-hangs.md#a-start-makes-no-progress",
+            "runbooks/group-lags.md#all-partitions-lag",
+            "runbooks/recovery.md#steps",
+            "runbooks/recovery.md#make-the-archived-records-readable", // BackupDrillsTest
+            "runbooks/registry-full.md#raise-the-limit",
+            "runbooks/separate-clusters.md#two-controllers-report-that-they-are-active",
+            "runbooks/slow-broker.md#the-broker-answers-late",
+            "runbooks/slow-broker.md#the-heap-is-nearly-full",
+            "runbooks/slow-broker.md#open-files-run-out");
 
     @Test
     void hasADrill() throws Exception {
-        var drilled = new TreeMap<String, Set<String>>();
-        for (var drill : drills()) {
-            var section = Section.at(drill.of());
-            var commands = drilled.computeIfAbsent(drill.of(), _ -> new HashSet<>());
-            Stream.of(drill.runs()).map(section::command).forEach(commands::add);
-        }
-        var links = new TreeSet<>(drilled.keySet());
-        links.add("guides/transactions.md#after-an-unclean-election");
-        for (var page : PAGES) {
-            Section.allOf(page).forEach(section -> links.add(section.link()));
-        }
-        Stream.of(NO_RECOVERY, NO_PROCEDURE, ON_PROCESSES)
-                .flatMap(Set::stream)
-                .forEach(link -> assertTrue(links.remove(link), "the manual has no section " + link));
-
+        var drilled = commandsThatRun();
         var all = drilled.values().stream().flatMap(Set::stream).toList();
+        var links = new TreeSet<>(drilled.keySet());
+        for (var page : Stream.concat(GUIDES.stream(), runbooks().stream()).toList()) {
+            for (var section : Section.allOf(page)) {
+                if (hasProcedure(section, all)) {
+                    links.add(section.link());
+                }
+            }
+        }
+        for (var link : Stream.concat(NO_RECOVERY.stream(), NO_COMMAND.stream()).toList()) {
+            assertTrue(links.remove(link), link + " has no procedure");
+            assertFalse(drilled.containsKey(link), link + " has a drill, and needs no exception");
+        }
+        for (var link : NO_COMMAND) {
+            assertEquals(List.of(), Section.at(link).commands(), link);
+        }
+
         var missing = new ArrayList<String>();
         for (var link : links) {
             var commands = drilled.get(link);
@@ -80,16 +89,100 @@ class EachProcedureTest {
                 continue;
             }
             Section.at(link).commands().stream()
-                    .filter(command -> !commands.contains(command) && !isMention(command, all))
+                    .filter(command -> !isAmong(command, commands) && !isName(command, all))
                     .forEach(command -> missing.add(link + ": weirlog " + command));
         }
         assertEquals(List.of(), missing, "without a drill");
     }
 
+    @Test
+    void theOutputOfEachBlockOfTheRunbooksIsCompared() throws Exception {
+        var compared = comparedSections();
+        var missing = new ArrayList<String>();
+        var count = 0;
+        for (var page : runbooks()) {
+            for (var section : Section.allOf(page)) {
+                var blocks = section.blocks();
+                count += blocks.size();
+                if (!compared.contains(section.link())) {
+                    blocks.forEach(block -> missing.add(section.link() + ": " + block.text()));
+                }
+            }
+        }
+        assertEquals(List.of(), missing, "without a drill that has withOutput");
+        assertTrue(count > 100, "only " + count + " blocks were found");
+    }
+
+    @Test
+    void commandsInOutputDoNotCount() {
+        var section = new Section("page.md#steps", """
+                1. Run `weirlog cluster health`, and then:
+
+                   ```sh
+                   weirlog explain cluster
+                   ```
+
+                   ```text
+                   to do: Run `weirlog archive check`.
+                     weirlog broker describe 3
+                   ```
+                """);
+        assertEquals(List.of("cluster health", "explain cluster"), section.commands());
+    }
+
+    private static boolean hasProcedure(Section section, List<String> drilled) throws IOException {
+        return section.text().contains("\n1. ")
+                || !section.blocks().isEmpty()
+                || section.commands().stream()
+                        .anyMatch(command -> !isAmong(command, drilled) && !isName(command, drilled));
+    }
+
+    /// A word in capitals, such as `ID`, stands for any value.
+    private static boolean isAmong(String command, Collection<String> drilled) {
+        var expression = Stream.of(command.split("\\b[A-Z]+\\b", -1))
+                .map(Pattern::quote)
+                .collect(Collectors.joining("\\S+"));
+        return drilled.stream().anyMatch(Pattern.compile(expression).asMatchPredicate());
+    }
+
     /// The prose may give only the name of a command that a drill runs with arguments.
-    private static boolean isMention(String command, List<String> drilled) {
+    private static boolean isName(String command, List<String> drilled) {
         return command.matches("[a-z-]+( [a-z-]+)?")
                 && drilled.stream().anyMatch(line -> line.startsWith(command + " "));
+    }
+
+    /// Returns the commands that tests run, by the links of the sections that these tests follow.
+    private static Map<String, Set<String>> commandsThatRun() throws IOException, ClassNotFoundException {
+        var drilled = new TreeMap<String, Set<String>>();
+        for (var drill : drills()) {
+            var section = Section.at(drill.of());
+            var commands = drilled.computeIfAbsent(drill.of(), _ -> new HashSet<>());
+            Stream.of(drill.runs()).map(section::command).forEach(commands::add);
+        }
+        for (var link : comparedSections()) {
+            var commands = drilled.computeIfAbsent(link, _ -> new HashSet<>());
+            Section.at(link).blocks().forEach(block -> commands.add(block.text().replaceFirst("^weirlog ", "")));
+        }
+        return drilled;
+    }
+
+    /// Returns the links of the sections whose blocks a test runs, and compares with their output.
+    private static Set<String> comparedSections() throws IOException, ClassNotFoundException {
+        var links = new TreeSet<String>();
+        drills().stream().filter(Drill::withOutput).map(Drill::of).forEach(links::add);
+        for (var entry : ON_PROCESSES.entrySet()) {
+            var sources = DrillBase.find(Path.of("../../deploy/src/test/java"), entry.getValue() + ".java");
+            var source = Files.readString(sources.getFirst());
+            assertTrue(source.contains(entry.getKey()) && source.contains(".assertPrinted("), entry::toString);
+            Section.allOf(entry.getKey()).forEach(section -> links.add(section.link()));
+        }
+        return links;
+    }
+
+    private static List<String> runbooks() throws IOException {
+        return DrillBase.find(RUNBOOKS, "*.md").stream()
+                .map(page -> "runbooks/" + RUNBOOKS.relativize(page))
+                .toList();
     }
 
     private static List<Drill> drills() throws IOException, ClassNotFoundException {

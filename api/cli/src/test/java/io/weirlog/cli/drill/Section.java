@@ -9,19 +9,24 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/// A part of a page of the manual, from a heading to the next one of any level.
+/// A part of a page of the manual, from a heading to the next one of any level. The part below the page's title has an
+/// empty anchor.
 ///
-/// @param link such as `guides/disks.md#no-good-copy`
+/// @param link such as `runbooks/damaged-log.md#no-good-copy`
 record Section(String link, String text) {
     static final Path DOCS = Path.of("../../docs");
     private static final Pattern COMMAND = Pattern.compile("(?m)(?<=`weirlog )[^`]+|(?<=^ {0,8}weirlog ).+");
+    private static final Pattern OUTPUT = Pattern.compile("(?ms)^( *)```text\n.*?^\\1```$");
 
     static List<Section> allOf(String page) throws IOException {
         return Pattern.compile("(?m)^##+ ")
                 .splitAsStream(Files.readString(DOCS.resolve(page)))
-                .skip(1)
-                .map(text -> new Section(page + "#" + PageCommand.anchor(text.substring(0, text.indexOf('\n'))), text))
+                .map(text -> new Section(page + "#" + anchor(text), text))
                 .toList();
+    }
+
+    private static String anchor(String text) {
+        return text.startsWith("# ") ? "" : PageCommand.anchor(text.substring(0, text.indexOf('\n')));
     }
 
     static Section at(String link) throws IOException {
@@ -38,9 +43,9 @@ record Section(String link, String text) {
                 .toList();
     }
 
-    /// Returns the commands in code blocks and in the prose, without the word `weirlog`.
+    /// Returns the commands in code blocks and in the prose, without the word `weirlog`. Output does not count.
     List<String> commands() {
-        return COMMAND.matcher(text.replace("\\\n", " "))
+        return COMMAND.matcher(OUTPUT.matcher(text).replaceAll("").replace("\\\n", " "))
                 .results()
                 .map(found -> found.group().replaceAll("\\s+", " "))
                 .distinct()
