@@ -126,6 +126,17 @@ class ReleaseScriptTest {
         var lacking = "skipped ATest: not installed: kcat";
         assertRefuses("NOTE='" + lacking + "' ./check all" + release, "for want of tools:\n" + lacking);
         assertRefuses("./check all -Dweirlog.model.seeds=1" + release, "with -Dweirlog.model.seeds=1");
+        assertRefuses("./check all --fail-never" + release, "with --fail-never");
+        assertBuilds("./check all --offline" + release);
+    }
+
+    @Test
+    void theTestsGetTheInstalledToolsAndAFreshNodeLibrary() throws Exception {
+        standInForToolsAndTests();
+        checkout.program(".ci/target/bin/installed-tool", "echo the tool ran");
+        var run = checkout.run("MEANWHILE=installed-tool ./check all");
+        assertTrue(run.success().contains("the tool ran"), run::output);
+        assertRefuses("mkdir -p api/node/node_modules; ./check all; deploy/release " + current, "is unfinished");
     }
 
     @Test
@@ -140,6 +151,8 @@ class ReleaseScriptTest {
         assertRefuses("./check all --minutes 0; " + commit + "; ./check all" + release, "other sources");
         assertRefuses("MEANWHILE='" + commit + "' ./check all" + release, "other sources");
         assertRefuses("touch notes; ./check all; rm notes" + release, "with uncommitted changes");
+        assertRefuses("MEANWHILE='touch pom.xml' ./check all" + release, "with pom.xml changed meanwhile");
+        assertRefuses("rm target/all/whole/*; touch target/all/whole/ledger; ./check all" + release, "unknown");
         assertBuilds("./check all --anew" + release);
     }
 
