@@ -44,7 +44,10 @@ final class TlsInitCommand extends BaseCommand {
     @Option(names = "--client", paramLabel = "NAME", description = "A client. May be repeated; default client.")
     private List<String> clients = List.of();
 
-    @Option(names = "--days", defaultValue = "365", description = "How long the certificates are valid; default 365.")
+    @Option(
+            names = "--days",
+            defaultValue = "365",
+            description = "For how many days the certificates are valid; default 365.")
     private int days = 365;
 
     @Option(names = "--renew", description = "Replace existing certificates.")

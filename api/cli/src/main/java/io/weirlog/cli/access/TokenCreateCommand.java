@@ -21,8 +21,8 @@ final class TokenCreateCommand extends ClientCommand {
             arity = "0..1",
             paramLabel = "USER",
             description = {
-                "The user to log in as; needs no password.",
-                "Default: the user of --login, which needs no permission. A password change then revokes the token."
+                "The user as whom the token logs in. That user needs no password.",
+                "Default: the user of --login. Such a token needs no permission, and a password change revokes it."
             })
     private Optional<String> user = Optional.empty();
 

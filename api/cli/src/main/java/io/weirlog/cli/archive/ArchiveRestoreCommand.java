@@ -21,7 +21,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "restore",
         description = {
-            "Restore a deleted topic, a topic as it was earlier, or another cluster with its readers and users.",
+            "Restore a deleted topic, a topic as it was earlier, or another cluster with its groups, queues and users.",
             "Shows the plan, asks, and reports progress. Repeat the command to continue an interrupted restore."
         })
 final class ArchiveRestoreCommand extends RestoreCommand {

@@ -37,13 +37,15 @@ public final class CanaryCommand extends ClientCommand {
             names = "--for",
             paramLabel = "DURATION",
             description =
-                    "End after this time with exit code 0, or at the first failure with 1. A signal fails the run.")
+                    "End after this time with exit code 0, or at the first failure with 1. A run that a signal ends"
+                            + " counts as failed.")
     private Optional<Duration> duration = Optional.empty();
 
     @Option(
             names = "--topic",
             paramLabel = "NAME",
-            description = "The name of the canary's topic and group, which must contain the default: weirlog-canary.")
+            description = "The name of the canary's topic and group. It must contain weirlog-canary, which is the"
+                    + " default.")
     private String topic = CanaryTopic.NAME;
 
     @Option(

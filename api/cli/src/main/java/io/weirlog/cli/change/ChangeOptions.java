@@ -39,7 +39,8 @@ final class ChangeOptions extends ConfigOptions {
     @Option(
             names = "--restart",
             paramLabel = "ID,...",
-            description = "The nodes that restart one at a time, in that order. Repeat it for separate controllers.")
+            description = "The nodes that restart one at a time, in that order. Repeat the option for nodes that are"
+                    + " only controllers.")
     private List<String> restarts = new ArrayList<>();
 
     @Option(

@@ -50,7 +50,8 @@ public final class CheckChangeCommand extends ClientCommand {
 
     @Option(
             names = "--force",
-            description = "Only warn, for the repair of a broken cluster. An invalid configuration is still refused.")
+            description = "Only warn about problems, so that a broken cluster can be repaired. An invalid"
+                    + " configuration is still refused.")
     private boolean force;
 
     @Override

@@ -70,7 +70,9 @@ final class CordonCommands {
         }
     }
 
-    @Command(name = "cordon", description = "Keep new replicas off a disk. Its replicas stay; an evacuation stops.")
+    @Command(
+            name = "cordon",
+            description = "Keep new replicas off a disk. Its replicas stay, and a running evacuation stops.")
     static final class CordonDisk extends OfDisk {
         @Override
         String change(Disks disks, BrokerId broker, String name) {

@@ -154,7 +154,8 @@ public final class RecoveryCommand {
     static final class End extends ClientCommand {
         @Option(
                 names = "--skip-resume",
-                description = "Do not wait for archive resume. Readers may skip the lost lineage's archived records.")
+                description = "End without `archive resume`. Readers may then skip the records that the lost metadata"
+                        + " lineage has archived.")
         private boolean skipResume;
 
         @Mixin

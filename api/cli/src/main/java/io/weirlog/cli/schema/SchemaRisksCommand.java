@@ -21,8 +21,8 @@ import picocli.CommandLine.Option;
 @Command(
         name = "risks",
         description = {
-            "List the versions whose records may be misread or stay raw. Exits with 1 if there are any.",
-            "These have nested Protobuf messages that clients number differently, or a text that Weirlog cannot parse."
+            "List the versions whose records may be misread or not decoded. Exits with 1 if there are any.",
+            "Such a version has nested Protobuf messages that clients number differently, or cannot be parsed."
         })
 final class SchemaRisksCommand extends ClientCommand {
     private static final int NAMES_SHOWN_MAX = 3;

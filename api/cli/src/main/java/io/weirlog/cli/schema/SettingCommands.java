@@ -73,7 +73,7 @@ final class SettingCommands {
         @Parameters(
                 paramLabel = "LEVEL",
                 arity = "0..1",
-                description = "The new level: ${COMPLETION-CANDIDATES}. The last removes the setting.")
+                description = "The new level: ${COMPLETION-CANDIDATES}. The value inherit removes the setting.")
         private Optional<Level> level = Optional.empty();
 
         @Override
@@ -112,10 +112,10 @@ final class SettingCommands {
         @Parameters(
                 paramLabel = "MODE",
                 arity = "0..1",
-                description = "The new mode: ${COMPLETION-CANDIDATES}. The last removes the setting.")
+                description = "The new mode: ${COMPLETION-CANDIDATES}. The value inherit removes the setting.")
         private Optional<Mode> mode = Optional.empty();
 
-        @Option(names = "--force", description = "Allow the mode import although there are versions.")
+        @Option(names = "--force", description = "Allow the mode import even if versions exist already.")
         private boolean force;
 
         @Override

@@ -80,7 +80,7 @@ public final class ClusterInitCommand extends BaseCommand {
     @Option(names = "--renew", description = "Give all nodes new certificates for their existing keys.")
     private boolean renew;
 
-    @Option(names = "--days", description = "How long new certificates are valid; default 365.")
+    @Option(names = "--days", description = "For how many days new certificates are valid; default 365.")
     private int days = 365;
 
     @Override

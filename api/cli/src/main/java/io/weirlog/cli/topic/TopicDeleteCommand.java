@@ -18,7 +18,7 @@ import picocli.CommandLine.Parameters;
         name = "delete",
         description = {
             "Delete a topic with all its records. Asks first, except in scripts.",
-            "`weirlog trash restore` undoes it while the trash keeps them."
+            "`weirlog trash restore` undoes the deletion while the trash keeps the records."
         })
 final class TopicDeleteCommand extends ClientCommand {
     @Parameters(paramLabel = "NAME", description = "The name of the topic.")

@@ -47,7 +47,8 @@ final class TrashRestoreCommand extends RestoreCommand {
 
     @Option(
             names = "--accept-loss",
-            description = "Give up records that are evicted, damaged or only on an absent broker; restore the rest.")
+            description = "Give up records that left the trash early, are damaged, or are only on an absent broker;"
+                    + " restore the rest.")
     private boolean acceptLoss;
 
     @Option(names = "--without-offsets", description = "Leave groups and queues out.")
