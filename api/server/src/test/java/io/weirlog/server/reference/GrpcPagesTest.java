@@ -41,13 +41,17 @@ class GrpcPagesTest {
             file.getMessageTypeList().forEach(type -> pagesOfTypes.put(type.getName(), page));
             file.getEnumTypeList().forEach(type -> pagesOfTypes.put(type.getName(), page));
         }
-        var index = new StringBuilder("## Services\n\n| Page | Purpose |\n|---|---|\n");
+        var index = new StringBuilder("## Services\n\n| Page | Purpose | Methods |\n|---|---|---|\n");
         for (var entry : files.entrySet()) {
             var file = entry.getValue();
             var purpose = file.getServiceCount() == 0
                     ? "Defines the messages and enums that several services use."
                     : cell(service(file, 0).comment()).split("(?<=\\.) ", 2)[0];
-            index.append("| [%s](grpc/%s) | %s |\n".formatted(title(file), entry.getKey(), purpose));
+            var methods = file.getServiceList().stream()
+                    .flatMap(service -> service.getMethodList().stream())
+                    .map(method -> "`" + method.getName() + "`")
+                    .collect(Collectors.joining(", "));
+            index.append("| [%s](grpc/%s) | %s | %s |\n".formatted(title(file), entry.getKey(), purpose, methods));
             GeneratedPage.assertCurrent("grpc/" + entry.getKey(), page(file));
         }
         GeneratedPage.assertCurrent("grpc.md", index.toString());
