@@ -27,8 +27,8 @@ public final class ArchiveKeys {
             "archive.round.bytes",
             ConfigTypes.bytesInt(1024, 1024 * MIB),
             "64MiB",
-            "The size of new records in a partition at which an upload starts without further waiting. Objects have"
-                    + " about this size at most.");
+            "When a partition's new records reach this size, their upload starts without further waiting. This is"
+                    + " also roughly the largest size of an object.");
     public static final ConfigKey<Long> ARCHIVE_KEEP_MS = KEYS.key(
             "archive.keep.ms",
             ConfigTypes.millis(Duration.ofDays(3650)),

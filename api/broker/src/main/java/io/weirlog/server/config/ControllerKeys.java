@@ -10,9 +10,9 @@ public final class ControllerKeys {
     public static final ConfigKey<List<VoterAddress>> CONTROLLER_QUORUM = KEYS.optional(
             "controller.quorum",
             ConfigTypes.voters(),
-            "The nodes that keep the metadata, the same list on all nodes: ID@HOST[:RAFT_PORT[:INTERNAL_PORT]],..."
-                    + " The default ports are this node's raft.port and internal.port. By default this node alone"
-                    + " keeps the metadata.");
+            "The nodes that keep the metadata. Give all nodes the same list:"
+                    + " ID@HOST[:RAFT_PORT[:INTERNAL_PORT]],... The default ports are this node's raft.port and"
+                    + " internal.port. By default this node alone keeps the metadata.");
     public static final ConfigKey<String> BROKER_RACK = KEYS.optional(
             "broker.rack",
             ConfigTypes.name(),
@@ -26,7 +26,7 @@ public final class ControllerKeys {
             "controller.broken.stream.grace.ms",
             ConfigTypes.integer(0, 600_000),
             "300",
-            "Controllers: how long a broker whose connection broke has to reconnect.");
+            "Controllers: how much time a broker gets to reconnect after its connection has broken.");
     public static final ConfigKey<Integer> CONTROLLER_ELECTION_TIMEOUT_MS = KEYS.key(
             "controller.election.timeout.ms",
             ConfigTypes.integer(400, 60_000),
@@ -36,8 +36,9 @@ public final class ControllerKeys {
     public static final ConfigKey<Duration> CONTROLLER_REPLACE_DELAY = KEYS.optional(
             "controller.replace.delay",
             ConfigTypes.duration(Duration.ZERO, Duration.ofDays(365)),
-            "Controllers: how long a controller that starts with an empty disk waits before it leaves the quorum and"
-                    + " joins again by itself. Without it, it waits for weirlog controller remove.");
+            "Controllers: a controller that starts with an empty disk waits this long, and then leaves the quorum"
+                    + " and joins it again by itself. If this key is not set, the controller waits until you run"
+                    + " weirlog controller remove.");
     public static final ConfigKey<Integer> DISK_TIMEOUT_MS = KEYS.key(
             "disk.timeout.ms",
             ConfigTypes.integer(500, 3_600_000),
@@ -58,8 +59,8 @@ public final class ControllerKeys {
             "leader.imbalance.per.broker.percentage",
             ConfigTypes.integer(0, 100),
             "10",
-            "Controllers: the leader imbalance allowed for each broker, in percent. Above it,"
-                    + " leadership moves back to that broker."));
+            "Controllers: of the partitions that have a broker as their preferred leader, the percentage that other"
+                    + " brokers may lead. Above this percentage, leadership moves back to the preferred broker."));
     public static final ConfigKey<Duration> INTERNAL_TOPICS_CHECK_INTERVAL = KEYS.key(
             "internal.topics.check.interval",
             ConfigTypes.duration(Duration.ofMillis(100), Duration.ofHours(24)),

@@ -41,8 +41,8 @@ public final class NodeKeys {
     public static final ConfigKey<String> CLIENT_ADVERTISED_HOST = KEYS.optional(
             "client.advertised.host",
             ConfigTypes.host(),
-            "The host name advertised to clients. The default is client.host, or the machine's name if that binds"
-                    + " all addresses.");
+            "The host name advertised to clients. The default is client.host. If client.host binds all addresses,"
+                    + " the default is the machine's name.");
     public static final ConfigKey<String> INTERNAL_HOST = KEYS.optional(
             "internal.host",
             ConfigTypes.host(),
@@ -60,8 +60,7 @@ public final class NodeKeys {
             "http.port",
             ConfigTypes.portOrOff(),
             "7180",
-            "The port for monitoring and the console (HTTP, on client.host): /metrics, /healthz and /readyz; or"
-                    + " 'off'.");
+            "The HTTP port for the console, /metrics, /healthz and /readyz. It is bound to client.host.");
     public static final ConfigKey<Boolean> HTTP_TLS = KEYS.key(
             "http.tls",
             ConfigTypes.trueOrFalse(),
@@ -94,9 +93,9 @@ public final class NodeKeys {
             "console.enable",
             ConfigTypes.trueOrFalse(),
             "true",
-            "Brokers: whether http.port serves the console and the cluster's state that the console shows. Showing"
-                    + " users and making changes also need http.records.enable. With tls.mode=on the console needs"
-                    + " http.tls.");
+            "Brokers: whether http.port serves the console, together with the data about the cluster that the"
+                    + " console shows. To show users and to make changes, the console also needs"
+                    + " http.records.enable. With tls.mode=on it needs http.tls.");
     public static final ConfigKey<OptionalInt> SCHEMAS_PORT = KEYS.key(
             "schemas.port",
             ConfigTypes.portOrOff(),

@@ -40,8 +40,9 @@ public final class RequestKeys {
             "coordinator.memory.bytes",
             ConfigTypes.bytesLong(MIB, 1024 * GIB),
             Units.showBytes(Math.max(MIB, FixedPool.HEAP_BYTES / 4 / MIB * MIB)),
-            "The heap for the state of coordinators, half for groups and half for transactions; by default a quarter"
-                    + " of the heap. Queues may use half of this size in addition. Each user gets a share.");
+            "The heap for the state of coordinators; by default a quarter of the heap. Half of it is for groups,"
+                    + " and half for transactions. Queues may use a further half of this size. Each user gets a"
+                    + " share of this memory.");
     /// The registry's copy must fit into one object of the archive, or uploads would wait for ever.
     public static final ConfigKey<Long> SCHEMAS_MAX_BYTES = KEYS.key(
             "schemas.max.bytes",
@@ -60,8 +61,8 @@ public final class RequestKeys {
             "queue.durability",
             ConfigTypes.durability(),
             "fsync",
-            "The durability class of the state of all queues. The broker that creates the first queue of a cluster"
-                    + " fixes it for good.");
+            "The durability with which all queues store their state. The broker that creates a cluster's first"
+                    + " queue applies its own value, which cannot be changed afterwards.");
     public static final ConfigKey<Boolean> QUEUE_LONG_RETRIES_ENABLE = KEYS.clusterWide(KEYS.key(
             "queue.long.retries.enable",
             ConfigTypes.trueOrFalse(),
@@ -84,8 +85,8 @@ public final class RequestKeys {
             "offsets.retention.minutes",
             ConfigTypes.integer(1, Integer.MAX_VALUE),
             "10080",
-            "How long committed offsets stay after the last member of their group left, or after the commit if that"
-                    + " is later.");
+            "How long a group's committed offsets are kept. The time begins when the group's last member leaves, or"
+                    + " when the offset is committed, whichever is later.");
     public static final ConfigKey<Integer> TRANSACTION_MAX_TIMEOUT_MS = KEYS.key(
             "transaction.max.timeout.ms",
             ConfigTypes.integer(60_000, 86_400_000),
@@ -100,8 +101,8 @@ public final class RequestKeys {
             "transactional.id.min.idle.ms",
             ConfigTypes.integer(0, Integer.MAX_VALUE),
             "900000",
-            "How long an unused transactional id is kept when memory is short. If its transaction timeout is"
-                    + " shorter, that applies.");
+            "How long an unused transactional id is kept when memory is short. If the id's transaction timeout is"
+                    + " shorter, the id is kept only for that timeout.");
     public static final ConfigKey<Integer> MAX_FETCH_BYTES = KEYS.key(
             "max.fetch.bytes",
             ConfigTypes.bytesInt(64 * 1024, 256 * MIB),
@@ -156,8 +157,9 @@ public final class RequestKeys {
             "client.silence.timeout",
             ConfigTypes.duration(Duration.ofSeconds(3), Duration.ofHours(1)),
             "30s",
-            "How long a gRPC client may be silent before its connection closes, which ends its memberships and stops"
-                    + " extending its leases. The broker pings it after a third of this time.");
+            "How long a gRPC client may be silent before the broker closes its connection. The client then leaves"
+                    + " its groups, and the leases of its jobs are no longer extended. The broker pings a silent"
+                    + " client after a third of this time.");
     public static final ConfigKey<Duration> SHUTDOWN_GRACE = KEYS.key(
             "shutdown.grace",
             ConfigTypes.duration(Duration.ZERO, Duration.ofHours(1)),

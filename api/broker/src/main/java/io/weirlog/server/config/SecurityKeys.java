@@ -14,9 +14,10 @@ public final class SecurityKeys {
             "tls.mode",
             ConfigTypes.tlsMode(),
             "off",
-            "Whether the ports for clients, nodes and Raft use TLS. With 'on' they accept nothing else. 'allow' and"
-                    + " 'prefer' also accept plain text, so that a running cluster can change: with 'allow' the node"
-                    + " connects to other nodes in plain text, with 'prefer' by TLS.");
+            "Whether the ports for clients, nodes and Raft use TLS. With 'on' they accept nothing else. With"
+                    + " 'allow' and 'prefer' they also accept plain text, so that you can switch a running cluster"
+                    + " to TLS. The node connects to other nodes in plain text with 'allow', and over TLS with"
+                    + " 'prefer'.");
     public static final ConfigKey<Path> TLS_CERTIFICATE = KEYS.optional(
             "tls.certificate",
             ConfigTypes.file(),
@@ -41,7 +42,8 @@ public final class SecurityKeys {
             "tls.node.identity",
             ConfigTypes.identities(),
             "uri:" + IdentityPattern.NODE_URI,
-            "The name in a certificate that marks it as a node's. Other nodes refuse a certificate without it.");
+            "The name that marks a certificate as belonging to a node. A node refuses another node whose"
+                    + " certificate lacks this name.");
     public static final ConfigKey<Duration> TLS_RELOAD_INTERVAL = KEYS.key(
             "tls.reload.interval",
             ConfigTypes.duration(Duration.ofMillis(10), Duration.ofDays(1)),
@@ -87,8 +89,8 @@ public final class SecurityKeys {
     public static final ConfigKey<String> AUTH_OIDC_KEYS = KEYS.optional(
             "auth.oidc.keys",
             ConfigTypes.fileOrUrl(),
-            "The issuer's keys (JWKS), which the node reads again when they change. Without it, the issuer's discovery"
-                    + " document names them.");
+            "The issuer's keys (JWKS), which the node reads again when they change. By default the node finds the"
+                    + " keys through the issuer's discovery document.");
     public static final ConfigKey<Path> AUTH_OIDC_CA = KEYS.optional(
             "auth.oidc.ca",
             ConfigTypes.file(),
@@ -97,7 +99,8 @@ public final class SecurityKeys {
     public static final ConfigKey<Path> AUTH_OIDC_TOKEN_FILE = KEYS.optional(
             "auth.oidc.token.file",
             ConfigTypes.file(),
-            "A file with the bearer token that the provider requires for its keys. It is read for each fetch.");
+            "A file with the bearer token that the node must present to fetch the provider's keys. The node reads"
+                    + " the file before each fetch.");
     public static final ConfigKey<String> AUTH_OIDC_USER_CLAIM =
             KEYS.key("auth.oidc.user.claim", ConfigTypes.text(), "sub", "The claim of a token that names the user.");
     public static final ConfigKey<String> AUTH_OIDC_USER_PREFIX = KEYS.optional(

@@ -28,8 +28,8 @@ public final class StorageKeys {
             "log.sync.shared.enable",
             ConfigTypes.trueOrFalse(),
             "true",
-            "Whether one syncfs may serve all waiting logs of a data directory, if the file system supports it. It"
-                    + " also writes out the data of other programs on that file system.");
+            "Whether a single syncfs call may sync all waiting logs of a data directory, if the file system"
+                    + " supports it. That call also writes out the data of other programs on the same file system.");
     public static final ConfigKey<Boolean> LOG_SYNC_JOURNAL_ENABLE = KEYS.key(
             "log.sync.journal.enable",
             ConfigTypes.trueOrFalse(),
@@ -39,14 +39,14 @@ public final class StorageKeys {
             "disk.reserve",
             ConfigTypes.bytesLong(0, 1024 * GIB),
             "256MiB",
-            "The space that producers must leave free on the disk of a data directory. When no more is left, appends"
-                    + " to its partitions are refused; reading and deleting go on."));
+            "The space that producers must leave free on the disk of a data directory. When only this much is free,"
+                    + " the broker refuses appends to the directory's partitions. Reading and deleting go on."));
     public static final ConfigKey<Long> DISK_BALLAST = KEYS.key(
             "disk.ballast",
             ConfigTypes.bytesLong(0, 16 * GIB),
             "32MiB",
-            "The part of disk.reserve, at most a quarter, that the node holds as a file on each disk and releases when"
-                    + " the disk is full.");
+            "The size of a file that the node keeps on each disk, and deletes to make room when the disk is full."
+                    + " The file is a part of disk.reserve, and takes at most a quarter of it.");
     public static final ConfigKey<Integer> HIGH_WATERMARK_CHECKPOINT_INTERVAL_MS = KEYS.key(
             "replica.high.watermark.checkpoint.interval.ms",
             ConfigTypes.integer(10, 600_000),
@@ -97,8 +97,9 @@ public final class StorageKeys {
                     + " moved. Replicas in sync are not throttled."));
     public static final ConfigKey<Long> LEADER_THROTTLED_RATE = kafkaThrottle(
             "leader.replication.throttled.rate",
-            "Replaces reassignment.bytes.per.second while it is set, within the range of that key."
-                    + " kafka-reassign-partitions sets it with --throttle, and removes it with --verify.");
+            "While this key is set, it replaces reassignment.bytes.per.second. A value outside the range of that"
+                    + " key works as the nearest value in the range. kafka-reassign-partitions sets this key with"
+                    + " --throttle, and removes it with --verify.");
     public static final ConfigKey<Long> FOLLOWER_THROTTLED_RATE = kafkaThrottle(
             "follower.replication.throttled.rate", "Stored for Kafka's tools. It has no effect, because only leaders"
                     + " limit the rate of moves.");
@@ -121,8 +122,8 @@ public final class StorageKeys {
             "balance.disk.percent",
             ConfigTypes.integer(10, 100),
             "80",
-            "How full a rebalance may make a disk. A disk that exceeds this by 5 percentage points gives replicas"
-                    + " away."));
+            "How full a rebalance may make a disk. If a disk exceeds this value by 5 percentage points, replicas"
+                    + " are moved off it."));
 
     private StorageKeys() {}
 

@@ -35,14 +35,14 @@ public final class TopicKeys {
             SafeDefaults.KEY,
             ConfigTypes.oneOf(ClusterDefaults.values(), "compatible or safe"),
             "compatible",
-            "Whether topics and groups get the safe defaults. A node with 'safe' stores that for the whole cluster,"
-                    + " unless a value is stored already."));
+            "Whether topics and groups get the safe defaults. If the cluster has no stored value yet, a node that"
+                    + " is configured with 'safe' stores that value for the whole cluster."));
     public static final ConfigKey<Long> TRASH_KEEP_MS = KEYS.clusterWide(KEYS.optional(
             TrashRules.KEEP_KEY,
             ConfigTypes.millisOrDuration(Duration.ofDays(365)),
             "How long deleted topics and records can be restored; 0 empties the trash and switches it off. The"
-                    + " default is a day in a new cluster. An upgraded cluster may default to 0. A node stores its"
-                    + " value for the whole cluster, unless a value is stored already."));
+                    + " default is a day in a new cluster. An upgraded cluster may default to 0. If the cluster has"
+                    + " no stored value yet, a node stores its own value for the whole cluster."));
     public static final ConfigKey<Integer> NUM_PARTITIONS = KEYS.dynamic(KEYS.key(
             "num.partitions",
             ConfigTypes.integer(1, MetadataLimits.PARTITIONS_PER_TOPIC_MAX),
