@@ -35,7 +35,7 @@ public final class AclOptions {
             paramLabel = "ROLE",
             description = {
                 "A role, in place of USER.",
-                "With `acl explain`: a role that the user's token claims; may be repeated."
+                "For `acl explain`, the option names a role that the user's token claims, and may be repeated."
             })
     private List<String> roles = List.of();
 

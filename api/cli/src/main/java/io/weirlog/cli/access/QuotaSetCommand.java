@@ -21,7 +21,9 @@ import picocli.CommandLine.Option;
 @Command(
         name = "set",
         description = {
-            "Set the per-broker quota of a user or a client, or the cluster-wide quota of the topics with a prefix.",
+            "Set a quota for a user, for a client, or for the topics whose names start with a prefix. A quota for a"
+                    + " user or a client applies at each broker separately. A quota for topics applies to the whole"
+                    + " cluster.",
             "With --topics, --user names the owner of the topics.",
             "Limits that you do not specify stay unchanged."
         })

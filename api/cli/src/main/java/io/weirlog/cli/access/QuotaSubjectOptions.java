@@ -19,7 +19,8 @@ final class QuotaSubjectOptions {
     @Option(
             names = "--client-id",
             paramLabel = "ID",
-            description = "A client id; with a user, only that user's clients.")
+            description = "A client id. If you also name a user, the quota applies only to that user's clients with"
+                    + " this id.")
     private Optional<String> clientId = Optional.empty();
 
     @Option(names = "--default-client-id", description = "Each client id without a quota of its own.")

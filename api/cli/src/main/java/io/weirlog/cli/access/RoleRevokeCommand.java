@@ -10,7 +10,9 @@ import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-@Command(name = "revoke", description = "Revoke a role from a user. A role that the user's token claims stays.")
+@Command(
+        name = "revoke",
+        description = "Revoke a role from a user. If the user's OpenID token claims the role, the user still has it.")
 final class RoleRevokeCommand extends ClientCommand {
     @Parameters(index = "0", paramLabel = "ROLE", description = "The role's name.")
     private String role = "";

@@ -22,7 +22,8 @@ final class TokenCreateCommand extends ClientCommand {
             paramLabel = "USER",
             description = {
                 "The user as whom the token logs in. That user needs no password.",
-                "Default: the user of --login. Such a token needs no permission, and a password change revokes it."
+                "Default: the user of --login. You need no permission to create such a token for yourself, and it is"
+                        + " revoked when your password changes."
             })
     private Optional<String> user = Optional.empty();
 

@@ -14,9 +14,9 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "adopt",
         description = {
-            "Confirm that a former cluster is gone, so that this cluster deletes the objects of that backup that it"
-                    + " does not use.",
-            "That cluster can no longer upload, and its backup stays restorable for archive.keep.ms."
+            "Take over the backup of a former cluster that is gone. This cluster then deletes the backup's objects,"
+                    + " except those that it uses.",
+            "The former cluster can no longer upload, and its backup stays restorable for archive.keep.ms."
         })
 final class ArchiveAdoptCommand extends ClientCommand {
     @Parameters(paramLabel = "BACKUP", description = "A backup's name, or its cluster's id.")
@@ -25,7 +25,8 @@ final class ArchiveAdoptCommand extends ClientCommand {
     @Option(
             names = "--force",
             description =
-                    "Adopt even if that cluster seems to run, another one has restored from it, or the restore is unfinished.")
+                    "Adopt the backup even if its cluster seems to be running, a third cluster has restored from it,"
+                            + " or this cluster's restore is unfinished.")
     private boolean force;
 
     @Mixin

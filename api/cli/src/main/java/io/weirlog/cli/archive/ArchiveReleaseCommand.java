@@ -12,8 +12,9 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "release",
         description = {
-            "Confirm that a cluster that has restored from a backup is gone.",
-            "The backup's objects are then no longer kept for it."
+            "Stop keeping a backup's objects for a cluster that is gone.",
+            "When a cluster has restored from a backup, the backup's objects are kept for that cluster until you"
+                    + " release them."
         })
 final class ArchiveReleaseCommand extends ClientCommand {
     @Parameters(index = "0", paramLabel = "BACKUP", description = "A backup's name, or its cluster's id.")

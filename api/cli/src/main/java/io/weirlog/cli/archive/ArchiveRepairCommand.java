@@ -28,7 +28,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "repair",
         description = {
-            "Make the brokers compare a topic's archive with the store now, and upload what it has lost.",
+            "Make the brokers compare a topic's archive with the store now, and upload what the store has lost.",
             "Exits with 1 if records stay lost, or a broker could not check its replicas."
         })
 final class ArchiveRepairCommand extends ClientCommand {

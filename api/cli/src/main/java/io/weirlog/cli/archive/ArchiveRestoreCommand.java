@@ -28,7 +28,8 @@ final class ArchiveRestoreCommand extends RestoreCommand {
     @Parameters(
             arity = "0..1",
             paramLabel = "TOPIC",
-            description = "A topic's name, a deleted one's id, or __schemas; default with --from: everything.")
+            description = "A topic's name, a deleted topic's id, or __schemas. If you give --from and no topic,"
+                    + " everything is restored.")
     private Optional<String> topic = Optional.empty();
 
     @Option(

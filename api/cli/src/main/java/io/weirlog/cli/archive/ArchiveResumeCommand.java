@@ -21,8 +21,8 @@ import picocli.CommandLine.Option;
 @Command(
         name = "resume",
         description = {
-            "Upload to a new folder, after a successor or another metadata lineage has taken over this cluster's"
-                    + " folder.",
+            "Upload to a new folder, after this cluster's folder was taken over. Either another cluster has adopted"
+                    + " the backup, or another lineage of this cluster's metadata has taken the folder.",
             "The former folder stays restorable."
         })
 final class ArchiveResumeCommand extends ClientCommand {
@@ -31,8 +31,8 @@ final class ArchiveResumeCommand extends ClientCommand {
 
     @Option(
             names = "--newer-heads",
-            description = "Continue after the records that the other lineage has archived. This opens a cluster"
-                    + " recovery.")
+            description = "Take over the records that the other metadata lineage has archived, and continue after"
+                    + " them. This opens a cluster recovery.")
     private boolean newerHeads;
 
     @Option(names = "--dry-run", description = "Show the plan, and change nothing.")

@@ -22,7 +22,8 @@ import picocli.CommandLine.Option;
         name = "canary",
         description = {
             "Check a cluster by writing records and reading them back.",
-            "Reports losses, duplicates, order, availability and latency, with a topic and a group of its own. Without --for it runs until stopped, and serves metrics."
+            "The canary uses a topic and a group of its own. It reports losses, duplicates, order, availability and"
+                    + " latency. Without --for it runs until stopped, and serves metrics."
         })
 public final class CanaryCommand extends ClientCommand {
     private static final int METRICS_PORT_DEFAULT = 7170;
@@ -37,8 +38,8 @@ public final class CanaryCommand extends ClientCommand {
             names = "--for",
             paramLabel = "DURATION",
             description =
-                    "End after this time with exit code 0, or at the first failure with 1. A run that a signal ends"
-                            + " counts as failed.")
+                    "Run for this time, and then exit with 0. At the first failure, exit with 1 at once. A run that a"
+                            + " signal ends counts as failed.")
     private Optional<Duration> duration = Optional.empty();
 
     @Option(
@@ -51,8 +52,8 @@ public final class CanaryCommand extends ClientCommand {
     @Option(
             names = {"-r", "--replication-factor"},
             paramLabel = "N",
-            description = "The number of replicas of a new topic, whose creation then waits for that many brokers;"
-                    + " default the cluster's.")
+            description = "The number of replicas if the canary creates its topic. The canary then waits for that many"
+                    + " brokers. Default: the cluster's default.")
     private Optional<Integer> replicas = Optional.empty();
 
     @Option(

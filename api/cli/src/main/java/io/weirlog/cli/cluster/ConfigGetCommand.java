@@ -27,7 +27,8 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "get",
-        description = "Show the values that were set at run time, one key on all nodes, or all keys of one node.")
+        description = "Show the values that were set at run time. With KEY, show that key on all nodes. With only"
+                + " --node, show all keys of that node.")
 final class ConfigGetCommand extends ClientCommand {
     private static final int CONCURRENT_MAX = 16;
 

@@ -14,7 +14,8 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "move",
-        description = "Move one replica to another disk of its broker. To cancel a move, name its current disk.")
+        description = "Move one replica to another disk of its broker. To cancel a move, name the replica's current"
+                + " disk as the target.")
 final class DiskMoveCommand extends ClientCommand {
     @Mixin
     private final DiskWait wait = new DiskWait();

@@ -41,7 +41,7 @@ final class LogExportCommand extends BaseCommand {
     @Parameters(
             index = "0",
             paramLabel = "TOPIC",
-            description = "The topic; in the archive also the id of a deleted one.")
+            description = "The topic's name. When you read the archive, you can also give the id of a deleted topic.")
     private String topic = "";
 
     @Parameters(

@@ -15,8 +15,9 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "force-single",
         description = {
-            "Make one controller the only voter, after the majority is permanently lost.",
-            "Changes that only the others had are lost. If the others return, they set their metadata aside."
+            "Make one controller the only voter, after a majority of the controllers is permanently lost.",
+            "Changes that only the other controllers had are lost. If those controllers return, they set their metadata"
+                    + " aside."
         })
 final class MetadataForceSingleCommand extends OutputCommand {
     @Parameters(paramLabel = "DIR", description = "The data directory of a stopped controller.")

@@ -14,7 +14,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "repair",
         description = {
-            "Truncate the torn tail of the metadata log of a cluster's only controller. Keeps a copy.",
+            "Cut a partly written end off the metadata log, in a cluster with only one controller. Keeps a copy.",
             "Use it if the node does not start after a power loss. With several controllers, remove the node instead,"
                     + " run `weirlog metadata set-aside`, and add it again."
         })

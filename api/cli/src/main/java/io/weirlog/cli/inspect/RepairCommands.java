@@ -19,7 +19,7 @@ public final class RepairCommands {
 
     @Command(
             name = "set-aside",
-            description = "Rename the metadata of a stopped controller, so that it can be replaced.")
+            description = "Rename the metadata of a stopped controller, so that the controller can be replaced.")
     static final class SetMetadataAside extends BaseCommand {
         @Parameters(paramLabel = "DIR", description = "The node's data.dir.")
         private Path directory = Path.of("");
@@ -89,7 +89,7 @@ public final class RepairCommands {
         @Parameters(
                 index = "1",
                 paramLabel = "DIR",
-                description = "The data directory; for start, the log's directory.")
+                description = "The data directory. If the lost part is start, give the directory of that log instead.")
         private Path directory = Path.of("");
 
         @Mixin

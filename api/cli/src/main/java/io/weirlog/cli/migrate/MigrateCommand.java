@@ -28,9 +28,11 @@ import picocli.CommandLine.Option;
 @Command(
         name = "migrate",
         description = {
-            "Move topics from a Kafka cluster: records at their offsets, configs, and the offsets of groups.",
-            "Copies and verifies the existing records; run it again to continue. Until --finish, Kafka stays in use"
-                    + " and other clients cannot write to the copies. Exits with 1 if anything was not moved.",
+            "Move topics from a Kafka cluster, with their records, configs and group offsets. The records keep their"
+                    + " offsets.",
+            "Copies and verifies the existing records; run it again to continue. Until you run it with --finish, your"
+                    + " clients keep using Kafka, and only this command can write to the copies. Exits with 1 if"
+                    + " anything was not moved.",
             "With --from-registry it also moves a schema registry.",
             "With --access it moves ACLs and quotas instead of topics."
         })
@@ -64,13 +66,14 @@ public final class MigrateCommand extends ClientCommand {
     @Option(
             names = "--skip-group",
             paramLabel = "PATTERN",
-            description = "Do not move groups whose whole name matches this, but still open their topics; may"
-                    + " be repeated.")
+            description = "Do not move groups whose whole name matches this, but still open their topics to producers;"
+                    + " may be repeated.")
     private List<Pattern> skippedGroups = List.of();
 
     @Option(
             names = "--skip-hidden-groups",
-            description = "Open the topics even if Kafka hides groups from this user. Those groups are not moved.")
+            description = "Open the topics to producers even if Kafka hides some groups from your user. Those groups"
+                    + " are not moved.")
     private boolean skipsHiddenGroups;
 
     @Option(
@@ -106,8 +109,8 @@ public final class MigrateCommand extends ClientCommand {
 
     @Option(
             names = "--anonymous",
-            description = "With --access: also move ACLs that allow User:* or User:ANONYMOUS something. They serve"
-                    + " gRPC and HTTP clients without a login.")
+            description = "With --access: also move ACLs that allow User:* or User:ANONYMOUS something. In Weirlog,"
+                    + " such ACLs also admit gRPC and HTTP clients that do not log in.")
     private boolean anonymous;
 
     @Override

@@ -28,7 +28,8 @@ public final class PodCommands {
     @Command(
             name = "hold",
             description = {
-                "Answer probes in place of a node while a file exists: alive, but not ready.",
+                "Answer probes in place of a node, for as long as a file exists. The probes report alive, but not"
+                        + " ready.",
                 "The data directories stay free for repairs."
             })
     static final class Hold extends BaseCommand {
@@ -72,7 +73,10 @@ public final class PodCommands {
         }
     }
 
-    @Command(name = "zone", description = "Print the zone of a Kubernetes machine. It needs the right to get nodes.")
+    @Command(
+            name = "zone",
+            description = "Print the zone of a Kubernetes machine. The command needs the Kubernetes right to get"
+                    + " nodes.")
     static final class Zone extends BaseCommand {
         @Parameters(paramLabel = "MACHINE", description = "The machine's name in Kubernetes.")
         private String machine = "";

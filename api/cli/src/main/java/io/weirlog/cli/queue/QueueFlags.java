@@ -34,14 +34,16 @@ final class QueueFlags {
     @Option(
             names = "--max-attempts",
             paramLabel = "N",
-            description = "A job is dead after this many failures; default 300, and 5 with a backoff option.")
+            description = "A job is dead after this many failures. The default is 300, or 5 if you give --backoff or"
+                    + " --max-backoff.")
     private Optional<Integer> maxAttempts = Optional.empty();
 
     @Option(
             names = "--max-crashes",
             paramLabel = "N",
             description =
-                    "A job is dead after this many expired leases in a row; at least 2, or 0 for no limit; default 5 without --max-attempts.")
+                    "A job is dead after this many expired leases in a row. Give at least 2, or 0 for no limit. The"
+                            + " default is 5, or no limit if you give --max-attempts.")
     private Optional<Integer> maxCrashes = Optional.empty();
 
     @Option(
@@ -53,7 +55,8 @@ final class QueueFlags {
     @Option(
             names = "--max-backoff",
             paramLabel = "DURATION",
-            description = "The longest wait between attempts; default 1m, and 5m with --max-attempts or --backoff.")
+            description = "The longest wait between attempts. The default is 1m, or 5m if you give --max-attempts or"
+                    + " --backoff.")
     private Optional<Duration> maxBackoff = Optional.empty();
 
     @Option(

@@ -24,8 +24,9 @@ import picocli.CommandLine.Parameters;
         customSynopsis = "weirlog queue work [OPTIONS] NAME -- COMMAND...",
         description = {
             "Run a command for each job, with the job's value on its standard input.",
-            "Its exit code settles the job: 0 is done, 65 buries it, any other retries it.",
-            "It gets WEIRLOG_JOB_QUEUE, _TOPIC, _PARTITION, _OFFSET, _ATTEMPT and _KEY in its environment.",
+            "If the command exits with 0, the job is done. With 65 the job is buried, which makes it dead at once."
+                    + " With any other exit code it is retried.",
+            "The command gets WEIRLOG_JOB_QUEUE, _TOPIC, _PARTITION, _OFFSET, _ATTEMPT and _KEY in its environment.",
             "After a signal the running commands may finish, and no more are started."
         })
 final class QueueWorkCommand extends BaseCommand {

@@ -89,8 +89,8 @@ public final class ConsumeCommand extends ClientCommand {
             paramLabel = "key,value",
             split = ",",
             hideParamSyntax = true,
-            description = "Print keys, values or both as JSON, by the schemas that they name. Those that cannot be"
-                    + " decoded stay in the format above, with a note.")
+            description = "Print keys, values or both as JSON, decoded with the schemas that they name. If one cannot"
+                    + " be decoded, it is printed as --format says, with a note.")
     private List<RecordPart> decoded = List.of();
 
     @Option(

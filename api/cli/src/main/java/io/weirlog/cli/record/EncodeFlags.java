@@ -17,14 +17,20 @@ final class EncodeFlags {
             paramLabel = "key,value",
             split = ",",
             hideParamSyntax = true,
-            description = "Keys, values or both are JSON: encode them by the latest schema of the subject TOPIC-key or"
-                    + " TOPIC-value.")
+            description = "Read keys, values or both as JSON, and encode them with the latest schema of the subject"
+                    + " TOPIC-key or TOPIC-value.")
     private List<RecordPart> parts = List.of();
 
-    @Option(names = "--key-subject", paramLabel = "SUBJECT[:VERSION]", description = "Encode keys by this subject.")
+    @Option(
+            names = "--key-subject",
+            paramLabel = "SUBJECT[:VERSION]",
+            description = "Encode keys with this subject's schema.")
     private Optional<String> keySubject = Optional.empty();
 
-    @Option(names = "--value-subject", paramLabel = "SUBJECT[:VERSION]", description = "Encode values by this subject.")
+    @Option(
+            names = "--value-subject",
+            paramLabel = "SUBJECT[:VERSION]",
+            description = "Encode values with this subject's schema.")
     private Optional<String> valueSubject = Optional.empty();
 
     @Option(
@@ -41,8 +47,8 @@ final class EncodeFlags {
 
     @Option(
             names = "--skip-patterns",
-            description = "Skip the patterns of a JSON Schema that cannot be checked, such as those with lookaround,"
-                    + " with a note.")
+            description = "If a pattern in a JSON Schema cannot be checked, such as one with lookaround, skip the"
+                    + " pattern and print a note.")
     private boolean skipsPatterns;
 
     private Optional<String> subject(RecordPart part) {

@@ -29,14 +29,15 @@ final class SchemaCheckCommand extends ClientCommand {
     @Option(
             names = "--against",
             paramLabel = "VERSION",
-            description = "Compare only with this version; default: those that the level names.")
+            description = "Compare only with this version; default: the versions that the compatibility level"
+                    + " requires.")
     private Optional<Integer> against = Optional.empty();
 
     @Option(
             names = "--imports",
             paramLabel = "FOLDER",
-            description = "Reference the registered versions of the files in this folder that the schema uses; may be"
-                    + " repeated.")
+            description = "A folder with files that the schema uses. The check references the registered versions of"
+                    + " those files. May be repeated.")
     private List<Path> folders = List.of();
 
     @Override

@@ -26,7 +26,8 @@ final class SchemaDeleteCommand extends ClientCommand {
             index = "1",
             paramLabel = "VERSION",
             arity = "0..1",
-            description = "A number; default: all versions, with the subject's level and mode.")
+            description = "A version number. By default, all versions are deleted, and so are the subject's"
+                    + " compatibility level and mode.")
     private Optional<Integer> version = Optional.empty();
 
     @Option(

@@ -22,8 +22,10 @@ final class SchemaRegisterCommand extends ClientCommand {
     @Mixin
     private final SchemaFile file = new SchemaFile();
 
-    @Option(names = "--normalize", description = "Normalize the schema, so that orders without meaning, such as that"
-            + " of properties, do not matter.")
+    @Option(
+            names = "--normalize",
+            description = "Normalize the schema, so that insignificant differences, such as the order of properties,"
+                    + " do not matter.")
     private boolean normalize;
 
     @Option(

@@ -24,8 +24,8 @@ import picocli.CommandLine.Parameters;
         name = "init",
         description = {
             "Write a private bundle for each node of a cluster, with TLS, logins and the safe defaults.",
-            "The folder remembers all arguments. Run the command again to add nodes, change keys or renew the"
-                    + " certificates. It never replaces a key or a token, and contacts no node."
+            "The output folder stores all arguments for later runs. Run the command again to add nodes, change keys or"
+                    + " renew the certificates. It never replaces a key or a token, and contacts no node."
         })
 public final class ClusterInitCommand extends BaseCommand {
     /// Base64 and the node's own files must still fit into a bundle.

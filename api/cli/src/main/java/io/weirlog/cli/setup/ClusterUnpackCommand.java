@@ -31,7 +31,7 @@ import picocli.CommandLine.Parameters;
                     + " this command; run it yourself in a container."
         })
 public final class ClusterUnpackCommand extends BaseCommand {
-    @Parameters(paramLabel = "BUNDLE", description = "A file of cluster init, or - for standard input.")
+    @Parameters(paramLabel = "BUNDLE", description = "A bundle that cluster init has written, or - for standard input.")
     private String source = "";
 
     @Option(names = "--to", paramLabel = "DIR", description = "The directory for the files; default the current one.")
@@ -51,7 +51,8 @@ public final class ClusterUnpackCommand extends BaseCommand {
     @Option(
             names = "--any-host",
             description =
-                    "Accept a first bundle although its node's name is no address of this machine, as behind NAT.")
+                    "Accept the node's first bundle even if the node's host name does not resolve to an address of"
+                            + " this machine. That can happen behind NAT.")
     private boolean anyHost;
 
     @Option(names = "--dry-run", description = "Only check the bundle. Prints nothing if it fits.")

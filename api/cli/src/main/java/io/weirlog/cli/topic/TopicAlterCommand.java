@@ -34,7 +34,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "alter",
         description =
-                "Change a topic's configs or its number of replicas, or add partitions. Asks before a change of configs deletes records, except in scripts.")
+                "Change a topic's configs or its number of replicas, or add partitions. If a change of configs would"
+                        + " delete records, the command asks first, except in scripts.")
 final class TopicAlterCommand extends ClientCommand {
     /// The configs that can delete records, for brokers that cannot tell.
     private static final Pattern DELETING_CONFIGS = Pattern.compile(

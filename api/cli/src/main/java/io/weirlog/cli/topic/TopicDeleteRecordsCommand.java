@@ -60,7 +60,8 @@ final class TopicDeleteRecordsCommand extends ClientCommand {
 
     @Option(
             names = "--erase",
-            description = "Keep no record before that offset in the trash or any other file. This cannot be undone.")
+            description = "Also erase the records before that offset from the trash and from all other files. This"
+                    + " cannot be undone.")
     private boolean erase;
 
     /// @param offset the first offset to keep, or empty for the high watermark

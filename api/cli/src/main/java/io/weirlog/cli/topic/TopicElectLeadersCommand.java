@@ -36,7 +36,7 @@ final class TopicElectLeadersCommand extends ClientCommand {
             names = "--unclean",
             description = {
                 "For offline partitions, elect the most complete replica that is online.",
-                "Acknowledged records may be lost, see 'cluster health'; the topics must be named."
+                "Acknowledged records may be lost; see 'cluster health'. You must name the topics."
             })
     private boolean unclean;
 

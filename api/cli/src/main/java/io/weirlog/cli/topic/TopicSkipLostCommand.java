@@ -17,7 +17,7 @@ import picocli.CommandLine.Parameters;
         name = "skip-lost",
         description = {
             "Skip damaged records of which no replica has a good copy. Asks first.",
-            "`weirlog explain` shows their offsets. Exits with 1 if there are none."
+            "`weirlog explain` shows the offsets of such records. Exits with 1 if there is nothing to skip."
         })
 final class TopicSkipLostCommand extends BaseCommand {
     @Mixin
