@@ -5,6 +5,7 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.weirlog.tls.TlsContext;
 import io.weirlog.v1.AppendOutcome;
+import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.Problem;
 import io.weirlog.v1.QueueServiceGrpc;
 import io.weirlog.v1.TransactionServiceGrpc;
@@ -38,8 +39,11 @@ final class CallFailures {
         };
     }
 
+    /// Returns whether the call writes or commits records, so that its failure needs an outcome.
     static boolean writesRecords(MethodDescriptor<?, ?> method) {
-        return method.equals(QueueServiceGrpc.getPutMethod()) || method.equals(TransactionServiceGrpc.getWriteMethod());
+        return method.equals(QueueServiceGrpc.getPutMethod())
+                || method.equals(TransactionServiceGrpc.getWriteMethod())
+                || method.equals(TransactionServiceGrpc.getEndTransactionMethod());
     }
 
     /// Returns the outcome of one attempt to write.
@@ -47,6 +51,8 @@ final class CallFailures {
         var isRefusal = switch (Status.fromCodeValue(problem.getCode()).getCode()) {
             case UNAVAILABLE -> neverConnected(failure);
             case DEADLINE_EXCEEDED, CANCELLED, INTERNAL, UNKNOWN, DATA_LOSS -> false;
+            // Another attempt at the same Write may have committed, such as one that the broker itself has made.
+            case ABORTED -> problem.getReason() != ErrorReason.ERROR_REASON_TRANSACTION_ABORTED;
             default -> true;
         };
         return Problems.outcome(problem)

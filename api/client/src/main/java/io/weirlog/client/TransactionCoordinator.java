@@ -1,5 +1,6 @@
 package io.weirlog.client;
 
+import io.weirlog.v1.AppendOutcome;
 import io.weirlog.v1.CommitOffsetsRequest;
 import io.weirlog.v1.EndTransactionRequest;
 import io.weirlog.v1.EndTransactionResponse;
@@ -78,8 +79,9 @@ final class TransactionCoordinator {
         try {
             return end(producer, TransactionOutcome.TRANSACTION_OUTCOME_COMMIT, timeout, lost);
         } catch (WeirlogException e) {
-            if (lost.get() && isFenced(e.problem())) {
-                // The new owner may have ended another transaction since, so this one's outcome is unknown.
+            if (lost.get() && isRefusal(e.problem()) && e.reason() != ErrorReason.ERROR_REASON_TRANSACTION_ABORTED) {
+                // Only TRANSACTION_ABORTED describes this transaction. The coordinator forgets a commit when it forgets
+                // the id, or when a new owner ends another transaction.
                 throw WeirlogException.of(e.problem().toBuilder()
                         .setReason(ErrorReason.ERROR_REASON_UNSPECIFIED)
                         .setMessage("the commit was not answered, and then: " + e.getMessage())
@@ -109,7 +111,8 @@ final class TransactionCoordinator {
             try {
                 return end(request, left, lost);
             } catch (WeirlogException e) {
-                if (RetryPolicy.isConnectionLoss(e.problem())) {
+                var ofAttempts = e.outcome().orElseGet(() -> CallFailures.outcome(e.problem(), e));
+                if (ofAttempts == AppendOutcome.APPEND_OUTCOME_UNKNOWN) {
                     lost.set(true);
                 }
                 throw e;
@@ -141,13 +144,12 @@ final class TransactionCoordinator {
                     }
                     throw e;
                 }
-                lost.set(true);
+                if (CallFailures.mayHaveArrived(e.problem(), e)) {
+                    lost.set(true);
+                }
             }
         }
-        return calls.call(method, request, Duration.ofNanos(deadlineNanos - System.nanoTime()), problem -> {
-            lost.set(true);
-            return Optional.empty();
-        });
+        return calls.call(method, request, Duration.ofNanos(deadlineNanos - System.nanoTime()));
     }
 
     static boolean isFenced(Problem problem) {

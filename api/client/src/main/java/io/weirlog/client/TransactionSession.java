@@ -191,9 +191,8 @@ final class TransactionSession {
 
     private WeirlogException inDoubt(WeirlogException why) {
         return new TransactionInDoubtException(
-                "it is still unknown after " + options.timeout().toMillis() + " ms whether the transaction of '"
-                        + options.transactionalId() + "' is committed: close the producer and make a new one ("
-                        + why.getMessage() + ")",
+                "it is unknown whether the transaction of '" + options.transactionalId()
+                        + "' is committed: close the producer and make a new one (" + why.getMessage() + ")",
                 why.problem(),
                 why);
     }

@@ -55,7 +55,7 @@ public final class TransactionalProducer implements AutoCloseable {
     ///
     /// @throws TransactionAbortedException if nothing was written, and running it again may help
     /// @throws ProducerFencedException if another instance has taken over: nothing was written, and nothing will be
-    /// @throws TransactionInDoubtException if no broker confirmed the outcome in time
+    /// @throws TransactionInDoubtException if no broker confirmed the outcome in time, or none still knows it
     /// @throws WeirlogException if nothing was written and a retry would fail too, as with an oversized record
     public <E extends Exception> void run(TransactionBlock<E> block) throws E {
         write(block::run);

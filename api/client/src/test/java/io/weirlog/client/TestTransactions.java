@@ -50,6 +50,11 @@ public final class TestTransactions extends TransactionServiceGrpc.TransactionSe
                 Status.Code.ABORTED, ErrorReason.ERROR_REASON_TRANSACTION_ABORTED, "it was open for too long"));
     }
 
+    /// The next commits fail with these problems, one after another.
+    synchronized void failCommits(List<Problem> problems) {
+        commitRefusals.addAll(problems);
+    }
+
     /// Another instance gets the id.
     synchronized void takeOver() {
         epoch++;

@@ -11,8 +11,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.grpc.Status;
 import io.weirlog.v1.AppendOutcome;
 import io.weirlog.v1.ErrorReason;
+import io.weirlog.v1.Problem;
 import io.weirlog.wire.Problems;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -20,6 +23,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// What a transactional producer asks the coordinator, and tells its user, whatever the two answer.
 @Timeout(60)
@@ -141,6 +146,54 @@ class TransactionalProducerTest extends FailingBroker {
         coordinator.loseCommits(1);
         coordinator.forgetRepetitions();
         assertThrows(TransactionInDoubtException.class, () -> sendOne(brief));
+    }
+
+    /// The answer may be lost on its way to the client, or on its way to a broker that has forwarded the commit.
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void afterALostAnswerOnlyAnAbortProvesThatACommitHasFailed(boolean knowsCoordinator) {
+        if (knowsCoordinator) {
+            coordinator.isAt(broker.address());
+        }
+        var cut = Problems.problem(Status.Code.UNAVAILABLE, ErrorReason.ERROR_REASON_UNSPECIFIED, "cut");
+        var silent = Problems.problem(Status.Code.UNAVAILABLE, ErrorReason.ERROR_REASON_NO_LEADER, "silent");
+        var busy = Problems.problem(Status.Code.RESOURCE_EXHAUSTED, ErrorReason.ERROR_REASON_OVERLOADED, "busy");
+        var aborted = Problems.problem(Status.Code.ABORTED, ErrorReason.ERROR_REASON_TRANSACTION_ABORTED, "late");
+        var fenced = Problems.problem(Status.Code.ABORTED, ErrorReason.ERROR_REASON_PRODUCER_FENCED, "taken");
+        var forgotten =
+                Problems.problem(Status.Code.NOT_FOUND, ErrorReason.ERROR_REASON_UNKNOWN_TRANSACTIONAL_ID, "gone");
+        for (var refusal : List.of(forgotten, fenced)) {
+            assertCommitFails(TransactionInDoubtException.class, cut, refusal);
+            assertCommitFails(TransactionInDoubtException.class, silent, refusal);
+            assertCommitFails(
+                    TransactionInDoubtException.class,
+                    refusal.toBuilder()
+                            .putMetadata(Problems.OUTCOME_KEY, "UNKNOWN")
+                            .build());
+        }
+        assertCommitFails(TransactionAbortedException.class, cut, aborted);
+        assertCommitFails(TransactionAbortedException.class, busy, forgotten);
+    }
+
+    @Test
+    void aRefusedConnectionToTheCoordinatorLosesNoAnswer() throws IOException {
+        try (var closed = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            coordinator.isAt("127.0.0.1:" + closed.getLocalPort());
+        }
+
+        assertThrows(
+                ProducerFencedException.class,
+                () -> producer.run(transaction -> {
+                    transaction.send("t", "a");
+                    coordinator.takeOver();
+                }));
+    }
+
+    private void assertCommitFails(Class<? extends WeirlogException> expected, Problem... answers) {
+        coordinator.failCommits(List.of(answers));
+        try (var fresh = client.transactions("billing")) {
+            assertThrows(expected, () -> sendOne(fresh), List.of(answers)::toString);
+        }
     }
 
     @Test

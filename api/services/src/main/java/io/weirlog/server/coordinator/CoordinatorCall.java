@@ -8,6 +8,7 @@ import io.weirlog.v1.Problem;
 import io.weirlog.v1.Routing;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
 /// Maps an RPC that a coordinator answers to the requests and replies of its machine.
@@ -20,6 +21,7 @@ import java.util.function.UnaryOperator;
 /// @param id extracts the id that determines the coordinator's partition
 /// @param removal present if a retry would fail because the first attempt removed its subject
 /// @param again builds the request for the next coordinator after one has not answered
+/// @param doubtful selects the errors that get the outcome `UNKNOWN` if an earlier attempt may have been applied
 public record CoordinatorCall<M, A, Q, R>(
         MethodDescriptor<M, A> rpc,
         Function<M, String> id,
@@ -27,23 +29,28 @@ public record CoordinatorCall<M, A, Q, R>(
         Reader<M, Q> reader,
         Writer<M, A, R> writer,
         Optional<Removal<A>> removal,
-        UnaryOperator<M> again) {
+        UnaryOperator<M> again,
+        Predicate<ErrorReason> doubtful) {
     public CoordinatorCall(
             MethodDescriptor<M, A> rpc,
             Function<M, String> id,
             Function<M, Routing> routing,
             Reader<M, Q> reader,
             Writer<M, A, R> writer) {
-        this(rpc, id, routing, reader, writer, Optional.empty(), UnaryOperator.identity());
+        this(rpc, id, routing, reader, writer, Optional.empty(), UnaryOperator.identity(), _ -> false);
     }
 
     public CoordinatorCall<M, A, Q, R> removing(ErrorReason absent, A answer) {
         return new CoordinatorCall<>(
-                rpc, id, routing, reader, writer, Optional.of(new Removal<>(absent, answer)), again);
+                rpc, id, routing, reader, writer, Optional.of(new Removal<>(absent, answer)), again, doubtful);
     }
 
     public CoordinatorCall<M, A, Q, R> again(UnaryOperator<M> next) {
-        return new CoordinatorCall<>(rpc, id, routing, reader, writer, removal, next);
+        return new CoordinatorCall<>(rpc, id, routing, reader, writer, removal, next, doubtful);
+    }
+
+    public CoordinatorCall<M, A, Q, R> doubting(Predicate<ErrorReason> reasons) {
+        return new CoordinatorCall<>(rpc, id, routing, reader, writer, removal, again, reasons);
     }
 
     /// Makes a deletion safe to retry.

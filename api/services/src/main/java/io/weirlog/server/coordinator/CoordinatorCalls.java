@@ -230,6 +230,11 @@ public final class CoordinatorCalls<Q, R> {
             var removed = call.removal().filter(one -> mayBeDone && one.absent() == problem.getReason());
             if (removed.isPresent()) {
                 answer.complete(removed.get().answer());
+            } else if (mayBeDone && call.doubtful().test(problem.getReason())) {
+                // The client cannot see that this broker has repeated the request.
+                failed(problem.toBuilder()
+                        .putMetadata(Problems.OUTCOME_KEY, "UNKNOWN")
+                        .build());
             } else {
                 mayBeDone |= problem.getReason() != ErrorReason.ERROR_REASON_COORDINATOR_LOADING;
                 failed(problem);

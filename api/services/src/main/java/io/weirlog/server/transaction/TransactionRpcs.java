@@ -66,19 +66,22 @@ public final class TransactionRpcs {
     public static final CoordinatorCall<
                     EndTransactionRequest, EndTransactionResponse, TransactionRequest, TransactionReply>
             END = call(
-                    TransactionServiceGrpc.getEndTransactionMethod(),
-                    EndTransactionRequest::getTransactionalId,
-                    EndTransactionRequest::getRouting,
-                    (request, _) -> end(request),
-                    (_, reply, coordinator, _) -> {
-                        var ended = as(TransactionReply.Ended.class, reply);
-                        return EndTransactionResponse.newBuilder()
-                                .setProducerId(ended.next().id())
-                                .setProducerEpoch(ended.next().epoch())
-                                .setVisible(ended.isVisible())
-                                .setCoordinator(coordinator)
-                                .build();
-                    });
+                            TransactionServiceGrpc.getEndTransactionMethod(),
+                            EndTransactionRequest::getTransactionalId,
+                            EndTransactionRequest::getRouting,
+                            (request, _) -> end(request),
+                            (_, reply, coordinator, _) -> {
+                                var ended = as(TransactionReply.Ended.class, reply);
+                                return EndTransactionResponse.newBuilder()
+                                        .setProducerId(ended.next().id())
+                                        .setProducerEpoch(ended.next().epoch())
+                                        .setVisible(ended.isVisible())
+                                        .setCoordinator(coordinator)
+                                        .build();
+                            })
+                    // Only these two errors say how the transaction has ended.
+                    .doubting(reason -> reason != ErrorReason.ERROR_REASON_TRANSACTION_ABORTED
+                            && reason != ErrorReason.ERROR_REASON_TRANSACTION_ENDED);
 
     public static final CoordinatorCall<
                     DescribeTransactionRequest, DescribeTransactionResponse, TransactionRequest, TransactionReply>

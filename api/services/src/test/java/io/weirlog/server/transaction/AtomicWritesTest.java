@@ -12,6 +12,8 @@ import com.google.protobuf.ByteString;
 import io.grpc.Context;
 import io.grpc.Status;
 import io.weirlog.common.TopicPartition;
+import io.weirlog.coordinator.transaction.TransactionReply;
+import io.weirlog.coordinator.transaction.TransactionRequest;
 import io.weirlog.record.TransactionMarker.Outcome;
 import io.weirlog.server.InternalTopics;
 import io.weirlog.server.ServerProblems;
@@ -22,12 +24,16 @@ import io.weirlog.server.coordinator.TopicCreation;
 import io.weirlog.server.relay.Relay;
 import io.weirlog.server.relay.RelayedRpc;
 import io.weirlog.server.request.ProblemException;
+import io.weirlog.v1.AppendOutcome;
+import io.weirlog.v1.EndTransactionRequest;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.GroupOffsets;
+import io.weirlog.v1.InitTransactionsRequest;
 import io.weirlog.v1.OffsetCommit;
 import io.weirlog.v1.Problem;
 import io.weirlog.v1.Record;
 import io.weirlog.v1.TopicRecords;
+import io.weirlog.v1.TransactionOutcome;
 import io.weirlog.v1.WriteRequest;
 import io.weirlog.v1.WriteResponse;
 import io.weirlog.wire.Problems;
@@ -62,6 +68,7 @@ class AtomicWritesTest {
     private final SomeLeaders leaders = new SomeLeaders();
     private final Relay relay = relayTo(Optional.empty(), 1);
     private LoneBroker broker;
+    private CoordinatorCalls<TransactionRequest, TransactionReply> calls;
     private WritePlans plans;
     private AtomicWrites writes;
 
@@ -77,7 +84,7 @@ class AtomicWritesTest {
                 () -> CompletableFuture.completedFuture(producerIds.getAndIncrement()),
                 new MarkerWriter(leaders, broker.executor(), timers)));
         var topics = broker.topics();
-        var calls = new CoordinatorCalls<>(
+        calls = new CoordinatorCalls<>(
                 topics,
                 coordinators,
                 new TopicCreation(
@@ -126,6 +133,11 @@ class AtomicWritesTest {
         return assertInstanceOf(ProblemException.class, failure.getCause()).problem();
     }
 
+    private static Problem refusal(CompletableFuture<?> answer) {
+        var failure = assertThrows(ExecutionException.class, answer::get);
+        return assertInstanceOf(ProblemException.class, failure.getCause()).problem();
+    }
+
     private Outcome ended() {
         return leaders.written.getFirst().marker().outcome();
     }
@@ -158,6 +170,26 @@ class AtomicWritesTest {
         assertTrue(again.getRepeated());
         assertEquals(response.getRecordsList(), again.getRecordsList());
         assertEquals(2, logs.appends.size());
+    }
+
+    /// The repetition names another id, and so finds the coordinator as if it had forgotten the id meanwhile.
+    @Test
+    void theRefusalOfACommitThatTheBrokerHasRepeatedLeavesItsOutcomeUnknown() throws Exception {
+        var init = InitTransactionsRequest.newBuilder().setTransactionalId("billing");
+        var producer = calls.call(TransactionRpcs.INIT, init.build(), 30_000).get();
+        var commit = EndTransactionRequest.newBuilder()
+                .setTransactionalId("billing")
+                .setProducerId(producer.getProducerId())
+                .setProducerEpoch(producer.getProducerEpoch())
+                .setOutcome(TransactionOutcome.TRANSACTION_OUTCOME_COMMIT)
+                .build();
+        var forgotten = commit.toBuilder().setTransactionalId("forgotten").build();
+
+        broker.faults().losesNextAnswer.set(true);
+        var repeated = refusal(calls.call(TransactionRpcs.END.again(_ -> forgotten), commit, 30_000));
+        assertEquals(ErrorReason.ERROR_REASON_UNKNOWN_TRANSACTIONAL_ID, repeated.getReason());
+        assertEquals(Optional.of(AppendOutcome.APPEND_OUTCOME_UNKNOWN), Problems.outcome(repeated));
+        assertEquals(Optional.empty(), Problems.outcome(refusal(calls.call(TransactionRpcs.END, forgotten, 30_000))));
     }
 
     @Test
