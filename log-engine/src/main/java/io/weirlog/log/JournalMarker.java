@@ -32,7 +32,8 @@ public final class JournalMarker {
             var expectedBytes = Long.parseLong(name.substring(PREFIX.length()));
             if (foundBytes < expectedBytes) {
                 throw new IOException(folder.resolve(Journal.FILE) + " is missing or shortened (" + foundBytes + " of "
-                        + expectedBytes + " bytes), so acknowledged records may be lost. Restore it, or run"
+                        + expectedBytes + " bytes), so acknowledged records may be lost. Put the original file"
+                        + " back, but not one from an earlier backup, which lacks the newest records. Otherwise run"
                         + " `weirlog disk accept-loss journal` to continue as an older copy");
             }
         }

@@ -369,6 +369,7 @@ class JournalTest {
         for (var start = 0; start < 2; start++) {
             var refusal = assertThrows(IOException.class, () -> JournalReplay.run(disk, FOLDER, true));
             assertTrue(refusal.toString().contains("accept-loss journal"), refusal.toString());
+            assertTrue(refusal.toString().contains("not one from an earlier backup"), refusal.toString());
         }
 
         disk.delete(FOLDER.resolve("needs-journal.262144"));

@@ -188,7 +188,7 @@ class NodeStartTest {
         try (var node = TestNode.start(spread("b", "a"))) {
             assertTrue(node.fetch("orders", 0, 0).hasProblem());
             var explained = node.client().admin().explain().cluster().toString();
-            assertTrue(explained.contains("add .stray to the name"), explained);
+            assertTrue(explained.contains("weirlog disk set-aside PATH"), explained);
         }
         Files.move(second, second.resolveSibling("orders-0.stray"));
         try (var node = TestNode.start(spread("b", "a"))) {

@@ -129,7 +129,7 @@ public final class UncertainLogs {
         byFolder.forEach((folder, names) -> problems.add(new DirectoryAdvice(
                 folder.toString(),
                 "another data directory also has a log of " + some(names),
-                "Stop the broker, add .stray to the name of each unwanted copy, and start it.")));
+                "Stop the broker, run `weirlog disk set-aside PATH` for each unwanted copy, and start the broker.")));
         return problems;
     }
 

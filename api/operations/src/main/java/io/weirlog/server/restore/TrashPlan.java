@@ -166,11 +166,13 @@ final class TrashPlan {
                     .formatted(source.topic().name(), source.formerConfigs()));
             ClusterCalls.requireAccepted(source.image().dryRun(reset()));
         }
-        if (source.isDeleted()
-                && TopicConfigs.effective(source.topic().configs()).isTiered()) {
+        if (TopicConfigs.effective(source.topic().configs()).isTiered()) {
             notes.accept(
-                    "the trash has only the records that were on the disks. `weirlog archive restore` also brings back"
-                            + " older ones");
+                    source.isDeleted()
+                            ? "the trash has only the records that were on the disks. `weirlog archive restore` also"
+                                    + " brings back older ones"
+                            : "the trash has only the deleted records that were not archived yet. `weirlog archive"
+                                    + " restore TOPIC --at TIME --as NAME` brings back archived ones");
         }
         requireComplete();
         ClusterCalls.requireAccepted(source.image().dryRun(begin(false)));

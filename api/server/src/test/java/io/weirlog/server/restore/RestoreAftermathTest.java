@@ -13,6 +13,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.weirlog.client.PartitionRef;
 import io.weirlog.client.ProducerRecord;
 import io.weirlog.client.RestoreOptions;
 import io.weirlog.client.TrashRestore;
@@ -23,7 +24,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -135,6 +138,15 @@ class RestoreAftermathTest {
             assertProblem("another topic has this name", restore(client, options));
             assertEquals(List.of(), restore(client, options.as("older")).problems());
             assertEquals(100, records(client, "older").size());
+
+            // The topic gets its archive after the deletion, so that no upload keeps the records out of the trash.
+            node.create("cut", 1, Map.of());
+            write(client, "cut", 0, 3);
+            client.admin().deleteRecords(Map.of(new PartitionRef("cut", 0), 2L));
+            await(() -> client.trash().list("cut").getEntriesCount() == 1);
+            client.admin().alterTopic("cut", TIERED, Set.of());
+            var notes = client.trash().plan(TrashRestore.of("cut"), TIMEOUT).notes();
+            assertTrue(notes.toString().contains("archive restore TOPIC --at TIME"), notes::toString);
         }
     }
 
