@@ -66,7 +66,7 @@ weirlog_is_after_java_25() {
 # shellcheck disable=SC2034  # Used by those who source this.
 weirlog_jvm_options() { # sets common_options, the same for all commands, and options
     common_options='--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow'
-    # Controllers replace two final fields of Ratis: see docs/internals/ratis.md.
+    # Controllers replace final fields of Ratis: see docs/internals/ratis.md.
     ! weirlog_is_after_java_25 || common_options="$common_options --enable-final-field-mutation=ALL-UNNAMED"
     # Options may stand before the command, and `topic consume` means `consume`.
     while [ $# -gt 1 ]; do

@@ -61,7 +61,8 @@ final class Tutorial implements AutoCloseable {
     /// Each fenced block must be a command, the output of a command, or a program with the name of its file.
     private void assertEveryBlockIsTested() throws IOException {
         var text = Files.readString(page);
-        long outputs = blocks.stream().filter(block -> !block.output().isEmpty()).count();
+        long outputs =
+                blocks.stream().filter(block -> !block.output().isEmpty()).count();
         assertEquals(
                 blocks.size() + outputs + PROGRAM.matcher(text).results().count(),
                 FENCE.matcher(text).results().count(),

@@ -51,7 +51,10 @@ public record PageCommand(Path page, int index, String section, String text, Str
                     page,
                     commands.size(),
                     section,
-                    block.group("text").replaceAll(indent, "").replaceAll("\\\\\n *", "").strip(),
+                    block.group("text")
+                            .replaceAll(indent, "")
+                            .replaceAll("\\\\\n *", "")
+                            .strip(),
                     block.group("output") == null ? "" : block.group("output").replaceAll(indent, "")));
         }
         return commands;
@@ -93,7 +96,8 @@ public record PageCommand(Path page, int index, String section, String text, Str
 
     private static String masked(String text, String... varying) {
         var masked = text;
-        for (var expression : Stream.concat(Stream.of(varying), VARYING.stream()).toList()) {
+        for (var expression :
+                Stream.concat(Stream.of(varying), VARYING.stream()).toList()) {
             masked = masked.replaceAll(expression, "\0");
         }
         return masked.lines()

@@ -87,7 +87,8 @@ class CommandsPageTest {
     }
 
     private static String synopsis(CommandSpec command, List<ArgSpec> own) {
-        var words = new ArrayList<>(List.of(command.qualifiedName(), children(command).isEmpty() ? "[OPTIONS]" : "COMMAND"));
+        var words = new ArrayList<>(
+                List.of(command.qualifiedName(), children(command).isEmpty() ? "[OPTIONS]" : "COMMAND"));
         for (var argument : own) {
             if (argument.isPositional() || (argument.required() && argument.group() == null)) {
                 var word = label(argument) + (argument.isPositional() && argument.isMultiValue() ? "..." : "");
@@ -125,7 +126,9 @@ class CommandsPageTest {
     private static String label(ArgSpec argument) {
         if (argument instanceof OptionSpec option) {
             var value = option.arity().min() == 0 ? "[=" + option.paramLabel() + "]" : " " + option.paramLabel();
-            var name = option.negatable() ? option.longestName().replaceFirst("^--(no-)?", "--[no-]") : option.longestName();
+            var name = option.negatable()
+                    ? option.longestName().replaceFirst("^--(no-)?", "--[no-]")
+                    : option.longestName();
             return name + (option.arity().max() == 0 ? "" : value);
         }
         return argument.paramLabel();

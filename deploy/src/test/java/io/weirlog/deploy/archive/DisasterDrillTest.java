@@ -108,8 +108,7 @@ class DisasterDrillTest {
             returnAndDelete(old, refusal);
             awaitSweeps(client, store, outage.backup());
             assertEquals(Set.of(), without(keys(store, outage.backup() + "/"), adopted), "uploads of the old cluster");
-            assertTrue(follow(VERIFYING, "--repair", bucket + cluster)
-                    .contains("no problems"));
+            assertTrue(follow(VERIFYING, "--repair", bucket + cluster).contains("no problems"));
             assertServes(client, archived);
             // The checkpoints of version 0.3.0 do not say how far its uploads lagged.
             if (version.isEmpty()) {

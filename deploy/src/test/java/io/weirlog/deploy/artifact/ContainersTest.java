@@ -89,13 +89,14 @@ class ContainersTest {
     void aNodeRunsFromItsBundle(@TempDir Path cluster) throws Exception {
         Command.run("cluster", "init", "127.0.0.1=a", "--kafka", "--schemas", "--out", cluster.toString())
                 .success();
-        var commands = Repository.shellCommands(Repository.ROOT.resolve("docs/guides/setup.md"), "### In containers").stream()
-                .map(command -> command.replace("--network host", "--network none")
-                        .replace(
-                                "node-1.bundle",
-                                cluster.resolve("127.0.0.1.bundle").toString())
-                        .replace("node-1", "safe"))
-                .toList();
+        var commands =
+                Repository.shellCommands(Repository.ROOT.resolve("docs/guides/setup.md"), "### In containers").stream()
+                        .map(command -> command.replace("--network host", "--network none")
+                                .replace(
+                                        "node-1.bundle",
+                                        cluster.resolve("127.0.0.1.bundle").toString())
+                                .replace("node-1", "safe"))
+                        .toList();
         podman.shell(commands.get(0));
         podman.shell(commands.get(1));
         podman.await("the node is ready", () -> podman.succeeds("exec", "safe", "weirlog", "probe"));

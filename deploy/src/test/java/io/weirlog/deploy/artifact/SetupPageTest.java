@@ -29,7 +29,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// An administrator types the commands of `docs/guides/setup.md`, and has only the tarball. The fourth machine gives no root.
+/// An administrator types the commands of `docs/guides/setup.md`, and has only the tarball. The fourth machine gives no
+/// root.
 @Tag("long")
 @Timeout(1_200)
 @Needs({Tool.NETWORK_NAMESPACES, Tool.MOUNTS, Tool.SYSTEMD_ANALYZE})

@@ -60,7 +60,8 @@ class SystemdTest {
     @Test
     @EnabledOnOs(value = OS.LINUX, disabledReason = "the command is for a node on Linux")
     void onlyItsOwnerCanReadTheDocumentedToken() throws Exception {
-        var command = Repository.shellCommands(Repository.ROOT.resolve("docs/guides/security.md"), "### Switching it on")
+        var command = Repository.shellCommands(
+                        Repository.ROOT.resolve("docs/guides/security.md"), "### Switching it on")
                 .getFirst()
                 .replaceAll("sudo |-o weirlog |/etc/weirlog/", "")
                 .replace("openssl rand -hex 32", "echo token");

@@ -20,8 +20,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A node without `controller.quorum` grows to three as docs/guides/scaling.md says, and then each node restarts. The nodes
-/// listen on addresses of their own, so `localhost` leads to none of them.
+/// A node without `controller.quorum` grows to three as docs/guides/scaling.md says, and then each node restarts. The
+/// nodes listen on addresses of their own, so `localhost` leads to none of them.
 @Timeout(1_500)
 @Tag("long")
 @Tag("side-by-side")

@@ -32,9 +32,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A [FullCluster] of the latest release is upgraded as docs/guides/upgrading.md says: node by node, each on its own data,
-/// back to the release, forward again, and then to the new feature level. All workloads run all the time. No request
-/// fails, and nothing acknowledged is lost, repeated or out of order.
+/// A [FullCluster] of the latest release is upgraded as docs/guides/upgrading.md says: node by node, each on its own
+/// data, back to the release, forward again, and then to the new feature level. All workloads run all the time. No
+/// request fails, and nothing acknowledged is lost, repeated or out of order.
 ///
 /// `-Dweirlog.upgrade.back=10` goes back and forward ten times.
 ///

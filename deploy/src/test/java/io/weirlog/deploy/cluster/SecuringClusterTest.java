@@ -42,7 +42,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Three nodes go from no security to TLS and `auth.mode: on` by the steps of "Securing a running cluster" in
-/// `docs/guides/tls.md`. Clients of both protocols write and read all the time. No request fails, and no record is lost.
+/// `docs/guides/tls.md`. Clients of both protocols write and read all the time. No request fails, and no record is
+/// lost.
 @Timeout(1_200)
 @Tag("long")
 @Tag("side-by-side")

@@ -168,7 +168,10 @@ class JavaLibraryTest {
     }
 
     private static void assertManualNames(String version) throws IOException {
-        assertTrue(Files.readString(Repository.ROOT.resolve("docs/guides/client.md")).contains(version), version);
+        assertTrue(
+                Files.readString(Repository.ROOT.resolve("docs/guides/client.md"))
+                        .contains(version),
+                version);
     }
 
     private Path classes(Released program) {

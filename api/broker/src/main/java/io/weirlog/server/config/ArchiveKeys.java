@@ -45,8 +45,10 @@ public final class ArchiveKeys {
             ConfigTypes.folder(),
             "The directory in which the broker creates its cache of archived records. The default is data.dir.");
     public static final ConfigKey<Long> ARCHIVE_CACHE_BYTES = KEYS.key(
-            "archive.cache.bytes", ConfigTypes.bytesLong(MIB, 1024 * GIB), "1GiB", "The disk space for the cache of"
-                    + " archived records.");
+            "archive.cache.bytes",
+            ConfigTypes.bytesLong(MIB, 1024 * GIB),
+            "1GiB",
+            "The disk space for the cache of" + " archived records.");
     public static final ConfigKey<Integer> ARCHIVE_UPLOAD_THREADS = KEYS.key(
             "archive.upload.threads",
             ConfigTypes.integer(1, 64),

@@ -27,9 +27,11 @@ public final class NodeKeys {
             "cluster.name",
             ConfigTypes.name(),
             "The name that the console shows for the cluster, such as production. The default is cluster.id."));
-    public static final ConfigKey<Path> DATA_DIR =
-            KEYS.key("data.dir", ConfigTypes.folder(), "./weirlog-data", "The directory for everything that the node"
-                    + " stores.");
+    public static final ConfigKey<Path> DATA_DIR = KEYS.key(
+            "data.dir",
+            ConfigTypes.folder(),
+            "./weirlog-data",
+            "The directory for everything that the node" + " stores.");
     public static final ConfigKey<List<Path>> DATA_DIRS = KEYS.optional(
             "data.dirs",
             ConfigTypes.folders(),

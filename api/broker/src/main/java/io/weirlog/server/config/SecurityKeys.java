@@ -84,8 +84,9 @@ public final class SecurityKeys {
             ConfigTypes.text(),
             "The issuer of the tokens (JWT) that log clients in: their claim 'iss'.");
     public static final ConfigKey<String> AUTH_OIDC_AUDIENCE = KEYS.optional(
-            "auth.oidc.audience", ConfigTypes.text(), "The required audience of the issuer's tokens: their claim"
-                    + " 'aud'.");
+            "auth.oidc.audience",
+            ConfigTypes.text(),
+            "The required audience of the issuer's tokens: their claim" + " 'aud'.");
     public static final ConfigKey<String> AUTH_OIDC_KEYS = KEYS.optional(
             "auth.oidc.keys",
             ConfigTypes.fileOrUrl(),

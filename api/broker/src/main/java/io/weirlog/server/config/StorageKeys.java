@@ -101,8 +101,8 @@ public final class StorageKeys {
                     + " key works as the nearest value in the range. kafka-reassign-partitions sets this key with"
                     + " --throttle, and removes it with --verify.");
     public static final ConfigKey<Long> FOLLOWER_THROTTLED_RATE = kafkaThrottle(
-            "follower.replication.throttled.rate", "Stored for Kafka's tools. It has no effect, because only leaders"
-                    + " limit the rate of moves.");
+            "follower.replication.throttled.rate",
+            "Stored for Kafka's tools. It has no effect, because only leaders" + " limit the rate of moves.");
     public static final ConfigKey<Long> LOG_DIRS_THROTTLED_RATE = kafkaThrottle(
             "replica.alter.log.dirs.io.max.bytes.per.second",
             "Replaces reassignment.bytes.per.second for moves between the disks of a broker, while it is set.");

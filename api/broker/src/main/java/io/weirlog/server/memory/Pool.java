@@ -2,7 +2,8 @@ package io.weirlog.server.memory;
 
 import io.weirlog.server.config.NodeConfig;
 
-/// The pools of the [MemoryPlan] that a node's configuration sizes, and those of scrapes. `docs/reference/limits.md` says what
+/// The pools of the [MemoryPlan] that a node's configuration sizes, and those of scrapes. `docs/reference/limits.md`
+/// says what
 /// each holds.
 public enum Pool {
     APPEND,

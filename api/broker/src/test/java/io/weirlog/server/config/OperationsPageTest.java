@@ -38,7 +38,12 @@ class OperationsPageTest {
 
     private static String pages() throws IOException {
         var text = new StringBuilder();
-        for (var page : List.of("guides/install.md", "guides/operations.md", "guides/disks.md", "reference/limits.md", "guides/topics.md")) {
+        for (var page : List.of(
+                "guides/install.md",
+                "guides/operations.md",
+                "guides/disks.md",
+                "reference/limits.md",
+                "guides/topics.md")) {
             text.append(Files.readString(Path.of("../../docs", page)));
         }
         return text.toString();

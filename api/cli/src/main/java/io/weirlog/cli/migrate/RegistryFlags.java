@@ -52,8 +52,10 @@ final class RegistryFlags {
             description = "Verify that registry with these CA certificates (PEM); default: those of Java.")
     private Optional<Path> authorities = Optional.empty();
 
-    @Option(names = "--registry-certificate", paramLabel = "FILE", description = "The client certificate (PEM) for"
-            + " that registry.")
+    @Option(
+            names = "--registry-certificate",
+            paramLabel = "FILE",
+            description = "The client certificate (PEM) for" + " that registry.")
     private Optional<Path> certificate = Optional.empty();
 
     @Option(names = "--registry-key", paramLabel = "FILE", description = "The private key of that certificate (PEM).")

@@ -75,8 +75,8 @@ public final class PodCommands {
 
     @Command(
             name = "zone",
-            description = "Print the zone of a Kubernetes machine. The command needs the Kubernetes right to get"
-                    + " nodes.")
+            description =
+                    "Print the zone of a Kubernetes machine. The command needs the Kubernetes right to get" + " nodes.")
     static final class Zone extends BaseCommand {
         @Parameters(paramLabel = "MACHINE", description = "The machine's name in Kubernetes.")
         private String machine = "";

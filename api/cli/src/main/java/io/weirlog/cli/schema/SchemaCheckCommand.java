@@ -29,8 +29,8 @@ final class SchemaCheckCommand extends ClientCommand {
     @Option(
             names = "--against",
             paramLabel = "VERSION",
-            description = "Compare only with this version; default: the versions that the compatibility level"
-                    + " requires.")
+            description =
+                    "Compare only with this version; default: the versions that the compatibility level" + " requires.")
     private Optional<Integer> against = Optional.empty();
 
     @Option(

@@ -99,10 +99,7 @@ class ControllerDrillsTest extends DrillBase {
         }
 
         assertRefusesToStart(3, "damaged");
-        assertEquals(
-                1,
-                operator.attempt(REPAIR, DATA, dataDir(3))
-                        .code());
+        assertEquals(1, operator.attempt(REPAIR, DATA, dataDir(3)).code());
         moveAway(metadata);
         var started = launch(3);
         operator.awaitSuccess("controller remove");
@@ -131,11 +128,7 @@ class ControllerDrillsTest extends DrillBase {
         begin(cluster(3, 1));
         topics.create(ORDERS, Map.of(), 1);
         topics.write(ORDERS, 0, 10);
-        assertEquals(
-                1,
-                operator.attempt(REPAIR, DATA, dataDir(1))
-                        .code(),
-                "it runs");
+        assertEquals(1, operator.attempt(REPAIR, DATA, dataDir(1)).code(), "it runs");
         // Half an entry lies in space that was preallocated with zeros.
         stopFirstAndAppend(new byte[] {100, 8, 1, 16, 9, 42, 42});
         nodes.start(1);

@@ -187,7 +187,9 @@ class DirectoryDrillsTest extends DrillBase {
                 .with(2, ControllerKeys.DISK_TIMEOUT_MS, "3000"));
         topics.create(ORDERS, Map.of(), 2, 1);
         topics.write(ORDERS, 0, 10);
-        operator.showing(disks.getFirst(), DISK_1).showing(disks.getLast(), DISK_2).showing(dataDir(1), HOME);
+        operator.showing(disks.getFirst(), DISK_1)
+                .showing(disks.getLast(), DISK_2)
+                .showing(dataDir(1), HOME);
         operator.showing(nodes.clientAddresses()[1], "node2:7171");
         operator.awaitStep("disk list", DISK_2);
 

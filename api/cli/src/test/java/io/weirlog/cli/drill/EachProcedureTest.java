@@ -139,9 +139,8 @@ class EachProcedureTest {
 
     /// A word in capitals, such as `ID`, stands for any value.
     private static boolean isAmong(String command, Collection<String> drilled) {
-        var expression = Stream.of(command.split("\\b[A-Z]+\\b", -1))
-                .map(Pattern::quote)
-                .collect(Collectors.joining("\\S+"));
+        var expression =
+                Stream.of(command.split("\\b[A-Z]+\\b", -1)).map(Pattern::quote).collect(Collectors.joining("\\S+"));
         return drilled.stream().anyMatch(Pattern.compile(expression).asMatchPredicate());
     }
 

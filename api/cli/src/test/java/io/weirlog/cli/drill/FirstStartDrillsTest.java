@@ -108,7 +108,10 @@ class FirstStartDrillsTest extends DrillBase {
             of = "runbooks/separate-clusters.md#symptoms",
             runs = {"cluster health", "explain cluster"},
             withOutput = true)
-    @Drill(of = "runbooks/separate-clusters.md#nodes-began-as-separate-clusters", runs = "disk set-aside", withOutput = true)
+    @Drill(
+            of = "runbooks/separate-clusters.md#nodes-began-as-separate-clusters",
+            runs = "disk set-aside",
+            withOutput = true)
     @Drill(of = "runbooks/separate-clusters.md#reading-the-topics-of-a-former-cluster", withOutput = true)
     @Drill(of = "runbooks/separate-clusters.md#verify", withOutput = true)
     void threeSeparateClustersBecomeOneWithoutADeletion() throws Exception {

@@ -122,7 +122,8 @@ class NodeDrillsTest extends DrillBase {
         nodes.withControllers(2);
         moveAway(dataDir(3).resolve("metadata"));
         assertRefusesToStart(3, "partitions");
-        operator.step("disk set-aside", DATA_DIR_ON_PAGES + "/partitions", dataDir(3).resolve("partitions"));
+        operator.step(
+                "disk set-aside", DATA_DIR_ON_PAGES + "/partitions", dataDir(3).resolve("partitions"));
         nodes.start(3);
 
         topics.assertContinues(ORDERS, 0, 10);

@@ -115,8 +115,8 @@ class ReaderDrillsTest extends DrillBase {
         beginIdle(cluster(1, 1).with(NodeKeys.SCHEMAS_PORT, "0").with(RequestKeys.SCHEMAS_MAX_BYTES, "1MiB"));
         int size = 110_000;
         for (var topic : List.of("trial", "orders", "carts", "invoices", "prices", "stock", "users", "visits")) {
-            var text = "{\"type\":\"fixed\",\"name\":\"%s\",\"size\":1,\"doc\":\"%s\"}"
-                    .formatted(topic, "x".repeat(size));
+            var text =
+                    "{\"type\":\"fixed\",\"name\":\"%s\",\"size\":1,\"doc\":\"%s\"}".formatted(topic, "x".repeat(size));
             var _ = topics.client()
                     .schemas()
                     .register(

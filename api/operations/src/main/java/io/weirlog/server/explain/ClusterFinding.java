@@ -100,7 +100,7 @@ public sealed interface ClusterFinding extends Finding {
     ///
     /// @param unavailable the partitions that no other broker could lead
     /// @param underMinInSync the partitions that would fall below `min.insync.replicas`
-    /// @param withoutSpare the partitions in these lists that need the broker although all their replicas are in sync
+    /// @param withoutSpare those of these partitions that need the broker even with all replicas in sync
     record Needed(
             BrokerId broker,
             List<PartitionName> unavailable,

@@ -47,7 +47,8 @@ class ErrorsPageTest {
         findCodesInSources();
         findComputedCodes();
         var common = Contract.read(folder).stream()
-                .filter(file -> file.getName().equals(ErrorReason.getDescriptor().getFile().getName()))
+                .filter(file -> file.getName()
+                        .equals(ErrorReason.getDescriptor().getFile().getName()))
                 .findFirst()
                 .orElseThrow();
         var index = ErrorReason.getDescriptor().getIndex();
@@ -70,11 +71,14 @@ class ErrorsPageTest {
         var found = codes.getOrDefault(reason, Set.of());
         var isSent = reason != ErrorReason.ERROR_REASON_UNSPECIFIED;
         assertTrue(!isSent || !found.isEmpty(), () -> "no status code was found for " + reason);
-        var keys = parts.group("keys") == null ? "" : parts.group("keys").replaceAll("(?<=^|[,:] )\\w+(?=[,;]|$)", "`$0`");
+        var keys =
+                parts.group("keys") == null ? "" : parts.group("keys").replaceAll("(?<=^|[,:] )\\w+(?=[,;]|$)", "`$0`");
         return "| `%s` | %s | %s | %s | %s |\n"
                 .formatted(
                         Problems.name(reason),
-                        isSent ? found.stream().map(code -> "`" + code + "`").collect(Collectors.joining(" or ")) : "any",
+                        isSent
+                                ? found.stream().map(code -> "`" + code + "`").collect(Collectors.joining(" or "))
+                                : "any",
                         parts.group("meaning"),
                         parts.group("remedy"),
                         parts.group("when") == null ? keys : keys + ", " + parts.group("when"));
@@ -83,8 +87,12 @@ class ErrorsPageTest {
     private void findCodesInSources() throws IOException {
         for (var module : List.of("broker", "services", "operations", "server")) {
             try (var files = Files.walk(Path.of("..", module, "src/main/java"))) {
-                for (var source : files.filter(file -> file.toString().endsWith(".java")).toList()) {
-                    for (var found : CODE_AND_REASON.matcher(Files.readString(source)).results().toList()) {
+                for (var source :
+                        files.filter(file -> file.toString().endsWith(".java")).toList()) {
+                    for (var found : CODE_AND_REASON
+                            .matcher(Files.readString(source))
+                            .results()
+                            .toList()) {
                         var code = found.group("code") == null ? "UNAVAILABLE" : found.group("code");
                         add(ErrorReason.valueOf(found.group("reason")), Status.Code.valueOf(code));
                     }

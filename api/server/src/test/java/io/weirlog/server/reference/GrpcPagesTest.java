@@ -119,7 +119,10 @@ class GrpcPagesTest {
         for (var i = 0; i < message.getOneofDeclCount(); i++) {
             var comment =
                     place.child(DescriptorProto.ONEOF_DECL_FIELD_NUMBER, i).comment();
-            text.append(comment.isEmpty() ? "" : paragraph("Oneof `" + message.getOneofDecl(i).getName() + "`: " + comment));
+            text.append(
+                    comment.isEmpty()
+                            ? ""
+                            : paragraph("Oneof `" + message.getOneofDecl(i).getName() + "`: " + comment));
         }
         var prefix = outer + message.getName() + ".";
         for (var i = 0; i < message.getNestedTypeCount(); i++) {
@@ -157,7 +160,8 @@ class GrpcPagesTest {
             return "optional " + type(field);
         }
         return field.hasOneofIndex()
-                ? type(field) + ", in oneof `" + message.getOneofDecl(field.getOneofIndex()).getName() + "`"
+                ? type(field) + ", in oneof `"
+                        + message.getOneofDecl(field.getOneofIndex()).getName() + "`"
                 : type(field);
     }
 
