@@ -24,7 +24,7 @@ import java.util.Set;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/// Measures the figures of `docs/reference/performance.md`, and compares them with their goals where they have any.
+/// Measures the main figures beside Kafka, and compares them with their goals where they have any.
 @Command(
         name = "bench/all",
         description = "Measure Weirlog beside Kafka as it is really run, and print which goals are met.")
