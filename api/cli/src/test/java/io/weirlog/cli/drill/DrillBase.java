@@ -35,6 +35,9 @@ abstract class DrillBase {
     /// The topic of the manual's examples.
     static final String ORDERS = "orders";
 
+    /// `produce` leaves out the rate if it took less than 10 ms.
+    static final String TIME_AND_RATE = "in [\\d.]+ s( \\([\\d,]+ records/s\\))?";
+
     Path folder;
     Operator operator;
 

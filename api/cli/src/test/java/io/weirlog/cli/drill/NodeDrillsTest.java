@@ -179,7 +179,7 @@ class NodeDrillsTest extends DrillBase {
         operator.awaitStep("topic describe", ORDERS);
         operator.awaitOutput("explain topic", "broker 4");
 
-        operator.showing(dataDir(4), DATA_DIR_ON_PAGES).varying("[\\d,]+ records/s");
+        operator.showing(dataDir(4), DATA_DIR_ON_PAGES).varying(TIME_AND_RATE);
         nodes.start(4);
         var copy = awaitWordAfter("cluster health", "broker 4 keeps offsets 6 to 10 in ");
         assertContains(operator.step("log dump", "DIR", copy), "base_offset=6");

@@ -144,7 +144,7 @@ class RecoveryDrillsTest extends DrillBase {
         operator.step("log export", DATA + "/partitions/orders-0.stray", stray);
         var exported = folder.resolve("stray.jsonl");
         Files.write(exported, Files.readAllLines(exported).stream().skip(3).toList());
-        operator.varying("[\\d,.]+ records/s").step("produce");
+        operator.varying(TIME_AND_RATE).step("produce");
         topics.assertHolds(ORDERS, Isolation.READ_COMMITTED, List.of("0", "1", "2", "10", "3", "4", "5"));
         topics.assertContinues("lone", 0, 3);
         load.start();
